@@ -1,38 +1,48 @@
 package io.paceline.sidecar.cli;
 
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code paceline agent}, for help and for what {@link AgentArguments} leaves to picocli. */
+/**
+ * A command that takes the options of an agent: {@code agent}, where {@link AgentArguments} leaves
+ * the parsing to picocli, and {@code validate}.
+ */
 final class AgentCommand implements Callable<Integer> {
-  private @Nullable CommandSpec spec; // set by spec()
-
-  private AgentCommand() {}
-
-  /** The options of {@link AgentOption}, and {@code --help}. */
-  static CommandSpec spec() {
-    AgentCommand command = new AgentCommand();
-    CommandSpec spec = CommandSpec.wrapWithoutInspection(command).name("agent");
-    command.spec = spec;
-    spec.usageMessage()
-        .description("Run an agent: a member of the cluster that answers DNS and HTTP.")
-        .sortOptions(false);
-    addOptions(spec);
-    return spec.mixinStandardHelpOptions(true);
+  /** What the command does with its options. */
+  interface Action {
+    void run(AgentArguments flags, PrintWriter out) throws CommandFailure;
   }
 
-  static void addOptions(CommandSpec spec) {
+  private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
+  private final Action action;
+
+  private AgentCommand(Action action) {
+    this.action = action;
+  }
+
+  static CommandSpec spec() {
+    return spec(
+        "agent",
+        "Run an agent: a member of the cluster that serves DNS and HTTP.",
+        (flags, out) -> AgentRun.run(flags, System.out));
+  }
+
+  static CommandSpec spec(String name, String description, Action action) {
+    CommandSpec spec = new AgentCommand(action).spec.name(name);
+    spec.usageMessage().description(description);
     for (AgentOption option : AgentOption.values()) {
       spec.addOption(optionSpec(option));
     }
+    AgentHelp.addTo(spec);
+    return spec;
   }
 
   private static OptionSpec optionSpec(AgentOption option) {
@@ -49,11 +59,8 @@ final class AgentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
-    CommandSpec parsed = spec;
-    if (parsed == null) {
-      throw new IllegalStateException("made by spec() only");
-    }
-    AgentRun.run(arguments(parsed.commandLine().getParseResult()), System.out);
+    CommandLine command = spec.commandLine();
+    action.run(arguments(command.getParseResult()), command.getOut());
     return CommandLine.ExitCode.OK;
   }
 

@@ -2,163 +2,209 @@ package io.paceline.sidecar.cli;
 
 /** The options of {@code paceline agent}: the one list that parsing and help are made from. */
 enum AgentOption {
-  CONFIG("--config", "FILE", false, "YAML with these options; environment and flags beat it"),
-  NODE("--node", "NAME", false, "name, unique in the cluster (default: the host's name)"),
-  BIND("--bind", "ADDRESS[:PORT]", false, "where to gossip, UDP and TCP (default: 127.0.0.1:7946)"),
+  NODE(Section.CLUSTER, "--node NAME", "unique name (default: the host name)"),
+  BIND(
+      Section.CLUSTER,
+      "--bind ADDRESS[:PORT]",
+      "gossip address, UDP and TCP (default: 127.0.0.1:7946)"),
   ADVERTISE(
-      "--advertise", "ADDRESS[:PORT]", false, "what peers are told instead of the bound address"),
-  JOIN("--join", "HOST[:PORT][,...]", true, "members to join through; tried until one answers"),
-  DNS(
-      "--dns",
-      "ADDRESS[:PORT]",
-      false,
-      "where to answer DNS, UDP and TCP (default: 127.0.0.1:8600)"),
-  DNS_DOMAIN("--dns-domain", "NAME", false, "zone with Consul's names (default: consul)"),
-  DNS_ALT_DOMAIN("--dns-alt-domain", "NAME", false, "a second name of that zone"),
-  DNS_ONLY_PASSING("--dns-only-passing", "", false, "leave out instances with a warning"),
-  DNS_NODE_TTL("--dns-node-ttl", "TIME", false, "TTL of records of nodes (default: 0s)"),
+      Section.CLUSTER,
+      "--advertise ADDRESS[:PORT]",
+      "address that peers connect to (default: that of --bind)"),
+  JOIN(
+      Section.CLUSTER,
+      "--join HOST[:PORT][,...]",
+      "members to join through; retried until one responds"),
+  CLUSTER(Section.CLUSTER, "--cluster NAME", "label that separates clusters on one network"),
+  PROFILE(
+      Section.CLUSTER,
+      "--profile lan|wan|local",
+      "gossip timing; the same on all members (default: lan)"),
+  TAG(Section.CLUSTER, "--tag KEY=VALUE", "tag of this member; all together at most 512 bytes"),
+  DC(Section.CLUSTER, "--dc NAME", "datacenter (default: dc1)"),
+  SKIP_LEAVE(
+      Section.CLUSTER,
+      "--skip-leave-on-interrupt true|false",
+      "do not leave the cluster on SIGINT or SIGTERM (default: false)"),
+
+  DNS(Section.DNS, "--dns ADDRESS[:PORT]", "DNS address, UDP and TCP (default: 127.0.0.1:8600)"),
+  DNS_DOMAIN(Section.DNS, "--dns-domain NAME", "zone to serve (default: consul)"),
+  DNS_ALT_DOMAIN(Section.DNS, "--dns-alt-domain NAME", "a second name of that zone"),
+  DNS_ONLY_PASSING(Section.DNS, "--dns-only-passing", "omit instances with a warning"),
+  DNS_NODE_TTL(Section.DNS, "--dns-node-ttl TIME", "TTL of node records (default: 0s)"),
   DNS_SERVICE_TTL(
-      "--dns-service-ttl",
-      "NAME=TIME[,...]",
-      true,
+      Section.DNS,
+      "--dns-service-ttl NAME=TIME[,...]",
       "TTL of a service, of those with a prefix (web*), or of all (*) (default: 0s)"),
   DNS_NEGATIVE_TTL(
-      "--dns-negative-ttl",
-      "TIME",
-      false,
-      "TTL of \"no such name\" and \"no such record\" (default: 0s)"),
+      Section.DNS, "--dns-negative-ttl TIME", "TTL of NXDOMAIN and empty responses (default: 0s)"),
   DNS_ALLOW_STALE(
-      "--dns-allow-stale",
-      "true|false",
-      false,
-      "answer without Consul's servers (default: true, unless its reads are consistent)"),
+      Section.DNS,
+      "--dns-allow-stale true|false",
+      "respond while Consul is unreachable (default: true, unless reads are consistent)"),
   DNS_MAX_STALE(
-      "--dns-max-stale", "TIME", false, "for how long after they were lost (default: 10 years)"),
+      Section.DNS,
+      "--dns-max-stale TIME",
+      "how long to respond while Consul is unreachable (default: 10 years)"),
   DNS_RECURSOR(
-      "--dns-recursor",
-      "HOST[:PORT][,...]",
-      true,
+      Section.DNS,
+      "--dns-recursor HOST[:PORT][,...]",
       "resolvers for other names (default: refuse them)"),
   DNS_UDP_ANSWER_LIMIT(
-      "--dns-udp-answer-limit",
-      "COUNT",
-      false,
-      "answers by UDP to clients without EDNS (default: 0, as many as fit)"),
+      Section.DNS,
+      "--dns-udp-answer-limit COUNT",
+      "records in a UDP response without EDNS (default: 0, as many as fit)"),
   DNS_A_RECORD_LIMIT(
-      "--dns-a-record-limit",
-      "COUNT",
-      false,
+      Section.DNS,
+      "--dns-a-record-limit COUNT",
       "A or AAAA records in a response, 0 for all (default: 100, as many as BIND accepts)"),
   DNS_SRV_RECORD_LIMIT(
-      "--dns-srv-record-limit", "COUNT", false, "SRV records in a response (default: 100)"),
+      Section.DNS, "--dns-srv-record-limit COUNT", "SRV records in a response (default: 100)"),
   DNS_PTR_RECORD_LIMIT(
-      "--dns-ptr-record-limit", "COUNT", false, "PTR records in a response (default: 100)"),
+      Section.DNS, "--dns-ptr-record-limit COUNT", "PTR records in a response (default: 100)"),
   DNS_TXT_RECORD_LIMIT(
-      "--dns-txt-record-limit", "COUNT", false, "TXT records in a response (default: 100)"),
-  DNS_NEAR(
-      "--dns-near", "", false, "DNS answers with what is near the member that asks, by round trip"),
+      Section.DNS, "--dns-txt-record-limit COUNT", "TXT records in a response (default: 100)"),
+  DNS_NEAR(Section.DNS, "--dns-near", "prefer instances with a short round trip to the client"),
   DNS_RATE_LIMIT(
-      "--dns-rate-limit",
-      "COUNT",
-      false,
+      Section.DNS,
+      "--dns-rate-limit COUNT",
       "UDP responses a second to a public network; more are truncated (default: 1000; 0: no limit)"),
-  HTTP("--http", "ADDRESS[:PORT]", false, "where to answer HTTP (default: 127.0.0.1:8500)"),
-  HTTP_TOKEN_FILE(
-      "--http-token-file",
-      "FILE",
-      false,
-      "what HTTP requests have to show, mode 0600; needed beyond loopback"),
-  HTTP_CERT("--http-cert", "FILE", false, "certificates for HTTPS, PEM"),
-  HTTP_KEY("--http-key", "FILE", false, "its key, PEM (PKCS#8), mode 0600"),
-  CHECK_ALLOW(
-      "--check-allow",
-      "CIDR[,...]",
-      true,
-      "where checks that come by HTTP may connect to (default: this host only)"),
-  MDNS("--mdns", "ADDRESS", false, "address of the link for multicast DNS (default: none)"),
+  MDNS(Section.DNS, "--mdns ADDRESS", "address of the link for multicast DNS (default: none)"),
   MDNS_PUBLISH(
-      "--mdns-publish", "SERVICE[,...]", true, "services of this member shown on the link"),
-  MDNS_BROWSE("--mdns-browse", "_TYPE._tcp[,...]", true, "types on the link that are brought in"),
-  DATA_DIR("--data-dir", "DIR", false, "keeps registrations and known peers over a restart"),
-  SERVICE_DIR(
-      "--service-dir", "DIR", false, "files that define services; read again when they change"),
-  KEY_FILE("--key-file", "FILE", false, "Serf keyring: JSON array of base64 keys, mode 0600"),
-  VERIFY_INCOMING(
-      "--verify-incoming",
-      "true|false",
-      false,
-      "with a key: refuse what is not encrypted (default: true)"),
-  VERIFY_OUTGOING(
-      "--verify-outgoing", "true|false", false, "with a key: encrypt what is sent (default: true)"),
-  ALLOW(
-      "--allow",
-      "CIDR[,...]",
-      true,
-      "take packets and members only from there (default: anywhere)"),
-  CLUSTER("--cluster", "NAME", false, "keeps clusters that share a network apart (a label)"),
-  PROFILE("--profile", "lan|wan|local", false, "the cluster's pace (default: lan)"),
-  TAG("--tag", "KEY=VALUE", true, "tag of this member; all together at most 512 bytes"),
-  DC("--dc", "NAME", false, "datacenter (default: dc1)"),
-  CONSUL_LAN(
-      "--consul-lan", "", false, "be a client of the LAN pool of this datacenter's Consul servers"),
-  SKIP_LEAVE(
-      "--skip-leave-on-interrupt",
-      "true|false",
-      false,
-      "end by a signal without leaving, to come back soon (default: false)"),
-  CONSUL("--consul", "HOST[:PORT][,...]", true, "Consul's servers, https:// for TLS; no agent"),
+      Section.DNS, "--mdns-publish SERVICE[,...]", "local services to publish by multicast DNS"),
+  MDNS_BROWSE(
+      Section.DNS, "--mdns-browse _TYPE._tcp[,...]", "service types to import from multicast DNS"),
+
+  HTTP(
+      Section.HTTP,
+      "--http ADDRESS[:PORT]",
+      "address of the API and the page (default: 127.0.0.1:8500)"),
+  HTTP_CERT(Section.HTTP, "--http-cert FILE", "certificate chain for HTTPS, PEM"),
+  HTTP_KEY(Section.HTTP, "--http-key FILE", "private key for HTTPS, PEM (PKCS#8), mode 0600"),
+  DIAGNOSTICS(
+      Section.HTTP,
+      "--diagnostics",
+      "serve thread dumps, heap histograms and flight recordings at /debug/"),
+
+  CONSUL(Section.CONSUL, "--consul HOST[:PORT][,...]", "Consul's servers; https:// for TLS"),
   CONSUL_TOKEN_FILE(
-      "--consul-token-file", "FILE", false, "its ACL token (or CONSUL_HTTP_TOKEN, ..._FILE)"),
-  CONSUL_CA_FILE("--consul-ca-file", "FILE", false, "PEM: the authority of the servers"),
-  CONSUL_CERT_FILE("--consul-cert-file", "FILE", false, "PEM: certificate to show to the servers"),
-  CONSUL_KEY_FILE("--consul-key-file", "FILE", false, "PEM: the key of that certificate"),
+      Section.CONSUL,
+      "--consul-token-file FILE",
+      "ACL token (default: $CONSUL_HTTP_TOKEN_FILE or $CONSUL_HTTP_TOKEN)"),
+  CONSUL_CA_FILE(Section.CONSUL, "--consul-ca-file FILE", "CA of the servers, PEM"),
+  CONSUL_CERT_FILE(Section.CONSUL, "--consul-cert-file FILE", "client certificate, PEM"),
+  CONSUL_KEY_FILE(Section.CONSUL, "--consul-key-file FILE", "key of that certificate, PEM"),
   CONSUL_TLS_SERVER_NAME(
-      "--consul-tls-server-name",
-      "NAME",
-      false,
-      "name in their certificates, as server.dc1.consul (default: that of the address)"),
+      Section.CONSUL,
+      "--consul-tls-server-name NAME",
+      "name in the servers' certificates, such as server.dc1.consul (default: their address)"),
   CONSUL_DNS(
-      "--consul-dns",
-      "gossip|consul|both",
-      false,
-      "where DNS and HTTP answers come from (default: both)"),
+      Section.CONSUL,
+      "--consul-dns gossip|consul|both",
+      "catalog that DNS and HTTP read (default: both)"),
   CONSUL_MERGE(
-      "--consul-merge",
-      "SERVICE[,...]",
-      true,
+      Section.CONSUL,
+      "--consul-merge SERVICE[,...]",
       "services with instances in both catalogs, web* for a prefix, * for all; others that Consul"
           + " knows are answered from Consul alone (default: none)"),
   CONSUL_CONSISTENCY(
-      "--consul-consistency",
-      "stale|default|consistent",
-      false,
-      "how Consul's catalog is read (default: stale)"),
+      Section.CONSUL,
+      "--consul-consistency stale|default|consistent",
+      "consistency mode of reads (default: stale)"),
   CONSUL_MAX_STALE(
-      "--consul-max-stale", "TIME", false, "when another server is tried (default: 30s)"),
+      Section.CONSUL,
+      "--consul-max-stale TIME",
+      "use another server if one lags by more than this (default: 30s)"),
   CONSUL_REGISTER(
-      "--consul-register", "true|false", false, "register services there (default: true)"),
+      Section.CONSUL,
+      "--consul-register true|false",
+      "register local services in Consul (default: true)"),
   CONSUL_MIRROR(
+      Section.CONSUL,
       "--consul-mirror",
-      "",
-      false,
-      "register instances of the services of --consul-merge in the other catalog, too"),
-  DIAGNOSTICS("--diagnostics", "", false, "let HTTP ask for threads, heap and recordings: /debug/"),
-  LOG_LEVEL("--log-level", "LEVEL", false, "trace, debug, info, warn or error (default: info)"),
-  LOG_FORMAT(
-      "--log-format", "text|json", false, "lines for people, or one object each (default: text)"),
-  ALLOW_UNENCRYPTED(
-      "--allow-unencrypted", "", false, "gossip beyond loopback without a key is meant");
+      "sync the services of --consul-merge between gossip and Consul, both ways"),
+  CONSUL_LAN(Section.CONSUL, "--consul-lan", "join the LAN gossip pool of Consul's servers"),
 
+  KEY_FILE(
+      Section.SECURITY,
+      "--key-file FILE",
+      "gossip keyring from 'paceline keygen'; required beyond loopback"),
+  HTTP_TOKEN_FILE(
+      Section.SECURITY,
+      "--http-token-file FILE",
+      "token that HTTP clients must send, mode 0600; required beyond loopback"),
+  VERIFY_INCOMING(
+      Section.SECURITY,
+      "--verify-incoming true|false",
+      "with a key: reject unencrypted gossip (default: true)"),
+  VERIFY_OUTGOING(
+      Section.SECURITY,
+      "--verify-outgoing true|false",
+      "with a key: encrypt outgoing gossip (default: true)"),
+  ALLOW(
+      Section.SECURITY,
+      "--allow CIDR[,...]",
+      "accept gossip and members only from these addresses (default: all)"),
+  CHECK_ALLOW(
+      Section.SECURITY,
+      "--check-allow CIDR[,...]",
+      "addresses that health checks may connect to (default: this host only)"),
+  ALLOW_UNENCRYPTED(
+      Section.SECURITY,
+      "--allow-unencrypted",
+      "allow unencrypted gossip on non-loopback addresses"),
+
+  CONFIG(Section.FILES, "--config FILE", "YAML file with these options"),
+  DATA_DIR(Section.FILES, "--data-dir DIR", "keeps registrations and known peers over a restart"),
+  SERVICE_DIR(Section.FILES, "--service-dir DIR", "service definitions; reloaded when they change"),
+  LOG_LEVEL(
+      Section.FILES, "--log-level LEVEL", "trace, debug, info, warn or error (default: info)"),
+  LOG_FORMAT(Section.FILES, "--log-format text|json", "format of log lines (default: text)");
+
+  /** A heading in the help. */
+  enum Section {
+    CLUSTER("Cluster"),
+    DNS("DNS"),
+    HTTP("HTTP"),
+    CONSUL("Consul"),
+    SECURITY("Security"),
+    FILES("Files and logging");
+
+    private final String title;
+
+    Section(String title) {
+      this.title = title;
+    }
+
+    String title() {
+      return title;
+    }
+  }
+
+  private final Section section;
   private final String flag;
   private final String parameter;
-  private final boolean repeatable;
   private final String description;
 
-  AgentOption(String flag, String parameter, boolean repeatable, String description) {
-    this.flag = flag;
-    this.parameter = parameter;
-    this.repeatable = repeatable;
+  AgentOption(Section section, String usage, String description) {
+    String[] words = usage.split(" ", 2);
+    this.section = section;
+    this.flag = words[0];
+    this.parameter = words.length > 1 ? words[1] : "";
     this.description = description;
+  }
+
+  Section section() {
+    return section;
+  }
+
+  /** Whether {@code --help} lists it; {@code --help-all} lists every option. */
+  boolean isCommon() {
+    return switch (this) {
+      case NODE, BIND, JOIN, DNS, HTTP, CONSUL -> true;
+      case KEY_FILE, HTTP_TOKEN_FILE, CONFIG, DATA_DIR, SERVICE_DIR, LOG_LEVEL -> true;
+      default -> false;
+    };
   }
 
   String flag() {
@@ -184,8 +230,9 @@ enum AgentOption {
     return parameter.contains("=");
   }
 
+  /** Lists and pairs may be given more than once. */
   boolean isRepeatable() {
-    return repeatable;
+    return parameter.endsWith("[,...]") || takesPairs();
   }
 
   String description() {

@@ -1,44 +1,31 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.sidecar.agent.AgentConfig;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * {@code paceline validate}: takes the options of an agent, checks them as the agent would, and
- * prints what holds, and where it came from. Secrets are in files, and only their names are shown.
+ * prints the effective configuration with the origin of each value. Secrets are in files, and only
+ * their names are shown.
  */
-final class ValidateCommand implements Callable<Integer> {
-  private @Nullable CommandSpec spec; // set by spec()
-
+final class ValidateCommand {
   private ValidateCommand() {}
 
   static CommandSpec spec() {
-    ValidateCommand command = new ValidateCommand();
-    CommandSpec spec = CommandSpec.wrapWithoutInspection(command).name("validate");
-    command.spec = spec;
-    spec.usageMessage()
-        .description("Check the configuration of an agent, and show what holds.")
-        .sortOptions(false);
-    AgentCommand.addOptions(spec);
-    return spec.mixinStandardHelpOptions(true);
+    return AgentCommand.spec(
+        "validate",
+        "Check an agent's options and print the effective configuration.",
+        ValidateCommand::run);
   }
 
-  @Override
-  public Integer call() throws CommandFailure {
-    CommandSpec parsed = spec;
-    if (parsed == null) {
-      throw new IllegalStateException("made by spec() only");
-    }
-    Settings settings =
-        Settings.of(AgentCommand.arguments(parsed.commandLine().getParseResult()), System.getenv());
+  private static void run(AgentArguments flags, PrintWriter out) throws CommandFailure {
+    Settings settings = Settings.of(flags, System.getenv());
     AgentConfig config = AgentRun.checked(settings.arguments());
-    parsed.commandLine().getOut().print(text(settings, config.node()));
-    parsed.commandLine().getOut().flush();
-    return ExitCode.OK.status();
+    out.print(text(settings, config.node()));
+    out.flush();
   }
 
   /** In the form of the file. */

@@ -94,8 +94,20 @@ class PacelineCommandTest {
   }
 
   @Test
-  void agents_help_shows_every_option() {
+  void agents_help_is_short_and_has_sections() {
     assertThat(run("agent", "--help")).isZero();
+    assertThat(out.toString())
+        .containsSubsequence("Cluster:", "--join", "DNS:", "--dns", "HTTP:", "--http")
+        .containsSubsequence(
+            "Consul:", "--consul", "Security:", "--key-file", "Files", "--data-dir")
+        .contains("--help-all")
+        .doesNotContain("--dns-node-ttl");
+    assertThat(out.toString().lines()).hasSizeLessThan(45).allMatch(line -> line.length() <= 80);
+  }
+
+  @Test
+  void help_all_shows_every_option() {
+    assertThat(run("agent", "--help-all")).isZero();
     for (AgentOption option : AgentOption.values()) {
       assertThat(out.toString()).contains(option.flag());
     }

@@ -50,11 +50,11 @@ class SettingsTest {
             "# node: \"from-flag\"",
             "node: \"from-flag\"  # flag",
             "join: [\"10.0.0.1\", \"10.0.0.2:7947\"]  # file",
-            "dns-only-passing: true  # file",
-            "dns-service-ttl: [\"web=10s\", \"*=1s\"]  # file",
             "profile: \"wan\"  # file",
             "tag: [\"role=web\", \"zone=a\"]  # file",
             "dc: \"from-env\"  # environment",
+            "dns-only-passing: true  # file",
+            "dns-service-ttl: [\"web=10s\", \"*=1s\"]  # file",
             "allow-unencrypted: true  # file");
   }
 
