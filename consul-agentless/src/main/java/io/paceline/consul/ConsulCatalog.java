@@ -198,6 +198,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
    * one whenever there is a newer one and its turn comes; those between are skipped. It widens
    * nothing: what is not followed is not in the snapshots.
    */
+  @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     return publisher.watches().watchAll(listener, executor);
   }

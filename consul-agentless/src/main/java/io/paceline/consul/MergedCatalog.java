@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -114,6 +115,11 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
     return watches.watch(service, listener, executor);
+  }
+
+  @Override
+  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return watches.watchAll(listener, executor);
   }
 
   /** Merges once for all names that become Consul's until then. */

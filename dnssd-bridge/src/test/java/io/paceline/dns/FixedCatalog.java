@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * A catalog whose content the test puts in by hand. It keeps the contract on which answers may be
@@ -123,5 +124,10 @@ final class FixedCatalog implements ServiceCatalog {
     ServiceView now = lookup(service);
     executor.execute(() -> listener.onEvent(new CatalogEvent.Current(service, now)));
     return () -> {};
+  }
+
+  @Override
+  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    throw new UnsupportedOperationException();
   }
 }

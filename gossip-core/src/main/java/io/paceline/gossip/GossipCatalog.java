@@ -1,12 +1,9 @@
 package io.paceline.gossip;
 
-import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.checks.ServiceRegistry;
 import io.paceline.service.selection.RoundTrips;
 import io.paceline.service.selection.ServiceChooser;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /**
  * The service catalog that the Paceline nodes of a cluster share, and the local node's own part of
@@ -15,13 +12,6 @@ import java.util.function.Consumer;
  * <p>Code chained to a future runs on the JVM's common pool unless it names another executor.
  */
 public interface GossipCatalog extends ServiceCatalog, ServiceRegistry {
-  /**
-   * Follows the whole catalog: the listener is first given the current snapshot, then the newest
-   * one whenever there is a newer one and its turn comes; those between are skipped. Never two
-   * calls at a time; one that throws is logged and goes on being told.
-   */
-  Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor);
-
   /**
    * A way to choose instances of a service. It knows which nodes left on purpose and how far each
    * is ({@link #roundTrips}), and its subset of a large service is this node's own.

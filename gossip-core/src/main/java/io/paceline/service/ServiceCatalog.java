@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -38,6 +39,13 @@ public interface ServiceCatalog {
    * together; one that throws is logged and goes on getting events.
    */
   Subscription watch(String service, ServiceListener listener, Executor executor);
+
+  /**
+   * Follows the whole catalog. The listener first gets the current snapshot, then the newest one
+   * after each change, always on the executor and never two at a time. A slow listener skips
+   * snapshots. Exceptions are logged; the listener keeps receiving snapshots.
+   */
+  Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor);
 
   /**
    * A watch by the rules of Reactive Streams: no subscriber gets more than it requests, and one

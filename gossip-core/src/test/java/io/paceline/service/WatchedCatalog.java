@@ -2,6 +2,7 @@ package io.paceline.service;
 
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** A catalog of the service "web" that a test changes. Safe for use by many threads. */
 final class WatchedCatalog implements ServiceCatalog {
@@ -29,5 +30,10 @@ final class WatchedCatalog implements ServiceCatalog {
   @Override
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
     return watches.watch(service, listener, executor);
+  }
+
+  @Override
+  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return watches.watchAll(listener, executor);
   }
 }

@@ -29,6 +29,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +56,12 @@ class CatalogNameResolverTest {
         @Override
         public Subscription watch(String service, ServiceListener listener, Executor executor) {
           return watches.watch(service, listener, executor);
+        }
+
+        @Override
+        public Subscription watchAll(
+            Consumer<? super CatalogSnapshot> listener, Executor executor) {
+          return watches.watchAll(listener, executor);
         }
       };
 

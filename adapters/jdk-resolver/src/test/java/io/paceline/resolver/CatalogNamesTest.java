@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -127,6 +128,11 @@ class CatalogNamesTest {
     @Override
     public Subscription watch(String service, ServiceListener listener, Executor executor) {
       return watches.watch(service, listener, executor);
+    }
+
+    @Override
+    public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+      return watches.watchAll(listener, executor);
     }
   }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -50,6 +51,11 @@ public class CatalogBenchmark {
     @Override
     public Subscription watch(String service, ServiceListener listener, Executor executor) {
       throw new UnsupportedOperationException("nothing changes here");
+    }
+
+    @Override
+    public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+      throw new UnsupportedOperationException();
     }
   }
 

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ServiceChooserTest {
@@ -49,6 +50,11 @@ class ServiceChooserTest {
     @Override
     public Subscription watch(String service, ServiceListener listener, Executor executor) {
       throw new UnsupportedOperationException("nobody watches here");
+    }
+
+    @Override
+    public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+      throw new UnsupportedOperationException();
     }
   }
 

@@ -9,10 +9,8 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.Faults;
 import io.paceline.service.ServiceCatalog;
-import io.paceline.sidecar.api.DiagnosticsApi;
 import io.paceline.sidecar.api.HttpApi;
-import io.paceline.sidecar.api.OperatorApi;
-import io.paceline.sidecar.http.HttpHandler;
+import io.paceline.sidecar.api.LocalAgent;
 import io.paceline.sidecar.http.HttpSecurity;
 import io.paceline.sidecar.http.HttpServer;
 import java.io.IOException;
@@ -153,22 +151,19 @@ public final class Agent implements AutoCloseable {
   }
 
   private void startHttp(AgentConfig config, HttpSecurity security) throws IOException {
-    NodeAgent agent = new NodeAgent(node, catalog(), config.datacenter(), this::leave);
-    HttpHandler shared = new HttpApi(agent, config.http().checkTargets());
-    if (config.http().diagnostics()) {
-      shared = new DiagnosticsApi(shared);
-    }
     config.serviceDirectory().ifPresent(dir -> startDefined(directory(dir, config), config));
     ConsulSide side = consul;
-    OperatorApi all =
-        new OperatorApi(
+    LocalAgent agent =
+        new LocalAgent(
             node,
             catalog(),
             config.datacenter(),
-            node::hasJoined,
+            AgentVersion.text(),
+            node.services()::roundTrips,
             () -> otherFigures(side),
-            shared);
-    http = parts.add(HttpServer.start(config.http().bind(), all, security, httpFaults));
+            this::leave);
+    HttpApi api = new HttpApi(agent, config.http().checkTargets(), config.http().diagnostics());
+    http = parts.add(HttpServer.start(config.http().bind(), api, security, httpFaults));
   }
 
   private List<Figure> otherFigures(@Nullable ConsulSide side) {

@@ -165,6 +165,7 @@ final class AgentApi {
       throw new HttpProblem(400, "Missing address");
     }
     return agent
+        .node()
         .join(List.of(call.rest()))
         .handle(
             (reached, failure) ->
@@ -175,7 +176,7 @@ final class AgentApi {
 
   /** Answers when the peers were told; the agent ends right after. */
   CompletionStage<HttpReply> leave(HttpCall call) {
-    return agent.leave().thenApply(left -> HttpReply.empty());
+    return agent.onLeave().get().thenApply(left -> HttpReply.empty());
   }
 
   private static HttpReply json(HttpCall call, Json.Body body) {

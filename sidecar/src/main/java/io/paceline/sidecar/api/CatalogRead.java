@@ -73,7 +73,7 @@ final class CatalogRead {
 
   /** How far nodes are from the member that is named as near; without one nothing is known. */
   RoundTrips roundTrips() {
-    return near().isEmpty() ? RoundTrips.UNKNOWN : agent.roundTrips(member(near()));
+    return near().isEmpty() ? RoundTrips.UNKNOWN : agent.roundTripsFrom().apply(member(near()));
   }
 
   private String near() {

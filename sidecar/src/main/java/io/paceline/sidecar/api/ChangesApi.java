@@ -37,10 +37,10 @@ final class ChangesApi {
   private final AtomicBoolean pulsing = new AtomicBoolean();
   private int pulses; // of the one pulse that runs at a time
 
-  ChangesApi(GossipNode node, ServiceCatalog catalog) {
+  ChangesApi(LocalAgent agent) {
     History history = new History();
-    node.listen(history, ForkJoinPool.commonPool());
-    this.source = new NodeSource(node, catalog, history);
+    agent.node().listen(history, ForkJoinPool.commonPool());
+    this.source = new NodeSource(agent.node(), agent.services(), history);
   }
 
   private record NodeSource(GossipNode node, ServiceCatalog services, History history)

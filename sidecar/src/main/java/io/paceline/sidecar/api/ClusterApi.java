@@ -30,9 +30,9 @@ final class ClusterApi {
   private final String datacenter;
   private CompletableFuture<Void> tagsSet = CompletableFuture.completedFuture(null); // by this
 
-  ClusterApi(GossipNode node, String datacenter) {
-    this.node = node;
-    this.datacenter = datacenter;
+  ClusterApi(LocalAgent agent) {
+    this.node = agent.node();
+    this.datacenter = agent.datacenter();
   }
 
   void addTo(Router.Builder routes) {

@@ -1,7 +1,6 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.sidecar.http.HttpCall;
-import io.paceline.sidecar.http.HttpHandler;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
@@ -15,28 +14,18 @@ import javax.management.ObjectName;
 /**
  * {@code /debug/}: what the process does and holds, for an agent in an image without the JDK's
  * tools. Only where it was asked for: a histogram stops the process for a moment, and a recording
- * shows its environment. Other paths are the next handler's. Safe for use by many threads.
+ * shows its environment. Safe for use by many threads.
  */
-public final class DiagnosticsApi implements HttpHandler {
+final class DiagnosticsApi {
   private static final int RECORDING_SECONDS_MAX = 300;
 
   private final AtomicBoolean recording = new AtomicBoolean();
-  private final Router router;
-  private final HttpHandler next;
 
-  public DiagnosticsApi(HttpHandler next) {
-    this.next = next;
-    router =
-        Router.builder()
-            .get("/debug/threads", call -> command("threadPrint"))
-            .get("/debug/heap", call -> command("gcClassHistogram"))
-            .get("/debug/jfr", this::record)
-            .build();
-  }
-
-  @Override
-  public CompletionStage<HttpReply> handle(HttpCall call) {
-    return (router.knows(call.path()) ? router : next).handle(call);
+  void addTo(Router.Builder routes) {
+    routes
+        .get("/debug/threads", call -> command("threadPrint"))
+        .get("/debug/heap", call -> command("gcClassHistogram"))
+        .get("/debug/jfr", this::record);
   }
 
   /** What {@code jcmd} would print. */

@@ -23,8 +23,8 @@ final class EventApi {
   private final GossipNode node;
   private final EventLog log = new EventLog();
 
-  EventApi(GossipNode node) {
-    this.node = node;
+  EventApi(LocalAgent agent) {
+    this.node = agent.node();
     node.listen(log, ForkJoinPool.commonPool());
   }
 

@@ -15,8 +15,9 @@ public final class HttpApi implements HttpHandler {
    * The API of one agent.
    *
    * @param targets where checks that come by the API may connect to
+   * @param diagnostics whether {@code /debug/} is served
    */
-  public HttpApi(LocalAgent agent, CheckTargets targets) {
+  public HttpApi(LocalAgent agent, CheckTargets targets, boolean diagnostics) {
     BlockingQueries blocking = new BlockingQueries(agent);
     Router.Builder routes = Router.builder();
     new AgentApi(agent, targets).addTo(routes);
@@ -29,12 +30,25 @@ public final class HttpApi implements HttpHandler {
     new PacelineApi(agent, blocking).addTo(routes);
     new ChoiceApi(agent).addTo(routes);
     new PrometheusTargetsApi(agent).addTo(routes);
+    new EventApi(agent).addTo(routes);
+    new ClusterApi(agent).addTo(routes);
+    new KeyringApi(agent).addTo(routes);
+    new MetricsApi(agent).addTo(routes);
+    new MonitorApi().addTo(routes);
+    new ChangesApi(agent).addTo(routes);
+    PageApi.addTo(routes);
+    if (diagnostics) {
+      new DiagnosticsApi().addTo(routes);
+    }
     NotServedApi.addTo(routes);
     router = routes.build();
   }
 
+  /** There are no ACLs, which in Consul's words is a default policy of "allow". */
   @Override
   public CompletionStage<HttpReply> handle(HttpCall call) {
-    return router.handle(call);
+    return router
+        .handle(call)
+        .thenApply(reply -> reply.withHeader("X-Consul-Default-Acl-Policy", "allow"));
   }
 }

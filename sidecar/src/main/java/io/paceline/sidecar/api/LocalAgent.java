@@ -1,49 +1,65 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.gossip.Figure;
+import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
 import io.paceline.service.CatalogSnapshot;
+import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.ServiceRegistry;
 import io.paceline.service.selection.RoundTrips;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** What the HTTP API can ask of the agent that it belongs to. Safe for use by many threads. */
-public interface LocalAgent {
-  String version();
+/**
+ * The agent as every endpoint of the HTTP API sees it. Safe for use by many threads.
+ *
+ * @param node membership, events, coordinates and keys; services are not read from it
+ * @param services the catalog that the agent answers from, the same as for DNS
+ * @param datacenter the agent's own
+ * @param version of the program
+ * @param roundTripsFrom the distance of nodes from the member with a given name
+ * @param metrics those of the agent's other parts, shown beside the node's
+ * @param onLeave leaves the cluster and then ends the agent; done when peers have been told
+ */
+public record LocalAgent(
+    GossipNode node,
+    ServiceCatalog services,
+    String datacenter,
+    String version,
+    Function<String, RoundTrips> roundTripsFrom,
+    Supplier<List<Figure>> metrics,
+    Supplier<CompletableFuture<Void>> onLeave) {
 
-  String datacenter();
+  Member localMember() {
+    return node.localMember();
+  }
 
-  Member localMember();
+  List<Member> members() {
+    return node.members();
+  }
 
-  List<Member> members();
+  /** The current state of {@link #services}. */
+  CatalogSnapshot catalog() {
+    return services.snapshot();
+  }
 
-  /** What this agent answers from: the same as its DNS. */
-  CatalogSnapshot catalog();
-
-  /** What members have registered, without Consul's part: there each record has one owner. */
-  default CatalogSnapshot gossipCatalog() {
-    return catalog();
+  /** Only to find the owner of a record before a write: Consul's records have none in gossip. */
+  CatalogSnapshot gossipCatalog() {
+    return node.services().snapshot();
   }
 
   /** What is registered here, and the one way to change it. */
-  ServiceRegistry registry();
+  ServiceRegistry registry() {
+    return node.services();
+  }
 
   /** The services of this node. */
-  default List<ServiceInstance> registrations() {
+  List<ServiceInstance> registrations() {
     return registry().registrations().stream()
         .filter(service -> service.externalNode().isEmpty())
         .toList();
   }
-
-  /** How far nodes are from a member. */
-  RoundTrips roundTrips(String member);
-
-  /** Tries to become a member of their cluster through these; how many answered. */
-  CompletableFuture<Integer> join(List<String> seeds);
-
-  /**
-   * Leaves the cluster gracefully and ends the agent afterwards; completes when peers were told.
-   */
-  CompletableFuture<Void> leave();
 }

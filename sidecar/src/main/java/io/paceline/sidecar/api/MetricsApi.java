@@ -1,7 +1,6 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.gossip.Figure;
-import io.paceline.gossip.GossipNode;
 import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
@@ -11,8 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * How the agent is doing: {@code /metrics} in Prometheus' text format, {@code /healthz} and {@code
@@ -21,14 +18,10 @@ import java.util.function.Supplier;
 final class MetricsApi {
   private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-  private final GossipNode node;
-  private final BooleanSupplier ready;
-  private final Supplier<List<Figure>> others;
+  private final LocalAgent agent;
 
-  MetricsApi(GossipNode node, BooleanSupplier ready, Supplier<List<Figure>> others) {
-    this.node = node;
-    this.ready = ready;
-    this.others = others;
+  MetricsApi(LocalAgent agent) {
+    this.agent = agent;
   }
 
   void addTo(Router.Builder routes) {
@@ -39,19 +32,19 @@ final class MetricsApi {
   }
 
   private HttpReply readiness() {
-    return ready.getAsBoolean()
+    return agent.node().hasJoined()
         ? HttpReply.text(200, "ready\n")
         : HttpReply.text(503, "no seed has answered yet\n");
   }
 
   private CompletionStage<HttpReply> metrics(HttpCall call) {
-    return node.figures().thenApply(this::text);
+    return agent.node().figures().thenApply(this::text);
   }
 
   private HttpReply text(List<Figure> figures) {
     List<Figure> all = new ArrayList<>(figures);
-    all.addAll(others.get());
-    String text = PrometheusText.of(node.name(), all);
+    all.addAll(agent.metrics().get());
+    String text = PrometheusText.of(agent.node().name(), all);
     return new HttpReply(200, Map.of("Content-Type", CONTENT_TYPE), Bytes.utf8(text));
   }
 

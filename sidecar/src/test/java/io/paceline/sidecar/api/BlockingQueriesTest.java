@@ -14,16 +14,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Driven by a clock and ticks of its own. */
 class BlockingQueriesTest {
-  private final FakeAgent agent = new FakeAgent("n", Map.of(), Map.of());
+  @AutoClose private final TestAgent agent = new TestAgent("n");
   private final Queue<Runnable> ticks = new ArrayDeque<>();
   private long nanos = Long.MAX_VALUE - 1; // wraps: only differences count
-  private final BlockingQueries queries = new BlockingQueries(agent, () -> nanos, ticks::add);
+  private final BlockingQueries queries = new BlockingQueries(agent.local, () -> nanos, ticks::add);
 
   @Test
   void read_without_an_index_or_with_an_older_one_is_answered_at_once() {
@@ -90,7 +91,7 @@ class BlockingQueriesTest {
   }
 
   private Map<String, List<String>> current(String wait) {
-    String index = Long.toString(CatalogRead.index(agent.catalog()));
+    String index = Long.toString(CatalogRead.index(agent.local.catalog()));
     return Map.of("index", List.of(index), "wait", List.of(wait));
   }
 

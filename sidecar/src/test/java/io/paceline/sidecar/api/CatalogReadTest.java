@@ -6,10 +6,13 @@ import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class CatalogReadTest {
-  private final FakeAgent agent = ConsulFixture.agent();
+  @AutoClose
+  private final TestAgent agent =
+      new TestAgent(ConsulFixture.SELF, node -> ConsulFixture.catalog());
 
   @Test
   void near_a_member_is_by_estimated_round_trip_and_what_is_unknown_comes_last() {
@@ -28,7 +31,7 @@ class CatalogReadTest {
 
   private List<String> web(Map<String, List<String>> parameters) {
     HttpCall call = new HttpCall("GET", "/v1/health/service/web", "web", parameters, Bytes.EMPTY);
-    return new CatalogRead(call, agent)
+    return new CatalogRead(call, agent.local)
         .service("web").stream().map(entry -> entry.instance().id()).toList();
   }
 }

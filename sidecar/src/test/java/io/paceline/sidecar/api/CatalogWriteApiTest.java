@@ -6,33 +6,19 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Bytes;
-import io.paceline.service.NodeEntry;
-import io.paceline.sidecar.checks.CheckTargets;
-import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class CatalogWriteApiTest {
   private static final String NODE =
       "'Node': 'rds', 'Address': '10.0.0.9', 'NodeMeta': {'rack': 'r1'}";
 
-  private final FakeAgent agent = new FakeAgent("a", Map.of(), Map.of());
-  private final HttpApi api = new HttpApi(agent, CheckTargets.THIS_HOST);
+  @AutoClose private final TestAgent agent = new TestAgent("a");
 
   private HttpReply call(String method, String uri, String body) {
-    QueryStringDecoder parsed = new QueryStringDecoder(uri);
-    Bytes json = Bytes.utf8(body.replace('\'', '"'));
-    return api.handle(new HttpCall(method, parsed.path(), "", parsed.parameters(), json))
-        .toCompletableFuture()
-        .join();
+    return agent.send(method, uri, body).join();
   }
 
   private int register(String body) {
@@ -114,14 +100,14 @@ class CatalogWriteApiTest {
 
   @Test
   void what_belongs_to_another_agent_is_refused_with_the_reason() {
-    PeerAddress address =
-        PeerAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
-    agent.with(FakeAgent.member("b", address, Map.of(), MemberStatus.ALIVE, false));
-    agent.with(new NodeEntry("theirs", "10.0.0.1", "dc1", Map.of(), Map.of()));
     String service = ", 'Address': '10.0.0.1', 'Service': {'Service': 'db'}";
-    assertThat(register("'Node': 'b'" + service)).isEqualTo(409);
-    assertThat(register("'Node': 'theirs'" + service)).isEqualTo(409);
-    assertThat(deregister("'Node': 'theirs'")).isEqualTo(409);
+    try (TestAgent peer = new TestAgent("b")) {
+      peer.send("PUT", "/v1/catalog/register", "{'Node': 'theirs'" + service + "}").join();
+      agent.join(peer);
+      assertThat(register("'Node': 'b'" + service)).isEqualTo(409);
+      assertThat(register("'Node': 'theirs'" + service)).isEqualTo(409);
+      assertThat(deregister("'Node': 'theirs'")).isEqualTo(409);
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.Versions;
 import io.paceline.service.Bytes;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
@@ -113,7 +114,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
   private static Member member(String name, MemberStatus status) {
     PeerAddress address =
         PeerAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 7946));
-    return FakeAgent.member(name, address, Map.of(), status, false);
+    return new Member(name, address, Map.of(), status, false, Versions.SERF, 1);
   }
 
   /** The events' names and what they are about. */

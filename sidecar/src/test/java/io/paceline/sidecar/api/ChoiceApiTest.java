@@ -5,24 +5,21 @@ import static org.assertj.core.api.Assertions.offset;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import io.paceline.service.Bytes;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
-import io.paceline.sidecar.checks.CheckTargets;
-import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class ChoiceApiTest {
   private static final int MANY = 2_000;
 
-  private final FakeAgent agent = ConsulFixture.agent();
-  private final HttpApi api = new HttpApi(agent, CheckTargets.THIS_HOST);
+  private final TestCatalog catalog = ConsulFixture.catalog();
+  @AutoClose private final TestAgent agent = new TestAgent(ConsulFixture.SELF, node -> catalog);
 
   @Test
   void critical_ones_get_no_work_and_heavier_ones_are_first_more_often() {
@@ -51,7 +48,7 @@ class ChoiceApiTest {
     assertThat(chosen("db?zone=eu-1"))
         .containsExactlyInAnyOrder("near1", "near2", "near3", "near4");
     long soon = System.currentTimeMillis() + Duration.ofHours(1).toMillis();
-    agent.with(at("eu-1", "near1").drainingUntilEpochMillis(soon).build());
+    catalog.with(at("eu-1", "near1").drainingUntilEpochMillis(soon).build());
     assertThat(chosen("db?zone=eu-1")).containsExactlyInAnyOrder("near2", "near3", "near4");
   }
 
@@ -73,8 +70,8 @@ class ChoiceApiTest {
 
   private void place(String zone, String... nodes) {
     for (String node : nodes) {
-      agent.with(new NodeEntry(node, "10.0.1.1", "dc1", Map.of(), Map.of()));
-      agent.with(at(zone, node).build());
+      catalog.with(new NodeEntry(node, "10.0.1.1", "dc1", Map.of(), Map.of()));
+      catalog.with(at(zone, node).build());
     }
   }
 
@@ -93,8 +90,6 @@ class ChoiceApiTest {
   }
 
   private HttpReply ask(String nameAndQuery) {
-    QueryStringDecoder uri = new QueryStringDecoder("/v1/paceline/choose/" + nameAndQuery);
-    HttpCall call = new HttpCall("GET", uri.path(), "", uri.parameters(), Bytes.EMPTY);
-    return api.handle(call).toCompletableFuture().join();
+    return agent.get("/v1/paceline/choose/" + nameAndQuery);
   }
 }

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The agent and the catalog that the recorded answers of Consul were taken from. */
+/** The catalog that the recorded answers of Consul were taken from. */
 final class ConsulFixture {
-  private static final String SELF = "srv1";
+  static final String SELF = "srv1";
 
   private ConsulFixture() {}
 
-  static FakeAgent agent() {
-    FakeAgent agent = new FakeAgent(SELF, tags(), meta());
-    agent.with(node("n1", "10.0.0.1", Map.of("rack", "r1"), wan("10.0.0.1", "198.51.100.1")));
-    agent.with(node("n2", "10.0.0.2", Map.of(), Map.of()));
-    agent.with(node("n3", "10.0.0.3", Map.of(), Map.of()));
-    agent.with(
+  static TestCatalog catalog() {
+    TestCatalog catalog = new TestCatalog().with(node(SELF, "127.0.0.1", Map.of(), Map.of()));
+    catalog.with(node("n1", "10.0.0.1", Map.of("rack", "r1"), wan("10.0.0.1", "198.51.100.1")));
+    catalog.with(node("n2", "10.0.0.2", Map.of(), Map.of()));
+    catalog.with(node("n3", "10.0.0.3", Map.of(), Map.of()));
+    catalog.with(
         ServiceInstance.builder("web")
             .id("webA")
             .node("n1")
@@ -30,28 +30,14 @@ final class ConsulFixture {
             .meta(Map.of("version", "2"))
             .weights(new Weights(10, 1))
             .build());
-    agent.with(web("webB", "n1", 8081).tags("v1").build());
-    agent.with(
+    catalog.with(web("webB", "n1", 8081).tags("v1").build());
+    catalog.with(
         web("webC", "n2", 8082)
             .checks(List.of(check("c", HealthStatus.CRITICAL, "connection refused")))
             .build());
-    agent.with(
+    catalog.with(
         web("webD", "n3", 8083).checks(List.of(check("d", HealthStatus.WARNING, ""))).build());
-    return agent.with(ServiceInstance.builder("consul").node(SELF).port(18_300).build());
-  }
-
-  private static Map<String, String> tags() {
-    Map<String, String> tags = new TreeMap<>();
-    tags.putAll(Map.of("acls", "0", "build", "1.22.7:", "dc", "dc1", "ft_fs", "1", "ft_si", "1"));
-    tags.putAll(Map.of("grpc_port", "18502", "grpc_tls_port", "8503", "port", "18300"));
-    tags.putAll(Map.of("id", "de9c1b15-8879-348e-0e3b-fb948c3aa594", "raft_vsn", "3"));
-    tags.putAll(Map.of("role", "consul", "segment", "", "vsn", "2", "vsn_max", "3"));
-    tags.putAll(Map.of("vsn_min", "2", "wan_join_port", "18302"));
-    return tags;
-  }
-
-  private static Map<String, String> meta() {
-    return new TreeMap<>(Map.of("consul-network-segment", "", "consul-version", "1.22.7"));
+    return catalog.with(ServiceInstance.builder("consul").node(SELF).port(18_300).build());
   }
 
   private static NodeEntry node(

@@ -1,0 +1,93 @@
+package io.paceline.sidecar.api;
+
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.service.Bytes;
+import io.paceline.service.NodeEntry;
+import io.paceline.service.ServiceCatalog;
+import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.service.selection.RoundTrips;
+import io.paceline.sidecar.checks.CheckTargets;
+import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpReply;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** The HTTP API of a real node on loopback, called without an HTTP server. */
+final class TestAgent implements AutoCloseable {
+  final GossipNode node;
+  final LocalAgent local;
+  final HttpApi api;
+  Function<String, RoundTrips> roundTrips = member -> RoundTrips.UNKNOWN;
+
+  /** Answers from the node's own catalog. */
+  TestAgent(String name) {
+    this(name, GossipNode::services);
+  }
+
+  TestAgent(String name, Function<GossipNode, ServiceCatalog> catalog) {
+    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try {
+      node = GossipNode.start(GossipConfig.lan(name).bind(anyPort).build());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    local =
+        new LocalAgent(
+            node,
+            catalog.apply(node),
+            "dc1",
+            "test",
+            member -> roundTrips.apply(member),
+            List::of,
+            node::leave);
+    api = new HttpApi(local, CheckTargets.THIS_HOST, false);
+  }
+
+  ServiceRegistry registry() {
+    return node.services();
+  }
+
+  /** Returns when this agent's catalog has all nodes of the peer's. */
+  void join(TestAgent peer) {
+    Collection<NodeEntry> expected = peer.local.catalog().nodes();
+    CompletableFuture<Void> known = new CompletableFuture<>();
+    local
+        .services()
+        .watchAll(
+            catalog -> {
+              if (catalog.nodes().containsAll(expected)) {
+                known.complete(null);
+              }
+            },
+            ForkJoinPool.commonPool());
+    node.join(List.of(peer.node.localMember().address().toString())).join();
+    known.orTimeout(1, TimeUnit.MINUTES).join();
+  }
+
+  /** Single quotes in the body stand for double quotes. */
+  CompletableFuture<HttpReply> send(String method, String uri, String body) {
+    QueryStringDecoder parsed = new QueryStringDecoder(uri);
+    Bytes json = Bytes.utf8(body.replace('\'', '"'));
+    return api.handle(new HttpCall(method, parsed.path(), "", parsed.parameters(), json))
+        .toCompletableFuture();
+  }
+
+  HttpReply get(String uri) {
+    return send("GET", uri, "").join();
+  }
+
+  @Override
+  public void close() {
+    node.close();
+  }
+}
