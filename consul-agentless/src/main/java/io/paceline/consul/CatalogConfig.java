@@ -3,38 +3,25 @@ package io.paceline.consul;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * What a {@link ConsulCatalog} follows and how fresh it has to be. Begin with {@link #DEFAULT}.
- *
- * @param consistency {@code STALE} (Consul's {@code allow_stale}) reads from any server and goes on
- *     without a leader; the others fail then, and what was known is served
- * @param maxStale when a view counts as stale; it is served all the same, see {@link Freshness}
- * @param services followed from the start and for good
- * @param followAll follows every service of the datacenter: what a DNS server needs
- * @param followedMax how many services at most, each with a thread of its own; 64 of them by
- *     blocking queries, the others are asked every 15 s
- * @param idle how long a service is followed after it was last looked up, if nobody watches it
- */
-public record CatalogConfig(
-    ReadConsistency consistency,
-    Duration maxStale,
-    List<String> services,
-    boolean followAll,
-    int followedMax,
-    Duration idle) {
+/** Which services a {@link ConsulCatalog} follows, and how fresh they have to be. Immutable. */
+public final class CatalogConfig {
+  /** Stale reads of the services that are looked up or watched. */
+  public static final CatalogConfig DEFAULT = builder().build();
 
-  /** Stale reads up to 30 s behind; nothing is followed but what is looked up or watched. */
-  public static final CatalogConfig DEFAULT =
-      new CatalogConfig(
-          ReadConsistency.STALE,
-          Duration.ofSeconds(30),
-          List.of(),
-          false,
-          256,
-          Duration.ofMinutes(10));
+  private final ReadConsistency consistency;
+  private final Duration maxStale;
+  private final List<String> services;
+  private final boolean followAll;
+  private final int followedMax;
+  private final Duration idle;
 
-  public CatalogConfig {
-    services = List.copyOf(services);
+  private CatalogConfig(Builder builder) {
+    consistency = builder.consistency;
+    maxStale = builder.maxStale;
+    services = builder.services;
+    followAll = builder.followAll;
+    followedMax = builder.followedMax;
+    idle = builder.idle;
     if (maxStale.isNegative()) {
       throw new IllegalArgumentException("maxStale (" + maxStale + ") must be >= 0");
     }
@@ -47,45 +34,113 @@ public record CatalogConfig(
     }
   }
 
-  /** The same, read like this. */
-  public CatalogConfig withConsistency(ReadConsistency value) {
-    return new CatalogConfig(value, maxStale, services, followAll, followedMax, idle);
+  /** A builder with the defaults. */
+  public static Builder builder() {
+    return new Builder();
   }
 
-  /**
-   * The same with another age at which a view counts as stale.
-   *
-   * @throws IllegalArgumentException if it is negative
-   */
-  public CatalogConfig withMaxStale(Duration value) {
-    return new CatalogConfig(consistency, value, services, followAll, followedMax, idle);
+  /** A builder with these settings. */
+  public Builder toBuilder() {
+    Builder builder = new Builder();
+    builder.consistency = consistency;
+    builder.maxStale = maxStale;
+    builder.services = services;
+    builder.followAll = followAll;
+    builder.followedMax = followedMax;
+    builder.idle = idle;
+    return builder;
   }
 
-  /** The same with these services followed, and only these, for good. */
-  public CatalogConfig withServices(String... value) {
-    return new CatalogConfig(consistency, maxStale, List.of(value), followAll, followedMax, idle);
+  /** See {@link Builder#consistency}. */
+  public ReadConsistency consistency() {
+    return consistency;
   }
 
-  /** The same, following every service or only those that are asked for. */
-  public CatalogConfig withFollowAll(boolean value) {
-    return new CatalogConfig(consistency, maxStale, services, value, followedMax, idle);
+  /** See {@link Builder#maxStale}. */
+  public Duration maxStale() {
+    return maxStale;
   }
 
-  /**
-   * The same with another bound on the services that are followed.
-   *
-   * @throws IllegalArgumentException if it is less than those followed for good, or than 1
-   */
-  public CatalogConfig withFollowedMax(int value) {
-    return new CatalogConfig(consistency, maxStale, services, followAll, value, idle);
+  /** See {@link Builder#services}. */
+  public List<String> services() {
+    return services;
   }
 
-  /**
-   * The same with another time that a service is followed after its last lookup.
-   *
-   * @throws IllegalArgumentException if it is not positive
-   */
-  public CatalogConfig withIdle(Duration value) {
-    return new CatalogConfig(consistency, maxStale, services, followAll, followedMax, value);
+  /** See {@link Builder#followAll}. */
+  public boolean followAll() {
+    return followAll;
+  }
+
+  /** See {@link Builder#followedMax}. */
+  public int followedMax() {
+    return followedMax;
+  }
+
+  /** See {@link Builder#idle}. */
+  public Duration idle() {
+    return idle;
+  }
+
+  /** Collects the settings. Not thread-safe. */
+  public static final class Builder {
+    private ReadConsistency consistency = ReadConsistency.STALE;
+    private Duration maxStale = Duration.ofSeconds(30);
+    private List<String> services = List.of();
+    private boolean followAll = false;
+    private int followedMax = 256;
+    private Duration idle = Duration.ofMinutes(10);
+
+    private Builder() {}
+
+    /**
+     * The consistency of reads. The default, {@code STALE} (Consul: {@code allow_stale}), works
+     * without a leader. The other modes fail then, and the last known state is served.
+     */
+    public Builder consistency(ReadConsistency value) {
+      consistency = value;
+      return this;
+    }
+
+    /**
+     * The age at which a view counts as stale. It is still served; see {@link Freshness}. Default:
+     * 30 s.
+     */
+    public Builder maxStale(Duration value) {
+      maxStale = value;
+      return this;
+    }
+
+    /** The services that are followed from the start until the catalog is closed. Default: none. */
+    public Builder services(String... value) {
+      services = List.of(value);
+      return this;
+    }
+
+    /** Whether to follow every service of the datacenter, as a DNS server has to. Default: no. */
+    public Builder followAll(boolean value) {
+      followAll = value;
+      return this;
+    }
+
+    /** The limit of followed services. */
+    public Builder followedMax(int value) {
+      followedMax = value;
+      return this;
+    }
+
+    /** How long a service without a watch is followed after its last lookup. Default: 10 min. */
+    public Builder idle(Duration value) {
+      idle = value;
+      return this;
+    }
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the rule and the value, if a setting is invalid
+     */
+    public CatalogConfig build() {
+      return new CatalogConfig(this);
+    }
   }
 }

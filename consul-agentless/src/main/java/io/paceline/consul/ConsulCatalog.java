@@ -46,7 +46,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   private final ConsulNames names;
   private final SnapshotPublisher publisher = new SnapshotPublisher();
   private final Semaphore blockingPermits;
-  private final BrokenTogether brokenTogether;
+  private final ReconnectJitter jitter;
 
   /** Followed for good, or while somebody watches. */
   private final Map<String, Pinned> pinned = new ConcurrentHashMap<>();
@@ -68,7 +68,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     // The list of services is followed by a blocking query too.
     this.blockingPermits =
         new Semaphore(ConsulConfig.WATCHES_PER_SERVER_MAX - (config.followAll() ? 1 : 0));
-    this.brokenTogether = new BrokenTogether(servers.random());
+    this.jitter = new ReconnectJitter(servers.random());
     this.lookedUp =
         Caffeine.newBuilder()
             .maximumSize(config.followedMax())
@@ -233,7 +233,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
             servers.config().timeouts(),
             new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random()),
             servers.nanoTime());
-    return new ServiceFollower(servers, state, blockingPermits, brokenTogether, publisher).start();
+    return new ServiceFollower(servers, state, blockingPermits, jitter, publisher).start();
   }
 
   private void end(@Nullable String name, @Nullable ServiceFollower follower, RemovalCause cause) {

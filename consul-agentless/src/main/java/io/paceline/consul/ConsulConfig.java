@@ -3,39 +3,94 @@ package io.paceline.consul;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
-/**
- * Which Consul servers to talk to, and how. Immutable; begin with {@link #of}.
- *
- * @param servers addresses that are never given up, in any order
- * @param token the ACL token of every request
- * @param tls keys and trust for {@code https} addresses; absent means the JVM's own. A client
- *     certificate is a matter of the context; host names are verified in any case
- * @param tlsServerName the name that must be in the servers' certificates, if it is not that of the
- *     address: {@code server.dc1.consul} in those that {@code consul tls cert create} makes
- * @param timeouts how long to wait for what
- * @param bodyBytesMax longer answers are refused; the answer for 1,000 instances has about 2 MB
- */
-public record ConsulConfig(
-    List<ConsulAddress> servers,
-    ConsulToken token,
-    Optional<SSLContext> tls,
-    Optional<String> tlsServerName,
-    Timeouts timeouts,
-    int bodyBytesMax) {
+/** Which Consul servers to connect to, and how. Immutable. */
+public final class ConsulConfig {
+  static final int WATCHES_PER_SERVER_MAX = 64;
 
-  /** Beyond this, one process would take more than its share of a server. */
-  public static final int WATCHES_PER_SERVER_MAX = 64;
+  private final List<ConsulAddress> servers;
+  private final ConsulToken token;
+  private final Optional<SSLContext> tls;
+  private final Optional<String> tlsServerName;
+  private final Timeouts timeouts;
+  private final int bodyBytesMax;
 
-  public ConsulConfig {
-    servers = servers.stream().distinct().toList();
+  private ConsulConfig(Builder builder) {
+    servers = builder.servers;
+    token = builder.token;
+    tls = builder.tls;
+    tlsServerName = builder.tlsServerName;
+    timeouts = builder.timeouts;
+    bodyBytesMax = builder.bodyBytesMax;
     if (servers.isEmpty()) {
       throw new IllegalArgumentException("at least one Consul server is needed");
     }
     if (bodyBytesMax < 1024) {
       throw new IllegalArgumentException("bodyBytesMax (" + bodyBytesMax + ") must be >= 1024");
     }
+  }
+
+  /** The defaults; see {@link #builder}. */
+  public static ConsulConfig of(String... servers) {
+    return builder(servers).build();
+  }
+
+  /**
+   * A builder for these servers.
+   *
+   * @throws IllegalArgumentException if {@link ConsulAddress#parse} rejects an address
+   */
+  public static Builder builder(String... servers) {
+    return new Builder(Stream.of(servers).map(ConsulAddress::parse).distinct().toList());
+  }
+
+  /** A builder with these settings. */
+  public Builder toBuilder() {
+    Builder builder = new Builder(servers);
+    builder.token = token;
+    builder.tls = tls;
+    builder.tlsServerName = tlsServerName;
+    builder.timeouts = timeouts;
+    builder.bodyBytesMax = bodyBytesMax;
+    return builder;
+  }
+
+  /** The configured servers. Server discovery never removes them. */
+  public List<ConsulAddress> servers() {
+    return servers;
+  }
+
+  /** See {@link Builder#token}. */
+  public ConsulToken token() {
+    return token;
+  }
+
+  /** See {@link Builder#tls}. */
+  public Optional<SSLContext> tls() {
+    return tls;
+  }
+
+  /** See {@link Builder#tlsServerName}. */
+  public Optional<String> tlsServerName() {
+    return tlsServerName;
+  }
+
+  /** See {@link Builder#timeouts}. */
+  public Timeouts timeouts() {
+    return timeouts;
+  }
+
+  /** See {@link Builder#bodyBytesMax}. */
+  public int bodyBytesMax() {
+    return bodyBytesMax;
+  }
+
+  /** Without the secret of the token. */
+  @Override
+  public String toString() {
+    return "ConsulConfig[" + servers + ", " + token + "]";
   }
 
   /**
@@ -72,44 +127,65 @@ public record ConsulConfig(
     }
   }
 
-  /** Servers as {@link ConsulAddress#parse} reads them, and defaults for the rest. */
-  public static ConsulConfig of(String... servers) {
-    List<ConsulAddress> addresses = List.of(servers).stream().map(ConsulAddress::parse).toList();
-    return new ConsulConfig(
-        addresses,
-        ConsulToken.NONE,
-        Optional.empty(),
-        Optional.empty(),
-        Timeouts.DEFAULT,
-        32 << 20);
-  }
+  /** Collects the settings. Not thread-safe. */
+  public static final class Builder {
+    private final List<ConsulAddress> servers;
+    private ConsulToken token = ConsulToken.NONE;
+    private Optional<SSLContext> tls = Optional.empty();
+    private Optional<String> tlsServerName = Optional.empty();
+    private Timeouts timeouts = Timeouts.DEFAULT;
+    private int bodyBytesMax = 32 << 20;
 
-  /** The same with this ACL token. It is sent in a header, never in a URL. */
-  public ConsulConfig withToken(ConsulToken value) {
-    return new ConsulConfig(servers, value, tls, tlsServerName, timeouts, bodyBytesMax);
-  }
+    private Builder(List<ConsulAddress> servers) {
+      this.servers = servers;
+    }
 
-  /** The same with these keys and this trust, for {@code https} addresses. */
-  public ConsulConfig withTls(SSLContext value) {
-    return new ConsulConfig(
-        servers, token, Optional.of(value), tlsServerName, timeouts, bodyBytesMax);
-  }
+    /** The ACL token of this process's own requests. It is sent in a header. Default: none. */
+    public Builder token(ConsulToken value) {
+      token = value;
+      return this;
+    }
 
-  /**
-   * The same for servers whose certificates all have this name, whatever their addresses are. Only
-   * the servers of a datacenter have Consul's own names ({@code server.DATACENTER.DOMAIN}).
-   */
-  public ConsulConfig withTlsServerName(String value) {
-    return new ConsulConfig(servers, token, tls, Optional.of(value), timeouts, bodyBytesMax);
-  }
+    /**
+     * Trust and client certificate for {@code https} addresses. Host names are always verified.
+     * Default: the JVM's context.
+     */
+    public Builder tls(SSLContext value) {
+      tls = Optional.of(value);
+      return this;
+    }
 
-  /** The same with other times to wait. */
-  public ConsulConfig withTimeouts(Timeouts value) {
-    return new ConsulConfig(servers, token, tls, tlsServerName, value, bodyBytesMax);
-  }
+    /**
+     * The name that the servers' certificates must have, such as {@code server.dc1.consul} from
+     * {@code consul tls cert create}. Default: the host of each address.
+     */
+    public Builder tlsServerName(String value) {
+      tlsServerName = Optional.of(value);
+      return this;
+    }
 
-  /** The same with another bound on an answer, in bytes. */
-  public ConsulConfig withBodyBytesMax(int value) {
-    return new ConsulConfig(servers, token, tls, tlsServerName, timeouts, value);
+    /** The timeouts of requests. Default: {@link Timeouts#DEFAULT}. */
+    public Builder timeouts(Timeouts value) {
+      timeouts = value;
+      return this;
+    }
+
+    /**
+     * The longest response that is buffered, at least 1,024 bytes; 1,000 instances take about 2 MB.
+     * Default: 32 MiB.
+     */
+    public Builder bodyBytesMax(int value) {
+      bodyBytesMax = value;
+      return this;
+    }
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the rule and the value, if a setting is invalid
+     */
+    public ConsulConfig build() {
+      return new ConsulConfig(this);
+    }
   }
 }

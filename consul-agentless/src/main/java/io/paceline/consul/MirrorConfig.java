@@ -1,34 +1,78 @@
 package io.paceline.consul;
 
-/**
- * What a {@link CatalogMirror} registers beside this member's own services, which are always
- * registered in Consul. Begin with {@link #of}.
- *
- * @param datacenter Consul's, as the members with access to it say in their tag {@value
- *     HealthSteward#ACCESS_TAG}
- * @param cluster as in {@link RegistrationConfig}
- * @param shared the services whose instances are registered in the other catalog too: those of
- *     members without access in Consul, and those that only Consul knows in gossip
- */
-public record MirrorConfig(String datacenter, String cluster, SharedServices shared) {
-  public MirrorConfig {
+/** What a {@link CatalogMirror} registers in addition to the local member's services. Immutable. */
+public final class MirrorConfig {
+
+  private final String datacenter;
+  private final String cluster;
+  private final SharedServices shared;
+
+  private MirrorConfig(Builder builder) {
+    datacenter = builder.datacenter;
+    cluster = builder.cluster;
+    shared = builder.shared;
     if (datacenter.isEmpty()) {
       throw new IllegalArgumentException("a mirror needs the name of Consul's datacenter");
     }
   }
 
-  /** This member's own services only. */
+  /** The defaults; see {@link #builder}. */
   public static MirrorConfig of(String datacenter) {
-    return new MirrorConfig(datacenter, "", SharedServices.NONE);
+    return builder(datacenter).build();
   }
 
-  /** The same for another gossip cluster, as in {@link RegistrationConfig}. */
-  public MirrorConfig withCluster(String value) {
-    return new MirrorConfig(datacenter, value, shared);
+  /** A builder with the defaults. */
+  public static Builder builder(String datacenter) {
+    return new Builder(datacenter);
   }
 
-  /** The same with these services mirrored both ways. */
-  public MirrorConfig withShared(SharedServices value) {
-    return new MirrorConfig(datacenter, cluster, value);
+  /** Consul's datacenter, as in the members' tag {@value DeadPeerReaper#ACCESS_TAG}. */
+  public String datacenter() {
+    return datacenter;
+  }
+
+  /** See {@link Builder#cluster}. */
+  public String cluster() {
+    return cluster;
+  }
+
+  /** See {@link Builder#shared}. */
+  public SharedServices shared() {
+    return shared;
+  }
+
+  /** Collects the settings. Not thread-safe. */
+  public static final class Builder {
+    private final String datacenter;
+    private String cluster = "";
+    private SharedServices shared = SharedServices.NONE;
+
+    private Builder(String datacenter) {
+      this.datacenter = datacenter;
+    }
+
+    /** The members' {@link RegistrationConfig#cluster()}. Default: empty. */
+    public Builder cluster(String value) {
+      cluster = value;
+      return this;
+    }
+
+    /**
+     * The services that are mirrored both ways: instances of members without access to Consul, and
+     * instances that only Consul has. Default: none.
+     */
+    public Builder shared(SharedServices value) {
+      shared = value;
+      return this;
+    }
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the rule and the value, if a setting is invalid
+     */
+    public MirrorConfig build() {
+      return new MirrorConfig(this);
+    }
   }
 }

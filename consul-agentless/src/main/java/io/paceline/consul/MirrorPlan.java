@@ -38,7 +38,7 @@ final class MirrorPlan {
   }
 
   private boolean hasAccess(Member member) {
-    return config.datacenter().equals(member.tags().get(HealthSteward.ACCESS_TAG));
+    return config.datacenter().equals(member.tags().get(DeadPeerReaper.ACCESS_TAG));
   }
 
   private boolean carries(String subject) {

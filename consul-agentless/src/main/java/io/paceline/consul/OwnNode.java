@@ -143,17 +143,8 @@ final class OwnNode {
   }
 
   JsonObject service(ServiceInstance instance) {
-    JsonObject service = nameless(instance);
-    service.addProperty("Service", instance.service());
-    if (!knowsField.test("Weights")) {
-      service.remove("Weights");
-    }
-    return service;
-  }
-
-  /** What the catalog's and the agent's endpoint both take; they call the name differently. */
-  static JsonObject nameless(ServiceInstance instance) {
     JsonObject service = new JsonObject();
+    service.addProperty("Service", instance.service());
     service.addProperty("ID", instance.id());
     service.addProperty("Address", instance.address());
     service.addProperty("Port", instance.port());
@@ -162,7 +153,9 @@ final class OwnNode {
     JsonObject weights = new JsonObject();
     weights.addProperty("Passing", instance.weights().passing());
     weights.addProperty("Warning", instance.weights().warning());
-    service.add("Weights", weights);
+    if (knowsField.test("Weights")) {
+      service.add("Weights", weights);
+    }
     return service;
   }
 

@@ -31,7 +31,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
 
   /** The record, or null if there is none that peers of this cluster may touch. */
   static @Nullable PeerRecord read(
-      ConsulServers servers, StewardConfig config, String member, ReadConsistency consistency)
+      ConsulServers servers, ReaperConfig config, String member, ReadConsistency consistency)
       throws ConsulException {
     String name = NodeIdentity.of(config.prefix(), member).name();
     JsonObject node = Json.object(Json.object(get(servers, consistency, "catalog", name)), "Node");

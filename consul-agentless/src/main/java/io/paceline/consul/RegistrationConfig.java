@@ -6,47 +6,36 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The node that stands for this process in Consul. Begin with {@link #of}.
- *
- * @param member name of this process, unique in the datacenter and the same after a restart; with
- *     gossip, the member's name
- * @param address IP address or host name of the node
- * @param prefix what the names of such nodes begin with; peers that keep house for each other must
- *     use the same
- * @param cluster the gossip cluster whose members keep house for this one; peers of another leave
- *     the node alone
- * @param nodeMeta more to say about the node, at most 56 pairs
- * @param sessionTtl how long this process may be silent. Servers allow at least 10 s by default,
- *     and act after up to twice as long
- * @param expectedProcesses how many processes may come up or lose their registration at once; they
- *     spread their writes over 10 ms each
- * @param lanPoolNode if the member is a client of Consul's LAN pool: the id of its node there,
- *     which it announces in the tag {@code id}. Then the servers keep the node, and {@code
- *     serfHealth} is its liveness; prefix, cluster, node meta and session are of no use
- * @param skipLeaveOnInterrupt what {@link AgentlessRegistration#onInterrupt} does: {@code true}
- *     writes nothing and leaves the rest to the detectors, so that a quick restart finds all as it
- *     was; {@code false} takes the node out of the catalog
- */
-public record RegistrationConfig(
-    String member,
-    String address,
-    String prefix,
-    String cluster,
-    Map<String, String> nodeMeta,
-    Duration sessionTtl,
-    int expectedProcesses,
-    boolean skipLeaveOnInterrupt,
-    Optional<String> lanPoolNode) {
+/** The node that represents this process in Consul's catalog. Immutable. */
+public final class RegistrationConfig {
+  static final String DEFAULT_PREFIX = "paceline";
   private static final int NODE_META_MAX = 56;
 
-  public RegistrationConfig {
-    nodeMeta = Collections.unmodifiableMap(new LinkedHashMap<>(nodeMeta));
+  private final String member;
+  private final String address;
+  private final String prefix;
+  private final String cluster;
+  private final Map<String, String> nodeMeta;
+  private final Duration sessionTtl;
+  private final int expectedProcesses;
+  private final boolean skipLeaveOnInterrupt;
+  private final Optional<String> lanPoolNode;
+
+  private RegistrationConfig(Builder builder) {
+    member = builder.member;
+    address = builder.address;
+    prefix = builder.prefix;
+    cluster = builder.cluster;
+    nodeMeta = builder.nodeMeta;
+    sessionTtl = builder.sessionTtl;
+    expectedProcesses = builder.expectedProcesses;
+    skipLeaveOnInterrupt = builder.skipLeaveOnInterrupt;
+    lanPoolNode = builder.lanPoolNode;
     if (member.isEmpty() || address.isEmpty()) {
       throw new IllegalArgumentException("a registration needs a member name and an address");
     }
     if (address.equals("0.0.0.0") || address.equals("::")) {
-      throw new IllegalArgumentException("nobody can reach the address " + address);
+      throw new IllegalArgumentException("address (" + address + ") must not be a wildcard");
     }
     if (nodeMeta.size() > NODE_META_MAX) {
       throw new IllegalArgumentException(
@@ -63,18 +52,75 @@ public record RegistrationConfig(
     NodeIdentity.of(prefix, member); // says what is wrong with them
   }
 
-  /** A process with Consul's and Paceline's defaults. */
+  /** The defaults; see {@link #builder}. */
   public static RegistrationConfig of(String member, String address) {
-    return new RegistrationConfig(
-        member,
-        address,
-        "paceline",
-        "",
-        Map.of(),
-        Duration.ofSeconds(30),
-        100,
-        false,
-        Optional.empty());
+    return builder(member, address).build();
+  }
+
+  /** A builder for this {@link #member()} at this {@link #address()}. */
+  public static Builder builder(String member, String address) {
+    return new Builder(member, address);
+  }
+
+  /** A builder with these settings. */
+  public Builder toBuilder() {
+    Builder builder = new Builder(member, address);
+    builder.prefix = prefix;
+    builder.cluster = cluster;
+    builder.nodeMeta = nodeMeta;
+    builder.sessionTtl = sessionTtl;
+    builder.expectedProcesses = expectedProcesses;
+    builder.skipLeaveOnInterrupt = skipLeaveOnInterrupt;
+    builder.lanPoolNode = lanPoolNode;
+    return builder;
+  }
+
+  /**
+   * The name of this process: unique in the datacenter, and the same after a restart. With gossip,
+   * the member's name.
+   */
+  public String member() {
+    return member;
+  }
+
+  /** The IP address or host name of the node. */
+  public String address() {
+    return address;
+  }
+
+  /** See {@link Builder#prefix}. */
+  public String prefix() {
+    return prefix;
+  }
+
+  /** See {@link Builder#cluster}. */
+  public String cluster() {
+    return cluster;
+  }
+
+  /** See {@link Builder#nodeMeta}. */
+  public Map<String, String> nodeMeta() {
+    return nodeMeta;
+  }
+
+  /** See {@link Builder#sessionTtl}. */
+  public Duration sessionTtl() {
+    return sessionTtl;
+  }
+
+  /** See {@link Builder#expectedProcesses}. */
+  public int expectedProcesses() {
+    return expectedProcesses;
+  }
+
+  /** See {@link Builder#skipLeaveOnInterrupt}. */
+  public boolean skipLeaveOnInterrupt() {
+    return skipLeaveOnInterrupt;
+  }
+
+  /** See {@link Builder#lanPoolNode}. */
+  public Optional<String> lanPoolNode() {
+    return lanPoolNode;
   }
 
   /** The name of the node in Consul's catalog. */
@@ -88,101 +134,88 @@ public record RegistrationConfig(
         .orElseGet(() -> NodeIdentity.of(prefix, member));
   }
 
-  /** The same with another beginning of the node's name. */
-  public RegistrationConfig withPrefix(String value) {
-    return new RegistrationConfig(
-        member,
-        address,
-        value,
-        cluster,
-        nodeMeta,
-        sessionTtl,
-        expectedProcesses,
-        skipLeaveOnInterrupt,
-        lanPoolNode);
-  }
+  /** Collects the settings. Not thread-safe. */
+  public static final class Builder {
+    private final String member;
+    private final String address;
+    private String prefix = DEFAULT_PREFIX;
+    private String cluster = "";
+    private Map<String, String> nodeMeta = Map.of();
+    private Duration sessionTtl = Duration.ofSeconds(30);
+    private int expectedProcesses = 100;
+    private boolean skipLeaveOnInterrupt = false;
+    private Optional<String> lanPoolNode = Optional.empty();
 
-  /** The same for this gossip cluster. */
-  public RegistrationConfig withCluster(String value) {
-    return new RegistrationConfig(
-        member,
-        address,
-        prefix,
-        value,
-        nodeMeta,
-        sessionTtl,
-        expectedProcesses,
-        skipLeaveOnInterrupt,
-        lanPoolNode);
-  }
+    private Builder(String member, String address) {
+      this.member = member;
+      this.address = address;
+    }
 
-  /** The same with this node meta in place of all of it; it is copied. */
-  public RegistrationConfig withNodeMeta(Map<String, String> value) {
-    return new RegistrationConfig(
-        member,
-        address,
-        prefix,
-        cluster,
-        value,
-        sessionTtl,
-        expectedProcesses,
-        skipLeaveOnInterrupt,
-        lanPoolNode);
-  }
+    /**
+     * The prefix of the node's name, the same for all members of a cluster. Default: {@code
+     * paceline}.
+     */
+    public Builder prefix(String value) {
+      prefix = value;
+      return this;
+    }
 
-  /** The same with another time that this process may be silent. */
-  public RegistrationConfig withSessionTtl(Duration value) {
-    return new RegistrationConfig(
-        member,
-        address,
-        prefix,
-        cluster,
-        nodeMeta,
-        value,
-        expectedProcesses,
-        skipLeaveOnInterrupt,
-        lanPoolNode);
-  }
+    /** The gossip cluster whose {@link DeadPeerReaper}s may change this node. Default: empty. */
+    public Builder cluster(String value) {
+      cluster = value;
+      return this;
+    }
 
-  /** The same with writes spread for so many processes. */
-  public RegistrationConfig withExpectedProcesses(int value) {
-    return new RegistrationConfig(
-        member,
-        address,
-        prefix,
-        cluster,
-        nodeMeta,
-        sessionTtl,
-        value,
-        skipLeaveOnInterrupt,
-        lanPoolNode);
-  }
+    /** Node meta, at most 56 pairs. The map is copied. */
+    public Builder nodeMeta(Map<String, String> value) {
+      nodeMeta = Collections.unmodifiableMap(new LinkedHashMap<>(value));
+      return this;
+    }
 
-  /** The same with another meaning of {@link AgentlessRegistration#onInterrupt}. */
-  public RegistrationConfig withSkipLeaveOnInterrupt(boolean value) {
-    return new RegistrationConfig(
-        member,
-        address,
-        prefix,
-        cluster,
-        nodeMeta,
-        sessionTtl,
-        expectedProcesses,
-        value,
-        lanPoolNode);
-  }
+    /**
+     * How long this process may be silent. Servers require 10 s or more by default, and act after
+     * up to twice the TTL. Default: 30 s.
+     */
+    public Builder sessionTtl(Duration value) {
+      sessionTtl = value;
+      return this;
+    }
 
-  /** For a member of Consul's LAN pool: registers on the node that the servers keep for it. */
-  public RegistrationConfig withLanPoolNode(String id) {
-    return new RegistrationConfig(
-        member,
-        address,
-        prefix,
-        cluster,
-        nodeMeta,
-        sessionTtl,
-        expectedProcesses,
-        skipLeaveOnInterrupt,
-        Optional.of(id));
+    /**
+     * How many processes may register at the same time. Writes are spread over 10 ms for each.
+     * Default: 100.
+     */
+    public Builder expectedProcesses(int value) {
+      expectedProcesses = value;
+      return this;
+    }
+
+    /**
+     * Whether {@link AgentlessRegistration#onInterrupt} keeps the node in the catalog, for a quick
+     * restart. Default: no.
+     */
+    public Builder skipLeaveOnInterrupt(boolean value) {
+      skipLeaveOnInterrupt = value;
+      return this;
+    }
+
+    /**
+     * For a member of Consul's LAN pool: the ID of its node, from its tag {@code id}. The servers
+     * keep that node and its {@code serfHealth}; prefix, cluster, node meta and session TTL are
+     * ignored.
+     */
+    public Builder lanPoolNode(String value) {
+      lanPoolNode = Optional.of(value);
+      return this;
+    }
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the rule and the value, if a setting is invalid
+     */
+    public RegistrationConfig build() {
+      return new RegistrationConfig(this);
+    }
   }
 }

@@ -25,7 +25,7 @@ final class ServiceFollower implements Runnable {
   private final ConsulServers servers;
   private final FollowedService state;
   private final Semaphore blockingPermits;
-  private final BrokenTogether brokenTogether;
+  private final ReconnectJitter jitter;
   private final SnapshotPublisher publisher;
 
   private final CompletableFuture<List<ServiceEntry>> first = new CompletableFuture<>();
@@ -40,12 +40,12 @@ final class ServiceFollower implements Runnable {
       ConsulServers servers,
       FollowedService state,
       Semaphore blockingPermits,
-      BrokenTogether brokenTogether,
+      ReconnectJitter jitter,
       SnapshotPublisher publisher) {
     this.servers = servers;
     this.state = state;
     this.blockingPermits = blockingPermits;
-    this.brokenTogether = brokenTogether;
+    this.jitter = jitter;
     this.publisher = publisher;
   }
 
@@ -133,7 +133,7 @@ final class ServiceFollower implements Runnable {
       server = servers.pick(server);
       movedAt = now;
     }
-    long broken = e.kind() == Kind.UNREACHABLE ? brokenTogether.onBroken(now) : 0;
+    long broken = e.kind() == Kind.UNREACHABLE ? jitter.onBroken(now) : 0;
     return state.onFailure(now - asked, e) + broken;
   }
 

@@ -26,7 +26,7 @@ final class AgentlessRegistrationTest {
           ConsulConfig.of("a", "b", "c"), new Hanging(), System::nanoTime, new SplittableRandom(1));
   private final AgentlessRegistration registration =
       AgentlessRegistration.start(
-          servers, RegistrationConfig.of("web-1", "10.0.0.1").withExpectedProcesses(1));
+          servers, RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build());
 
   /** Says nothing until the deadline where it hangs. */
   private final class Hanging implements ConsulTransport {

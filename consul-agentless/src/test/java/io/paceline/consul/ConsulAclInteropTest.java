@@ -68,19 +68,21 @@ final class ConsulAclInteropTest {
   private static ConsulServers servers(String policy) throws Exception {
     String token = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + policy + "\"}]}");
     return ConsulServers.of(
-        ConsulConfig.of(consul.http())
-            .withToken(ConsulToken.of(value(token, "SecretID")))
-            .withTimeouts(
+        ConsulConfig.builder(consul.http())
+            .token(ConsulToken.of(value(token, "SecretID")))
+            .timeouts(
                 new ConsulConfig.Timeouts(
-                    Duration.ofSeconds(2), Duration.ofSeconds(10), Duration.ofSeconds(1))));
+                    Duration.ofSeconds(2), Duration.ofSeconds(10), Duration.ofSeconds(1)))
+            .build());
   }
 
   private static AgentlessRegistration start(ConsulServers servers, String member) {
     return AgentlessRegistration.start(
         servers,
-        RegistrationConfig.of(member, "127.0.0.1")
-            .withExpectedProcesses(1)
-            .withSessionTtl(Duration.ofSeconds(2)));
+        RegistrationConfig.builder(member, "127.0.0.1")
+            .expectedProcesses(1)
+            .sessionTtl(Duration.ofSeconds(2))
+            .build());
   }
 
   private static void register(AgentlessRegistration registration, String id) throws Exception {
@@ -100,7 +102,7 @@ final class ConsulAclInteropTest {
     try (ConsulServers servers = servers("own-a");
         AgentlessRegistration registration = start(servers, "a");
         ConsulCatalog catalog =
-            ConsulCatalog.start(servers, CatalogConfig.DEFAULT.withFollowAll(true))) {
+            ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build())) {
       register(registration, "a1");
       register(registration, "a2");
       eventually(() -> catalog.lookup("shop-a").entries().size() == 2);
@@ -132,7 +134,7 @@ final class ConsulAclInteropTest {
 
   private static PeerRecord record(ConsulServers servers) throws ConsulException {
     return Objects.requireNonNull(
-        PeerRecord.read(servers, StewardConfig.of("dc1"), "dead", ReadConsistency.CONSISTENT));
+        PeerRecord.read(servers, ReaperConfig.of("dc1"), "dead", ReadConsistency.CONSISTENT));
   }
 
   private static ConsulException.Kind denied(ConsulServers servers) throws ConsulException {
@@ -150,7 +152,7 @@ final class ConsulAclInteropTest {
     try (ConsulServers servers = servers("own-b");
         AgentlessRegistration registration = start(servers, "b");
         ConsulCatalog catalog =
-            ConsulCatalog.start(servers, CatalogConfig.DEFAULT.withServices("shop-b"))) {
+            ConsulCatalog.start(servers, CatalogConfig.builder().services("shop-b").build())) {
       register(registration, "b1");
       eventually(() -> !catalog.lookup("shop-b").isEmpty());
 

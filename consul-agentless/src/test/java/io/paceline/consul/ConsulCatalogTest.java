@@ -32,9 +32,10 @@ final class ConsulCatalogTest {
     server = new ScriptedServer(ScriptedServer.always(200, ONE, "X-Consul-Index: 5"));
     servers =
         ConsulServers.of(
-            ConsulConfig.of(server.address().toString())
-                .withTimeouts(SHORT)
-                .withBodyBytesMax(64 * 1024));
+            ConsulConfig.builder(server.address().toString())
+                .timeouts(SHORT)
+                .bodyBytesMax(64 * 1024)
+                .build());
     catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT);
   }
 
@@ -142,7 +143,7 @@ final class ConsulCatalogTest {
                         ? names
                         : ONE.replace("web", request.path().replaceAll(".*/|\\?.*", "")),
                     "X-Consul-Index: 5"));
-    CatalogConfig all = CatalogConfig.DEFAULT.withFollowAll(true);
+    CatalogConfig all = CatalogConfig.builder().followAll(true).build();
     try (ConsulCatalog everything = ConsulCatalog.start(servers, all)) {
       await()
           .atMost(Duration.ofSeconds(60))
@@ -161,7 +162,7 @@ final class ConsulCatalogTest {
 
   @Test
   void invented_names_do_not_push_out_what_is_in_use() throws Exception {
-    CatalogConfig small = CatalogConfig.DEFAULT.withFollowedMax(3);
+    CatalogConfig small = CatalogConfig.builder().followedMax(3).build();
     try (ConsulCatalog other = ConsulCatalog.start(servers, small)) {
       other.fetch("web").get(30, TimeUnit.SECONDS);
       for (int i = 0; i < 100; i++) {

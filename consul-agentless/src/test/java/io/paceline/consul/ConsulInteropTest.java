@@ -73,9 +73,10 @@ class ConsulInteropTest {
   }
 
   private RegistrationConfig config() {
-    return RegistrationConfig.of(member, "127.0.0.9")
-        .withExpectedProcesses(1)
-        .withSessionTtl(Duration.ofSeconds(2));
+    return RegistrationConfig.builder(member, "127.0.0.9")
+        .expectedProcesses(1)
+        .sessionTtl(Duration.ofSeconds(2))
+        .build();
   }
 
   private String node() {
@@ -155,7 +156,7 @@ class ConsulInteropTest {
 
   private PeerRecord peerRecord() throws ConsulException {
     PeerRecord record =
-        PeerRecord.read(servers, StewardConfig.of("dc1"), member, ReadConsistency.CONSISTENT);
+        PeerRecord.read(servers, ReaperConfig.of("dc1"), member, ReadConsistency.CONSISTENT);
     return Objects.requireNonNull(record);
   }
 
@@ -219,7 +220,7 @@ class ConsulInteropTest {
 
   @Test
   void interrupt_leaves_all_as_it_is_where_leaving_is_skipped() throws Exception {
-    RegistrationConfig skipping = config().withSkipLeaveOnInterrupt(true);
+    RegistrationConfig skipping = config().toBuilder().skipLeaveOnInterrupt(true).build();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, skipping)) {
       get(registration.register(service("a")));
       long before = consul.raftWrites();
@@ -269,7 +270,7 @@ class ConsulInteropTest {
 
   @Test
   void catalog_that_follows_all_shows_the_servers_own_service() throws Exception {
-    CatalogConfig all = CatalogConfig.DEFAULT.withFollowAll(true);
+    CatalogConfig all = CatalogConfig.builder().followAll(true).build();
     try (ConsulCatalog catalog = ConsulCatalog.start(servers, all)) {
       await().atMost(PATIENCE).until(() -> catalog.snapshot().services().size() > 0);
       ServiceView view = get(catalog.fetch("consul"));
@@ -283,7 +284,7 @@ class ConsulInteropTest {
   @Test
   void each_consistency_is_answered() throws Exception {
     for (ReadConsistency consistency : ReadConsistency.values()) {
-      CatalogConfig config = CatalogConfig.DEFAULT.withConsistency(consistency);
+      CatalogConfig config = CatalogConfig.builder().consistency(consistency).build();
       try (ConsulCatalog catalog = ConsulCatalog.start(servers, config)) {
         assertThat(get(catalog.fetch("consul")).entries()).as("%s", consistency).hasSize(1);
       }
@@ -327,11 +328,12 @@ class ConsulInteropTest {
   @Test
   void server_that_stops_answering_costs_nothing_that_was_known() throws Exception {
     ConsulConfig impatient =
-        ConsulConfig.of(consul.address().toString())
-            .withTimeouts(
+        ConsulConfig.builder(consul.address().toString())
+            .timeouts(
                 new ConsulConfig.Timeouts(
-                    Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(1)));
-    CatalogConfig config = CatalogConfig.DEFAULT.withMaxStale(Duration.ofSeconds(2));
+                    Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(1)))
+            .build();
+    CatalogConfig config = CatalogConfig.builder().maxStale(Duration.ofSeconds(2)).build();
     try (ConsulServers own = ConsulServers.of(impatient);
         ConsulCatalog catalog = ConsulCatalog.start(own, config)) {
       get(catalog.fetch("consul"));

@@ -119,9 +119,10 @@ final class ConsulLanInteropTest {
     GossipNode node = joined(config("lan-7"));
     int port = node.address().getPort();
     RegistrationConfig registered =
-        RegistrationConfig.of("lan-7", "127.0.0.1")
-            .withExpectedProcesses(1)
-            .withLanPoolNode(node.localMember().tags().getOrDefault("id", ""));
+        RegistrationConfig.builder("lan-7", "127.0.0.1")
+            .expectedProcesses(1)
+            .lanPoolNode(node.localMember().tags().getOrDefault("id", ""))
+            .build();
     try (ConsulServers servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
         AgentlessRegistration registration = AgentlessRegistration.start(servers, registered)) {
       registration

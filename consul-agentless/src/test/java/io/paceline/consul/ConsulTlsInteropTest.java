@@ -73,7 +73,8 @@ final class ConsulTlsInteropTest {
   }
 
   private static ConsulServers servers(String host, ConsulTls tls) throws IOException {
-    return ConsulServers.of(ConsulConfig.of("https://" + host + ":" + port).withTls(tls.context()));
+    return ConsulServers.of(
+        ConsulConfig.builder("https://" + host + ":" + port).tls(tls.context()).build());
   }
 
   private static ConsulException failure(String host, ConsulTls tls) throws IOException {
@@ -107,15 +108,17 @@ final class ConsulTlsInteropTest {
   @Test
   void name_that_all_servers_share_is_verified_in_place_of_their_addresses() throws Exception {
     ConsulConfig config =
-        ConsulConfig.of("https://127.0.0.2:" + port).withTls(withCertificate().context());
-    try (ConsulServers servers = ConsulServers.of(config.withTlsServerName("server.dc1.consul"))) {
+        ConsulConfig.builder("https://127.0.0.2:" + port).tls(withCertificate().context()).build();
+    try (ConsulServers servers =
+        ConsulServers.of(config.toBuilder().tlsServerName("server.dc1.consul").build())) {
       assertThat(servers.call(READ).body()).contains("srv1");
       new ServerDiscovery(servers).refresh();
       assertThat(servers.addresses())
           .as("what the catalog names is learnt")
           .contains(ConsulAddress.parse("https://127.0.0.1:" + port));
     }
-    try (ConsulServers servers = ConsulServers.of(config.withTlsServerName("server.dc2.consul"))) {
+    try (ConsulServers servers =
+        ConsulServers.of(config.toBuilder().tlsServerName("server.dc2.consul").build())) {
       ConsulException refused =
           catchThrowableOfType(ConsulException.class, () -> servers.call(READ));
       assertThat(refused).hasMessageContaining("server.dc2.consul");
@@ -132,7 +135,7 @@ final class ConsulTlsInteropTest {
   @Test
   void services_are_registered_and_read_over_tls() throws Exception {
     RegistrationConfig config =
-        RegistrationConfig.of("tls-1", "127.0.0.1").withExpectedProcesses(1);
+        RegistrationConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
     try (ConsulServers servers = servers("localhost", withCertificate());
         AgentlessRegistration registration = AgentlessRegistration.start(servers, config);
         ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {

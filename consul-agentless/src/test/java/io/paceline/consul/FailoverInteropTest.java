@@ -103,7 +103,7 @@ final class FailoverInteropTest {
   @Test
   void servers_killed_one_by_one_under_50_watches_leave_no_gap_and_lose_nothing() throws Exception {
     RegistrationConfig own =
-        RegistrationConfig.of("failover", "127.0.0.1").withExpectedProcesses(1);
+        RegistrationConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, own);
         ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {
       registerAll(registration, 1);

@@ -46,9 +46,10 @@ final class HttpTransportTest {
     server = new ScriptedServer(ScriptedServer.always(200, "\"10.0.0.1:8300\""));
     transport =
         new HttpTransport(
-            ConsulConfig.of(server.address().toString())
-                .withToken(ConsulToken.of(SECRET))
-                .withBodyBytesMax(64 * 1024));
+            ConsulConfig.builder(server.address().toString())
+                .token(ConsulToken.of(SECRET))
+                .bodyBytesMax(64 * 1024)
+                .build());
   }
 
   @AfterEach
@@ -94,7 +95,7 @@ final class HttpTransportTest {
     server.script(ScriptedServer.always(200, "x".repeat(100_000)));
     ConsulException tooLarge = failure(READ);
     assertThat(tooLarge.toString()).doesNotContain(SECRET);
-    assertThat(ConsulConfig.of("h").withToken(ConsulToken.of(SECRET)).toString())
+    assertThat(ConsulConfig.builder("h").token(ConsulToken.of(SECRET)).build().toString())
         .doesNotContain(SECRET);
     assertThatThrownBy(() -> ConsulToken.of(SECRET + "\r\nX-Evil: 1"))
         .isInstanceOf(IllegalArgumentException.class)

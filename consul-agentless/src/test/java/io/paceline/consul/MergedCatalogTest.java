@@ -47,7 +47,8 @@ final class MergedCatalogTest {
   @BeforeEach
   void start() throws Exception {
     server = new ScriptedServer(this::answer);
-    servers = ConsulServers.of(ConsulConfig.of(server.address().toString()).withTimeouts(SHORT));
+    servers =
+        ConsulServers.of(ConsulConfig.builder(server.address().toString()).timeouts(SHORT).build());
     node = GossipNode.start(GossipConfig.local("ext").bind("127.0.0.1", 0).build());
     for (String service : List.of("db", "web", "only-gossip")) {
       node.services().register(ServiceInstance.builder(service).port(666).build()).get();
@@ -111,7 +112,7 @@ final class MergedCatalogTest {
           public void write(Set<String> names) {}
         };
     ConsulCatalog catalog =
-        ConsulCatalog.start(servers, CatalogConfig.DEFAULT.withFollowAll(true), store);
+        ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build(), store);
     consul = catalog;
     merged = MergedCatalog.start(node, catalog, SharedServices.of(List.of(shared)), "");
   }

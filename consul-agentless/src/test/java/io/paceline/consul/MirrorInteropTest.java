@@ -38,32 +38,33 @@ final class MirrorInteropTest {
     final AgentlessRegistration registration;
     final ConsulCatalog catalog;
     final CatalogMirror mirror;
-    final HealthSteward steward;
+    final DeadPeerReaper reaper;
 
     Member(String name) throws IOException {
-      node = member(GossipConfig.local(name).tag(HealthSteward.ACCESS_TAG, "dc1"));
+      node = member(GossipConfig.local(name).tag(DeadPeerReaper.ACCESS_TAG, "dc1"));
       RegistrationConfig own =
-          RegistrationConfig.of(name, "127.0.0.1")
-              .withCluster("blue")
-              .withSessionTtl(Duration.ofSeconds(10))
-              .withExpectedProcesses(1);
+          RegistrationConfig.builder(name, "127.0.0.1")
+              .cluster("blue")
+              .sessionTtl(Duration.ofSeconds(10))
+              .expectedProcesses(1)
+              .build();
       registration = AgentlessRegistration.start(servers, own);
-      catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT.withFollowAll(true));
+      catalog = ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build());
       mirror =
           CatalogMirror.start(
               node,
               registration,
               catalog,
-              MirrorConfig.of("dc1").withCluster("blue").withShared(SHARED));
-      StewardConfig house = StewardConfig.of("dc1").withCluster("blue");
-      steward = HealthSteward.start(servers, house, name, node.members());
-      ServiceCatalog.Subscription unused = node.listen(steward, ForkJoinPool.commonPool());
+              MirrorConfig.builder("dc1").cluster("blue").shared(SHARED).build());
+      ReaperConfig house = ReaperConfig.builder("dc1").cluster("blue").build();
+      reaper = DeadPeerReaper.start(servers, house, name, node.members());
+      ServiceCatalog.Subscription unused = node.listen(reaper, ForkJoinPool.commonPool());
     }
 
     /** As if killed: nobody is told anything. */
     @Override
     public void close() {
-      steward.close();
+      reaper.close();
       mirror.close();
       registration.close();
       catalog.close();
@@ -197,7 +198,7 @@ final class MirrorInteropTest {
         .isEqualTo(left.node.name());
     // and in Consul, by the survivor, long before the dead one's session ends
     awaitTrue(() -> inConsul("web").contains("127.0.0.1:80"));
-    awaitTrue(() -> left.steward.counts().turnedCritical() == 1);
+    awaitTrue(() -> left.reaper.counts().turnedCritical() == 1);
   }
 
   private interface Condition {

@@ -34,9 +34,9 @@ final class MirrorPlanTest {
 
   private static MirrorPlan plan(String... shared) throws Exception {
     return new MirrorPlan(
-        MirrorConfig.of("dc1").withShared(SharedServices.of(List.of(shared))),
+        MirrorConfig.builder("dc1").shared(SharedServices.of(List.of(shared))).build(),
         "a",
-        List.of(member("a", Map.of(HealthSteward.ACCESS_TAG, "dc1")), member("b", Map.of())));
+        List.of(member("a", Map.of(DeadPeerReaper.ACCESS_TAG, "dc1")), member("b", Map.of())));
   }
 
   private static CatalogSnapshot catalog(NodeEntry node, String... services) {

@@ -83,7 +83,7 @@ final class PacingTest {
 
   @Test
   void many_watches_that_break_within_a_second_come_back_over_5_s() {
-    BrokenTogether together = new BrokenTogether(new SplittableRandom(2));
+    ReconnectJitter together = new ReconnectJitter(new SplittableRandom(2));
     List<Long> waits = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       waits.add(together.onBroken(T0 + i));

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 /** A registration against a server in memory, in virtual time. */
 final class RegistrationLoopTest {
   private static final RegistrationConfig CONFIG =
-      RegistrationConfig.of("web-1", "10.0.0.1").withExpectedProcesses(1);
-  private static final RegistrationConfig POOLED = CONFIG.withLanPoolNode("7");
+      RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build();
+  private static final RegistrationConfig POOLED = CONFIG.toBuilder().lanPoolNode("7").build();
   private static final String NODE = "paceline-web-1";
   private static final String LIVENESS = "web-1:liveness";
 
@@ -345,7 +345,7 @@ final class RegistrationLoopTest {
     PriorityQueue<long[]> due = new PriorityQueue<>((a, b) -> Long.signum(a[0] - b[0]));
     for (int i = 0; i < 1000; i++) {
       RegistrationConfig config =
-          RegistrationConfig.of("p" + i, "10.0.0.1").withExpectedProcesses(1000);
+          RegistrationConfig.builder("p" + i, "10.0.0.1").expectedProcesses(1000).build();
       RegistrationLoop process = new RegistrationLoop(consul.servers(i), config, clock.getAsLong());
       process.want(Map.of("a", ServiceInstance.builder("web").id("a").node("n").build()));
       loops.add(process);

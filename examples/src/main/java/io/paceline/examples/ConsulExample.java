@@ -5,9 +5,9 @@ import io.paceline.consul.CatalogConfig;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
-import io.paceline.consul.HealthSteward;
+import io.paceline.consul.DeadPeerReaper;
+import io.paceline.consul.ReaperConfig;
 import io.paceline.consul.RegistrationConfig;
-import io.paceline.consul.StewardConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceInstance;
@@ -35,12 +35,12 @@ public final class ConsulExample {
 
   private static void keepHouse(ConsulServers servers) throws Exception {
     Executor executor = Executors.newSingleThreadExecutor();
-    // region steward
+    // region reaper
     GossipNode node =
-        GossipNode.start(GossipConfig.lan("web-1").tag(HealthSteward.ACCESS_TAG, "dc1").build());
-    HealthSteward steward =
-        HealthSteward.start(servers, StewardConfig.of("dc1"), node.name(), node.members());
-    node.listen(steward, executor);
+        GossipNode.start(GossipConfig.lan("web-1").tag(DeadPeerReaper.ACCESS_TAG, "dc1").build());
+    DeadPeerReaper reaper =
+        DeadPeerReaper.start(servers, ReaperConfig.of("dc1"), node.name(), node.members());
+    node.listen(reaper, executor);
     // endregion
     joinPool(servers);
   }
@@ -51,8 +51,9 @@ public final class ConsulExample {
     AgentlessRegistration onItsOwnNode =
         AgentlessRegistration.start(
             servers,
-            RegistrationConfig.of(pooled.name(), pooled.address().getHostString())
-                .withLanPoolNode(pooled.localMember().tags().getOrDefault("id", "")));
+            RegistrationConfig.builder(pooled.name(), pooled.address().getHostString())
+                .lanPoolNode(pooled.localMember().tags().getOrDefault("id", ""))
+                .build());
     // endregion
     onItsOwnNode.register(ServiceInstance.builder("web").port(8080).build());
   }

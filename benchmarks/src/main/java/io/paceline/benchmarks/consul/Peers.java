@@ -3,9 +3,9 @@ package io.paceline.benchmarks.consul;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
-import io.paceline.consul.HealthSteward;
+import io.paceline.consul.DeadPeerReaper;
+import io.paceline.consul.ReaperConfig;
 import io.paceline.consul.RegistrationConfig;
-import io.paceline.consul.StewardConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceInstance;
@@ -63,7 +63,7 @@ public final class Peers {
   private GossipNode member(String name, boolean access, List<String> seed) throws IOException {
     GossipConfig.Builder config = GossipConfig.lan(name).bind("127.0.0.1", 0);
     if (access) {
-      config.tag(HealthSteward.ACCESS_TAG, "dc1");
+      config.tag(DeadPeerReaper.ACCESS_TAG, "dc1");
     }
     GossipNode node = GossipNode.start(config.seeds(seed.toArray(String[]::new)).build());
     if (access) {
@@ -78,8 +78,8 @@ public final class Peers {
         AgentlessRegistration.start(own, RegistrationConfig.of(node.name(), "127.0.0.1"));
     registered.add(
         registration.register(ServiceInstance.builder("web").id(node.name()).port(80).build()));
-    HealthSteward steward =
-        HealthSteward.start(own, StewardConfig.of("dc1"), node.name(), node.members());
-    var unused = node.listen(steward, ForkJoinPool.commonPool());
+    DeadPeerReaper reaper =
+        DeadPeerReaper.start(own, ReaperConfig.of("dc1"), node.name(), node.members());
+    var unused = node.listen(reaper, ForkJoinPool.commonPool());
   }
 }

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.consul.HealthSteward;
+import io.paceline.consul.DeadPeerReaper;
 import io.paceline.dns.mdns.MdnsConfig;
 import io.paceline.gossip.Cidr;
 import io.paceline.gossip.GossipConfig;
@@ -70,7 +70,7 @@ public record AgentConfig(
           "tag dc=" + tagged + " contradicts the datacenter (" + datacenter + ")");
     }
     if (consul.map(ConsulSettings::register).orElse(false)) {
-      withDatacenter.put(HealthSteward.ACCESS_TAG, datacenter);
+      withDatacenter.put(DeadPeerReaper.ACCESS_TAG, datacenter);
     }
     tags = Collections.unmodifiableMap(withDatacenter);
   }

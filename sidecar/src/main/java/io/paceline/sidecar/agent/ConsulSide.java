@@ -4,14 +4,14 @@ import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.CatalogMirror;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
-import io.paceline.consul.HealthSteward;
+import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.MergedCatalog;
 import io.paceline.consul.MirrorConfig;
+import io.paceline.consul.ReaperConfig;
 import io.paceline.consul.RegistrationConfig;
 import io.paceline.consul.ServerDiscovery;
 import io.paceline.consul.ServiceNameStore;
 import io.paceline.consul.SharedServices;
-import io.paceline.consul.StewardConfig;
 import io.paceline.gossip.Figure;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceCatalog;
@@ -41,7 +41,7 @@ final class ConsulSide implements AutoCloseable {
 
   private @Nullable ConsulCatalog catalog;
   private @Nullable AgentlessRegistration registration;
-  private @Nullable HealthSteward steward;
+  private @Nullable DeadPeerReaper reaper;
   private @Nullable CatalogMirror mirror;
   private ServiceCatalog shown;
 
@@ -78,7 +78,9 @@ final class ConsulSide implements AutoCloseable {
             .<ServiceNameStore>map(data -> new StoredNames(data.resolve("consul-services")))
             .orElse(ServiceNameStore.NONE);
     ConsulCatalog started =
-        parts.add(ConsulCatalog.start(servers, settings.reads().withFollowAll(true), names));
+        parts.add(
+            ConsulCatalog.start(
+                servers, settings.reads().toBuilder().followAll(true).build(), names));
     catalog = started;
     switch (settings.source()) {
       case GOSSIP -> {}
@@ -90,19 +92,20 @@ final class ConsulSide implements AutoCloseable {
   }
 
   private void register() {
-    RegistrationConfig own =
-        RegistrationConfig.of(node.name(), node.address().getAddress().getHostAddress())
-            .withCluster(config.cluster());
+    RegistrationConfig.Builder own =
+        RegistrationConfig.builder(node.name(), node.address().getAddress().getHostAddress())
+            .cluster(config.cluster());
     String poolId = node.localMember().tags().get("id");
     if (config.consulLan() && poolId != null) {
-      own = own.withLanPoolNode(poolId);
+      own.lanPoolNode(poolId);
     }
-    AgentlessRegistration started = parts.add(AgentlessRegistration.start(servers, own));
+    AgentlessRegistration started = parts.add(AgentlessRegistration.start(servers, own.build()));
     registration = started;
     MirrorConfig carried =
-        MirrorConfig.of(config.datacenter())
-            .withCluster(config.cluster())
-            .withShared(settings.mirror() ? settings.shared() : SharedServices.NONE);
+        MirrorConfig.builder(config.datacenter())
+            .cluster(config.cluster())
+            .shared(settings.mirror() ? settings.shared() : SharedServices.NONE)
+            .build();
     if (settings.mirror() && settings.shared().isEmpty()) {
       log.warn("--consul-mirror has no effect: --consul-merge names no service");
     }
@@ -118,10 +121,11 @@ final class ConsulSide implements AutoCloseable {
   }
 
   private void keepHouse() {
-    StewardConfig peers = StewardConfig.of(config.datacenter()).withCluster(config.cluster());
-    HealthSteward started =
-        parts.add(HealthSteward.start(servers, peers, node.name(), node.members()));
-    steward = started;
+    ReaperConfig peers =
+        ReaperConfig.builder(config.datacenter()).cluster(config.cluster()).build();
+    DeadPeerReaper started =
+        parts.add(DeadPeerReaper.start(servers, peers, node.name(), node.members()));
+    reaper = started;
     parts.add(node.listen(started, ForkJoinPool.commonPool()));
   }
 
@@ -144,9 +148,9 @@ final class ConsulSide implements AutoCloseable {
       long seconds = read.staleness().toSeconds();
       figures.add(figure("staleness.seconds", Map.of(), Figure.Kind.GAUGE, seconds));
     }
-    HealthSteward keeping = steward;
+    DeadPeerReaper keeping = reaper;
     if (keeping != null) {
-      HealthSteward.Counts done = keeping.counts();
+      DeadPeerReaper.Counts done = keeping.counts();
       figures.add(peers("turned_critical", done.turnedCritical()));
       figures.add(peers("removed", done.removed()));
     }

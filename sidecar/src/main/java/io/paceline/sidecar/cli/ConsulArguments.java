@@ -92,23 +92,21 @@ final class ConsulArguments {
         addresses.stream()
             .map(address -> address.contains("://") || !tls ? address : "https://" + address)
             .toArray(String[]::new);
-    ConsulConfig config = config(servers).withToken(token());
-    if (tls && config.servers().stream().noneMatch(ConsulAddress::tls)) {
+    ConsulConfig.Builder config = config(servers).token(token());
+    if (tls && config.build().servers().stream().noneMatch(ConsulAddress::tls)) {
       throw new IllegalArgumentException("TLS is asked for, but every --consul is http://");
     }
-    if (serverName.isPresent()) {
-      config = config.withTlsServerName(serverName.get());
-    }
+    serverName.ifPresent(config::tlsServerName);
     try {
-      return files.isPresent() ? config.withTls(files.get().context()) : config;
+      return (files.isPresent() ? config.tls(files.get().context()) : config).build();
     } catch (IOException e) {
       throw new IllegalArgumentException("Consul's TLS files: " + reason(e), e);
     }
   }
 
-  private static ConsulConfig config(String... servers) {
+  private static ConsulConfig.Builder config(String... servers) {
     try {
-      return ConsulConfig.of(servers);
+      return ConsulConfig.builder(servers);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--consul: " + e.getMessage(), e);
     }
@@ -163,10 +161,11 @@ final class ConsulArguments {
             .value(AgentOption.CONSUL_MAX_STALE)
             .map(text -> TimeValue.parse(AgentOption.CONSUL_MAX_STALE.flag(), text))
             .orElse(CatalogConfig.DEFAULT.maxStale());
-    return CatalogConfig.DEFAULT
-        .withConsistency(consistency(consistency))
-        .withMaxStale(maxStale)
-        .withFollowedMax(SERVICES_MAX);
+    return CatalogConfig.builder()
+        .consistency(consistency(consistency))
+        .maxStale(maxStale)
+        .followedMax(SERVICES_MAX)
+        .build();
   }
 
   private static ReadConsistency consistency(String text) {

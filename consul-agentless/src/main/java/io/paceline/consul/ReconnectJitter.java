@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
  * Notices that many watches broke at the same moment, as they do when a server restarts, and
  * spreads their return over 5 s. Safe for use by many threads.
  */
-final class BrokenTogether {
+final class ReconnectJitter {
   private static final int MANY = 10;
   private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long SPREAD_NANOS = Duration.ofSeconds(5).toNanos();
@@ -16,7 +16,7 @@ final class BrokenTogether {
   private long windowStart;
   private int broken;
 
-  BrokenTogether(RandomGenerator random) {
+  ReconnectJitter(RandomGenerator random) {
     this.random = random;
   }
 

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
  * Doubts the messenger when too many die at once: then it is more likely that this member is cut
  * off than that the others are dead. Not safe for use by many threads.
  */
-final class SafetyValve {
+final class MassFailureGuard {
   private static final long WINDOW_NANOS = Duration.ofSeconds(60).toNanos();
   private static final int DEATHS_MIN = 2;
   private static final int DEATHS_PERCENT = 30;

@@ -18,18 +18,18 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
-/** Ten members and their stewards against a server in memory, in virtual time. */
-final class StewardLoopTest {
+/** Ten members and their reapers against a server in memory, in virtual time. */
+final class ReaperLoopTest {
   private static final int MEMBERS = 10;
-  private static final StewardConfig CONFIG = StewardConfig.of("dc1");
+  private static final ReaperConfig CONFIG = ReaperConfig.of("dc1");
 
   private final VirtualClock clock = new VirtualClock();
   private final FakeConsul consul = new FakeConsul(clock);
   private final Map<String, RegistrationLoop> registrations = new LinkedHashMap<>();
-  private final Map<String, StewardLoop> stewards = new LinkedHashMap<>();
+  private final Map<String, ReaperLoop> reapers = new LinkedHashMap<>();
   private final List<String> silent = new ArrayList<>();
 
-  StewardLoopTest() {
+  ReaperLoopTest() {
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
       members.add(member("m" + i, MemberStatus.ALIVE));
@@ -39,13 +39,13 @@ final class StewardLoopTest {
       RegistrationLoop registration =
           new RegistrationLoop(
               consul.servers(name.hashCode()),
-              RegistrationConfig.of(name, "10.0.0.1").withExpectedProcesses(1),
+              RegistrationConfig.builder(name, "10.0.0.1").expectedProcesses(1).build(),
               clock.getAsLong());
       registration.want(Map.of("a", ServiceInstance.builder("web").id("a").node("n").build()));
       registrations.put(name, registration);
-      stewards.put(
+      reapers.put(
           name,
-          new StewardLoop(
+          new ReaperLoop(
               consul.servers(name.hashCode()), CONFIG, name, members, clock.getAsLong()));
     }
     run(Duration.ofSeconds(2));
@@ -55,7 +55,7 @@ final class StewardLoopTest {
     return new Member(
         name,
         new PeerAddress(InetAddress.getLoopbackAddress(), 7946),
-        Map.of(HealthSteward.ACCESS_TAG, "dc1"),
+        Map.of(DeadPeerReaper.ACCESS_TAG, "dc1"),
         status,
         false,
         Versions.SERF,
@@ -67,7 +67,7 @@ final class StewardLoopTest {
     for (long steps = time.toMillis() / 200; steps > 0; steps--) {
       clock.advance(Duration.ofMillis(200));
       registrations.forEach((name, loop) -> tick(name, loop::tick));
-      stewards.forEach((name, loop) -> tick(name, loop::tick));
+      reapers.forEach((name, loop) -> tick(name, loop::tick));
     }
   }
 
@@ -78,10 +78,10 @@ final class StewardLoopTest {
   }
 
   private void tell(MembershipEvent event) {
-    stewards.forEach(
-        (name, steward) -> {
+    reapers.forEach(
+        (name, reaper) -> {
           if (!silent.contains(name) && !name.equals(event.member().name())) {
-            steward.onEvent(clock.getAsLong(), event);
+            reaper.onEvent(clock.getAsLong(), event);
           }
         });
   }
@@ -108,7 +108,7 @@ final class StewardLoopTest {
   }
 
   private int marked() {
-    return stewards.values().stream().mapToInt(StewardLoop::marked).sum();
+    return reapers.values().stream().mapToInt(ReaperLoop::marked).sum();
   }
 
   @Test
@@ -135,12 +135,12 @@ final class StewardLoopTest {
   @Test
   void member_that_registered_again_meanwhile_is_left_alone() throws ConsulException {
     declareDead("m3");
-    stewards.forEach((name, steward) -> steward.tick(clock.getAsLong()));
+    reapers.forEach((name, reaper) -> reaper.tick(clock.getAsLong()));
     consul.put("catalog/deregister", "{\"Node\":\"paceline-m3\"}");
     RegistrationLoop back =
         new RegistrationLoop(
             consul.servers(99),
-            RegistrationConfig.of("m3", "10.0.0.1").withExpectedProcesses(1),
+            RegistrationConfig.builder("m3", "10.0.0.1").expectedProcesses(1).build(),
             clock.getAsLong());
     back.tick(clock.getAsLong());
     clock.advance(Duration.ofMillis(20));
@@ -211,7 +211,7 @@ final class StewardLoopTest {
     assertThat(consul.hasNode("paceline-m3")).isTrue();
     run(Duration.ofMinutes(12));
     assertThat(consul.hasNode("paceline-m3")).isFalse();
-    assertThat(stewards.values().stream().mapToInt(StewardLoop::removed).sum()).isEqualTo(1);
+    assertThat(reapers.values().stream().mapToInt(ReaperLoop::removed).sum()).isEqualTo(1);
     assertThat(consul.hasNode("paceline-m4")).isTrue();
   }
 

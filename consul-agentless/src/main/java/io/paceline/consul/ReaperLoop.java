@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a steward does and when. Time is a parameter, requests block, one thread owns it.
+ * What a reaper does and when. Time is a parameter, requests block, one thread owns it.
  *
  * <p>Each death is a case with three steps. The record is read at once, to remember the incarnation
  * of the registration that is to be turned critical: a member that comes back registers under a
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * <p>A member that was declared dead and came back twice within 5 minutes has a bad connection to
  * its peers, or crashes again and again: for 10 minutes its session alone decides.
  */
-final class StewardLoop {
-  private static final Logger log = LoggerFactory.getLogger(StewardLoop.class);
+final class ReaperLoop {
+  private static final Logger log = LoggerFactory.getLogger(ReaperLoop.class);
 
   private static final int RANKS = 5;
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -69,9 +69,9 @@ final class StewardLoop {
   private record Returns(int count, long since) {}
 
   private final ConsulServers servers;
-  private final StewardConfig config;
+  private final ReaperConfig config;
   private final String self;
-  private final SafetyValve valve = new SafetyValve();
+  private final MassFailureGuard guard = new MassFailureGuard();
   private final TokenBucket marks;
   private final TokenBucket removals;
 
@@ -81,9 +81,9 @@ final class StewardLoop {
   private int marked;
   private int removed;
 
-  StewardLoop(
+  ReaperLoop(
       ConsulServers servers,
-      StewardConfig config,
+      ReaperConfig config,
       String self,
       List<Member> members,
       long nowNanos) {
@@ -122,7 +122,7 @@ final class StewardLoop {
   }
 
   private void onDeath(long now, String member) {
-    valve.onDeath(now);
+    guard.onDeath(now);
     int rank = RendezvousRank.of(self, member, candidates(member));
     if (rank >= RANKS || member.equals(self) || isMuted(now, member)) {
       return;
@@ -150,7 +150,7 @@ final class StewardLoop {
   private List<String> candidates(String dead) {
     List<String> candidates = new ArrayList<>();
     for (Member member : members.values()) {
-      boolean access = config.datacenter().equals(member.tags().get(HealthSteward.ACCESS_TAG));
+      boolean access = config.datacenter().equals(member.tags().get(DeadPeerReaper.ACCESS_TAG));
       if (member.status().isUp() && access && !member.name().equals(dead)) {
         candidates.add(member.name());
       }
@@ -189,10 +189,10 @@ final class StewardLoop {
     }
   }
 
-  /** Whether this step has to wait, for the valve or for the rate. */
+  /** Whether this step has to wait, for the guard or for the rate. */
   private boolean isHeld(long now, Case open) {
     int alive = (int) members.values().stream().filter(m -> m.status().isUp()).count();
-    if (valve.isShut(now, alive)) {
+    if (guard.isShut(now, alive)) {
       log.info("too many members died at once: {} is left to its session for now", open.member);
       open.at = now + 10 * SECOND;
       return true;

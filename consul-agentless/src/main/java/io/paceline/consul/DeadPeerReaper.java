@@ -16,21 +16,21 @@ import org.slf4j.LoggerFactory;
  * before its session ends, and remove its node later. It never makes anybody healthy: only the
  * member itself does that.
  *
- * <p>Hand it the news by {@code node.listen(steward, executor)}. Safe for use by many threads; one
+ * <p>Hand it the news by {@code node.listen(reaper, executor)}. Safe for use by many threads; one
  * thread of its own does the work.
  */
-public final class HealthSteward implements MembershipListener, AutoCloseable {
+public final class DeadPeerReaper implements MembershipListener, AutoCloseable {
   /** Tag by which a member says which Consul datacenter it can write to. */
   public static final String ACCESS_TAG = "pl_c";
 
-  private static final Logger log = LoggerFactory.getLogger(HealthSteward.class);
+  private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
 
   /** News beyond this are dropped; the session ends without us. */
   private static final int NEWS_MAX = 100_000;
 
   private final ConsulServers servers;
-  private final StewardLoop loop;
-  private final Thread thread = Threads.daemon("paceline-consul-steward", this::run);
+  private final ReaperLoop loop;
+  private final Thread thread = Threads.daemon("paceline-consul-reaper", this::run);
 
   // guarded by this
   private final Queue<MembershipEvent> news = new ArrayDeque<>();
@@ -45,10 +45,10 @@ public final class HealthSteward implements MembershipListener, AutoCloseable {
    */
   public record Counts(int turnedCritical, int removed) {}
 
-  private HealthSteward(
-      ConsulServers servers, StewardConfig config, String self, List<Member> members) {
+  private DeadPeerReaper(
+      ConsulServers servers, ReaperConfig config, String self, List<Member> members) {
     this.servers = servers;
-    this.loop = new StewardLoop(servers, config, self, members, servers.nanoTime());
+    this.loop = new ReaperLoop(servers, config, self, members, servers.nanoTime());
   }
 
   /**
@@ -57,11 +57,11 @@ public final class HealthSteward implements MembershipListener, AutoCloseable {
    * @param self the local member's name
    * @param members all members at the moment; later ones come as news
    */
-  public static HealthSteward start(
-      ConsulServers servers, StewardConfig config, String self, List<Member> members) {
-    HealthSteward steward = new HealthSteward(servers, config, self, members);
-    steward.thread.start();
-    return steward;
+  public static DeadPeerReaper start(
+      ConsulServers servers, ReaperConfig config, String self, List<Member> members) {
+    DeadPeerReaper reaper = new DeadPeerReaper(servers, config, self, members);
+    reaper.thread.start();
+    return reaper;
   }
 
   @Override
@@ -84,7 +84,7 @@ public final class HealthSteward implements MembershipListener, AutoCloseable {
         next = loop.tick(servers.nanoTime());
       }
     } catch (RuntimeException | Error e) {
-      log.error("the steward ended: a bug", e);
+      log.error("the reaper ended: a bug", e);
       throw e;
     }
   }
@@ -105,7 +105,7 @@ public final class HealthSteward implements MembershipListener, AutoCloseable {
     return !closed;
   }
 
-  /** Ends; dead peers are left to their sessions and to the other stewards. */
+  /** Ends; dead peers are left to their sessions and to the other reapers. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -1,0 +1,50 @@
+package io.paceline.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.testing.ConsulProcess;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Finds servers that are not configured. */
+final class ServerDiscoveryInteropTest {
+  private static ConsulProcess consul;
+
+  @BeforeAll
+  static void start() throws IOException {
+    consul = ConsulProcess.startDev();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (consul != null) {
+      consul.close();
+    }
+  }
+
+  @Test
+  void servers_that_a_name_or_the_catalog_names_are_learnt_if_they_answer() throws Exception {
+    String port = consul.http().split(":")[1];
+    // The catalog lists 127.0.0.1. "localhost" may also resolve to ::1, where no server listens.
+    for (String configured : new String[] {"127.0.0.2:", "localhost:"}) {
+      try (ConsulServers found = ConsulServers.of(ConsulConfig.of(configured + port))) {
+        new ServerDiscovery(found).refresh();
+        assertThat(found.addresses())
+            .extracting(ConsulAddress::toString)
+            .containsExactlyInAnyOrder("http://" + configured + port, "http://127.0.0.1:" + port);
+      }
+    }
+  }
+
+  @Test
+  void server_that_answers_http_elsewhere_is_not_learnt() throws Exception {
+    try (ScriptedServer proxy =
+            new ScriptedServer(ScriptedServer.always(200, "[{\"Address\":\"127.0.0.9\"}]"));
+        ConsulServers found = ConsulServers.of(ConsulConfig.of(proxy.address().toString()))) {
+      new ServerDiscovery(found).refresh();
+      assertThat(found.addresses()).containsExactly(proxy.address());
+    }
+  }
+}
