@@ -10,6 +10,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.unix.UnixChannelOption;
+import io.paceline.service.ListenException;
+import io.paceline.service.Transport;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -71,19 +73,19 @@ final class Listeners {
    * about, with which UDP would silently share the queries.
    */
   private void openAll(InetSocketAddress wanted, List<Channel> opened) throws IOException {
-    Channel tcp = bind(tcp(), wanted, "TCP");
+    Channel tcp = bind(tcp(), wanted, Transport.TCP);
     opened.add(tcp);
     int port = ((InetSocketAddress) tcp.localAddress()).getPort();
     InetSocketAddress address = new InetSocketAddress(wanted.getAddress(), port);
     if (wanted.getAddress().isAnyLocalAddress()) {
       var sockets =
           new WildcardSockets(loops.get(0), each -> bindUdp(new InetSocketAddress(each, port)));
-      opened.add(bind(wildcard(sockets, address.getAddress()), address, "UDP"));
+      opened.add(bind(wildcard(sockets, address.getAddress()), address, Transport.UDP));
       sockets.open();
       return;
     }
     for (AnsweringLoop loop : udpLoops()) {
-      opened.add(bind(udp(loop, address.getAddress()), address, "UDP"));
+      opened.add(bind(udp(loop, address.getAddress()), address, Transport.UDP));
     }
   }
 
@@ -150,22 +152,12 @@ final class Listeners {
         .handler(handler);
   }
 
-  private static Channel bind(Bootstrap bootstrap, InetSocketAddress address, String what)
+  private static Channel bind(Bootstrap bootstrap, InetSocketAddress address, Transport transport)
       throws BindException {
     ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
     if (bound.isSuccess()) {
       return bound.channel();
     }
-    String where = address.getAddress().getHostAddress() + " port " + address.getPort();
-    BindException failure =
-        new BindException(
-            "Cannot listen for DNS on "
-                + where
-                + " by "
-                + what
-                + ": "
-                + bound.cause().getMessage());
-    failure.initCause(bound.cause());
-    throw failure;
+    throw new ListenException(ListenException.Protocol.DNS, transport, address, bound.cause());
   }
 }

@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
  * Owned by one event loop. It stands in for Netty's own acceptor, which only works with a group of
  * loops; such a group's shutdown starts a global thread that outlives the server.
  */
+@ChannelHandler.Sharable // each attempt to find a free port adds it to a new socket
 final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(TcpAcceptor.class);
 

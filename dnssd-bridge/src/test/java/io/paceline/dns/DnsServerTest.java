@@ -286,7 +286,7 @@ class DnsServerTest {
       DnsConfig same = DnsConfig.builder().bind(first.address()).build();
       assertThatThrownBy(() -> DnsServer.start(same, new FixedCatalog(), transport))
           .isInstanceOf(BindException.class)
-          .hasMessageContaining("127.0.0.1 port " + first.address().getPort());
+          .hasMessageContaining("DNS on 127.0.0.1:" + first.address().getPort());
     }
   }
 

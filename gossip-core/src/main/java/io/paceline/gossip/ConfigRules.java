@@ -109,10 +109,10 @@ final class ConfigRules {
           "gossip on "
               + bind.getAddress().getHostAddress()
               + (hasKeys ? " that is not verified in both directions" : " without a key")
-              + " can be read or joined by anybody who reaches it:"
+              + " can be read or joined by any host that reaches it:"
               + (hasKeys
-                  ? " verify both, or say allowUnencrypted"
-                  : " set a key, or say allowUnencrypted"));
+                  ? " verify both, or set allowUnencrypted"
+                  : " set a key, or set allowUnencrypted"));
     }
   }
 
@@ -132,8 +132,8 @@ final class ConfigRules {
                 + seed
                 + " is on another host, but the node is bound to "
                 + bound.getHostAddress()
-                + ", which reaches this host only: bind to an address of this host,"
-                + " such as .bind(\"0.0.0.0\", 7946) in Java or --bind 0.0.0.0 for an agent");
+                + ", which reaches this host only: add .bind(\"0.0.0.0\", 7946).key(clusterKey)"
+                + " in Java, or --bind 0.0.0.0 --key-file FILE for an agent");
       }
     }
   }

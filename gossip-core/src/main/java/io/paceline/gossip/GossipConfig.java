@@ -1,6 +1,7 @@
 package io.paceline.gossip;
 
 import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.service.Bytes;
 import io.paceline.service.HostAndPort;
 import io.paceline.service.OrderedMap;
@@ -259,6 +260,16 @@ public record GossipConfig(
     public Builder keys(List<Bytes> value) {
       keys = value;
       return this;
+    }
+
+    /**
+     * The {@link #keys} as {@code paceline keygen} writes them: one key in base64, or Serf's
+     * keyring, a JSON array of such keys.
+     *
+     * @throws IllegalArgumentException if the text is neither; the message does not quote it
+     */
+    public Builder keyring(String text) {
+      return keys(KeyringFile.parse(text).keys());
     }
 
     /** Default: true. Off only while a plain cluster is being encrypted: see {@link Security}. */

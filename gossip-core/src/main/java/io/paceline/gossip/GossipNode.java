@@ -50,10 +50,12 @@ public final class GossipNode implements AutoCloseable {
   private final NodeQueries queries;
   private final ClusterKeyring keyring;
   private final AddressMonitor addresses;
+  private final List<Command.LastPeer> lastPeers;
 
   private GossipNode(GossipConfig config, NodeMemory memory) throws IOException {
     this.config = config;
     this.memory = memory;
+    this.lastPeers = memory.lastPeers(); // before the first state replaces them
     this.events = new NodeEvents(memory, config.seeds().isEmpty(), this::onNameLost);
     Optional<StoredKeys> keys = memory.keys(config.security().keys());
     this.driver = NettyDriver.bind(settings(config, keys.map(StoredKeys::ring)), events);
@@ -101,13 +103,8 @@ public final class GossipNode implements AutoCloseable {
             .withLastEpoch(memory.lastEpoch());
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
-    List<Command.LastPeer> lastPeers = memory.lastPeers(); // before the first state may be kept
     driver.start((out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out));
     catalog.restore(memory.lastRegistrations()).join(); // before anything else can be asked
-    if (!config.seeds().isEmpty()) {
-      join(config.seeds(), new CompletableFuture<>());
-    }
-    driver.command(new Command.Rejoin(lastPeers), () -> null);
   }
 
   /**
@@ -119,6 +116,16 @@ public final class GossipNode implements AutoCloseable {
    * @throws IOException if the node cannot listen or its data directory cannot be used
    */
   public static GossipNode start(GossipConfig config) throws IOException {
+    GossipNode node = bind(config);
+    node.startGossip();
+    return node;
+  }
+
+  /**
+   * Like {@link #start}, with the same errors, but peers see nothing of the node until {@link
+   * #startGossip}. In between, a process can start other servers that may fail.
+   */
+  public static GossipNode bind(GossipConfig config) throws IOException {
     ConfigRules.requireReachableSeeds(config);
     NodeMemory memory = NodeMemory.open(config.name(), config.dataDirectory());
     try {
@@ -127,6 +134,15 @@ public final class GossipNode implements AutoCloseable {
       memory.close();
       throw e;
     }
+  }
+
+  /** Starts to respond to peers and joins in the background. Call it once, after {@link #bind}. */
+  public void startGossip() {
+    driver.receive();
+    if (!config.seeds().isEmpty()) {
+      join(config.seeds(), new CompletableFuture<>());
+    }
+    driver.command(new Command.Rejoin(lastPeers), () -> null);
   }
 
   /** The local member's name. */

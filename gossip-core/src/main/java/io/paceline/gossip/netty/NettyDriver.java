@@ -117,8 +117,8 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Starts an engine and reads from the sockets. The engine's first state is published when this
-   * returns.
+   * Starts an engine, which gets no input from peers until {@link #receive}. The engine's first
+   * state is published when this returns.
    *
    * @param factory makes the engine, which from then on belongs to this driver
    */
@@ -133,6 +133,10 @@ public final class NettyDriver implements AutoCloseable {
             new WireSizer(packetCodec.overheadBytes()));
     packets.pipeline().addLast(sources, packetHandler());
     loops.engine().submit(() -> engineLoop.start(engine, started::flush)).syncUninterruptibly();
+  }
+
+  /** Starts to read from the sockets, after {@link #start}. */
+  public void receive() {
     sockets.read();
   }
 

@@ -12,6 +12,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.paceline.gossip.wire.WireLimits;
+import io.paceline.service.ListenException;
+import io.paceline.service.Transport;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -49,11 +51,12 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   static Sockets bind(EventLoops loops, InetSocketAddress address, Consumer<Channel> onStream)
       throws IOException {
     for (int attempt = 1; ; attempt++) {
-      Channel packets = await(bindPackets(loops, address), address, "UDP");
+      Channel packets = await(bindPackets(loops, address), address, Transport.UDP);
       int port = ((InetSocketAddress) packets.localAddress()).getPort();
       InetSocketAddress bound = new InetSocketAddress(address.getAddress(), port);
       try {
-        return new Sockets(packets, await(bindServer(loops, bound, onStream), bound, "TCP"), bound);
+        return new Sockets(
+            packets, await(bindServer(loops, bound, onStream), bound, Transport.TCP), bound);
       } catch (BindException e) {
         packets.close().awaitUninterruptibly();
         if (address.getPort() != 0 || attempt == ATTEMPTS) {
@@ -100,27 +103,14 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
         .bind(address);
   }
 
-  private static Channel await(ChannelFuture binding, InetSocketAddress address, String protocol)
-      throws BindException {
+  private static Channel await(
+      ChannelFuture binding, InetSocketAddress address, Transport transport) throws BindException {
     binding.awaitUninterruptibly();
     Throwable cause = binding.cause();
     if (cause == null) {
       return binding.channel();
     }
-    String reason = String.valueOf(cause.getMessage());
-    boolean inUse = reason.contains("in use");
-    BindException failure =
-        new BindException(
-            "cannot listen on "
-                + address.getAddress().getHostAddress()
-                + ":"
-                + address.getPort()
-                + " ("
-                + protocol
-                + "): "
-                + (inUse ? "the port is in use" : reason));
-    failure.initCause(cause);
-    throw failure;
+    throw new ListenException(ListenException.Protocol.GOSSIP, transport, address, cause);
   }
 
   /** Gives the port free. The end of the loops would do it too, but only some time later. */

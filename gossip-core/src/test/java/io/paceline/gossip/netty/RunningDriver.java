@@ -37,6 +37,7 @@ final class RunningDriver implements AutoCloseable {
             io);
     RecordingEngine[] made = new RecordingEngine[1];
     driver.start((out, sizer) -> made[0] = new RecordingEngine(out));
+    driver.receive();
     engine = made[0];
   }
 

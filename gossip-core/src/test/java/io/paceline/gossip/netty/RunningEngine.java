@@ -45,6 +45,7 @@ final class RunningEngine implements AutoCloseable {
         EngineConfig.of("node", PeerAddress.of(driver.address()), Map.of(), SwimConfig.local());
     driver.start(
         (out, sizer) -> new LayeredEngine(config, sizer, new SplittableRandom(1), null, out));
+    driver.receive();
     stranger = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     stranger.setSoTimeout(500);
     codec = new PacketCodec(wire);

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gossip node together with the servers that show it to others. Started in the order of urgency:
- * gossip, DNS, then HTTP, whose classes nobody has to wait for. Safe for use by many threads.
+ * A gossip node together with the servers that show it to others. It joins the cluster only after
+ * all ports are bound, so peers never see an agent that cannot start. Safe for use by many threads.
  */
 public final class Agent implements AutoCloseable {
   /** Peers hear of a leave within a second or two; beyond this they are not waited for. */
@@ -61,24 +61,23 @@ public final class Agent implements AutoCloseable {
   /**
    * Bound and running.
    *
-   * @throws NameTakenException if another process keeps the node's name
    * @throws java.net.BindException if an address cannot be had, saying which
    * @throws IllegalArgumentException naming the rule and the value, if one is broken
    */
   public static Agent start(AgentConfig config) throws IOException {
     HangupSignal.handle(() -> log.info("nothing to reload: there is no --service-dir"));
     Checked checked = Checked.of(config);
-    Agent agent = new Agent(GossipNode.start(checked.gossip));
+    Agent agent = new Agent(GossipNode.bind(checked.gossip));
     try {
       agent.node.listen(new MemberLog(agent.left::countDown), ForkJoinPool.commonPool());
       agent.startConsul(config);
       agent.startDns(config.dns(), checked.dns);
       agent.startHttp(config, checked.http);
       agent.startMdns(config);
+      agent.startGossip(config);
       return agent;
     } catch (IOException | RuntimeException e) {
       agent.close();
-      agent.requireName(); // what failed may have failed because the node had closed itself
       throw e;
     }
   }
@@ -104,10 +103,10 @@ public final class Agent implements AutoCloseable {
   private static void requireToken(HttpSettings http) {
     if (!http.bind().getAddress().isLoopbackAddress() && http.tokenFile().isEmpty()) {
       throw new UnsafeBindException(
-          "HTTP on "
+          "will not serve HTTP on "
               + http.bind().getAddress().getHostAddress()
-              + " would let anybody who reaches it register and stop services: give"
-              + " --http-token-file, or a loopback address");
+              + " without a token: any client could register services and stop the agent;"
+              + " give --http-token-file, or a loopback address");
     }
   }
 
@@ -118,13 +117,14 @@ public final class Agent implements AutoCloseable {
     boolean open = security.keys().isEmpty() || !verified;
     if (open && !security.allowUnencrypted() && !config.bind().getAddress().isLoopbackAddress()) {
       throw new UnsafeBindException(
-          "gossip on "
+          "will not gossip on "
               + config.bind().getAddress().getHostAddress()
               + (security.keys().isEmpty()
-                  ? " without a key can be read and joined by anybody who reaches it: give --key-file,"
-                  : " that is not verified both ways can be read or joined by anybody who reaches it:"
+                  ? " without a key: any host could read it and join; create a key with"
+                      + " 'paceline keygen --file FILE' and give --key-file FILE,"
+                  : " with verification off: any host could read it or join;"
                       + " leave --verify-incoming and --verify-outgoing on,")
-              + " or --allow-unencrypted if that is meant");
+              + " or give --allow-unencrypted");
     }
   }
 
@@ -197,6 +197,17 @@ public final class Agent implements AutoCloseable {
     }
   }
 
+  private void startGossip(AgentConfig config) {
+    node.startGossip();
+    if (config.join().isEmpty()) {
+      PeerAddress address = node.localMember().address();
+      log.info(
+          "no --join given; other agents find this one only with --join {} or 'paceline join {}'",
+          address,
+          address);
+    }
+  }
+
   public String name() {
     return node.name();
   }
@@ -249,7 +260,9 @@ public final class Agent implements AutoCloseable {
     if (failure == null) {
       log.info("left the cluster");
     } else {
-      log.warn("left without all peers knowing: {}", cause(failure));
+      log.warn(
+          "could not notify all peers of the leave; some will detect a failure: {}",
+          cause(failure));
     }
     done.complete(null);
     left.countDown();

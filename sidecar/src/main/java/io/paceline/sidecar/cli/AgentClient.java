@@ -35,8 +35,8 @@ final class AgentClient {
   /**
    * Talks to one agent.
    *
-   * @param token what it wants to be shown; empty for nothing
-   * @param trusted whom to trust to vouch for its certificate, if not whom the JVM trusts
+   * @param token its HTTP token; empty for none
+   * @param trusted trusts the CA of its certificate; if absent, the JVM's trust store is used
    */
   AgentClient(ConsulAddress agent, String token, Optional<SSLSocketFactory> trusted) {
     this.agent = agent;
@@ -71,7 +71,7 @@ final class AgentClient {
   /**
    * Reads an answer that goes on, line by line, until the agent ends it.
    *
-   * @param silenceMax for how long the agent may say nothing; zero for ever
+   * @param silenceMax for how long the agent may say nothing; zero for no limit
    */
   void follow(String path, Duration silenceMax, Consumer<String> line) throws CommandFailure {
     try {
@@ -111,7 +111,11 @@ final class AgentClient {
   private CommandFailure unreachable(IOException e) {
     return new CommandFailure(
         ExitCode.AGENT_UNREACHABLE,
-        "no agent answers at " + agent + " (" + e.getMessage() + "): --http-addr names another");
+        "could not reach an agent at "
+            + agent
+            + ": "
+            + e.getMessage()
+            + "; start one with 'paceline agent', or give its address with --http-addr");
   }
 
   private static void send(HttpURLConnection connection, String body) throws IOException {
@@ -137,7 +141,7 @@ final class AgentClient {
     if (status >= 400) {
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "the agent refused (" + status + "): " + DisplayText.line(text.strip()));
+          "the agent rejected the request (" + status + "): " + DisplayText.line(text.strip()));
     }
     return text;
   }

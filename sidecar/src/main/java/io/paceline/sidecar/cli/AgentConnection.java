@@ -24,14 +24,14 @@ final class AgentConnection {
   @Option(
       names = "--http-token-file",
       paramLabel = "FILE",
-      description = "what the agent wants to be shown (default: $PACELINE_HTTP_TOKEN_FILE)",
+      description = "the agent's HTTP token (default: $PACELINE_HTTP_TOKEN_FILE)",
       defaultValue = "${env:PACELINE_HTTP_TOKEN_FILE}")
   private @Nullable Path tokenFile;
 
   @Option(
       names = "--http-ca-file",
       paramLabel = "FILE",
-      description = "PEM: who vouches for an https:// address (default: $PACELINE_HTTP_CA_FILE)",
+      description = "CA of an https:// address, PEM (default: $PACELINE_HTTP_CA_FILE)",
       defaultValue = "${env:PACELINE_HTTP_CA_FILE}")
   private @Nullable Path caFile;
 

@@ -6,6 +6,7 @@ import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.LocalAddress;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.service.ListenException;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.agent.AgentConfig;
 import io.paceline.sidecar.agent.HttpSettings;
@@ -116,8 +117,8 @@ final class AgentRun {
       throw new CommandFailure(ExitCode.BAD_KEY, message(e));
     } catch (UnsafeBindException e) {
       throw new CommandFailure(ExitCode.UNSAFE, message(e));
-    } catch (NameTakenException e) {
-      throw new CommandFailure(ExitCode.NAME_TAKEN, message(e));
+    } catch (ListenException e) {
+      throw new CommandFailure(ExitCode.UNAVAILABLE, message(e) + " with " + option(e).flag());
     } catch (BindException e) {
       throw new CommandFailure(ExitCode.UNAVAILABLE, message(e));
     } catch (DataDirectoryException e) {
@@ -128,6 +129,14 @@ final class AgentRun {
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, message(e));
     }
+  }
+
+  private static AgentOption option(ListenException failure) {
+    return switch (failure.protocol()) {
+      case GOSSIP -> AgentOption.BIND;
+      case DNS -> AgentOption.DNS;
+      case HTTP -> AgentOption.HTTP;
+    };
   }
 
   /** Before anything is logged: a logger keeps what it begins with. */
@@ -204,7 +213,7 @@ final class AgentRun {
     Optional<Path> certificate = arguments.value(AgentOption.HTTP_CERT).map(Path::of);
     Optional<Path> key = arguments.value(AgentOption.HTTP_KEY).map(Path::of);
     if (certificate.isPresent() != key.isPresent()) {
-      throw new IllegalArgumentException("--http-cert and --http-key need each other");
+      throw new IllegalArgumentException("--http-cert and --http-key must be given together");
     }
     return certificate.map(file -> new HttpSettings.Tls(file, key.orElseThrow()));
   }
@@ -293,7 +302,8 @@ final class AgentRun {
     try {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException e) {
-      throw new IllegalArgumentException("this host has no name: give --node", e);
+      throw new IllegalArgumentException(
+          "could not resolve this host's name; name the agent with --node", e);
     }
   }
 }

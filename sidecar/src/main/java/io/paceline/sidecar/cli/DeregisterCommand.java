@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
     description = "Deregister a service of the agent.",
     mixinStandardHelpOptions = true)
 final class DeregisterCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "ID", description = "the id, which is not the name of the service")
+  @Parameters(paramLabel = "ID", description = "the instance's ID, as 'paceline services' shows it")
   private String id = "";
 
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 final class EventCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "what it is about")
+  @Parameters(index = "0", paramLabel = "NAME", description = "event name")
   private String name = "";
 
   @Parameters(

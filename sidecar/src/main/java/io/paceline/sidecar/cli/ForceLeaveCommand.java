@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "force-leave",
-    description = "Say of a failed member that it left, so that nobody tries to reach it.",
+    description = "Mark a failed member as left.",
     mixinStandardHelpOptions = true)
 final class ForceLeaveCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
@@ -17,7 +17,7 @@ final class ForceLeaveCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "the member")
   private String name = "";
 
-  @Option(names = "--prune", description = "and have everybody forget it at once")
+  @Option(names = "--prune", description = "also remove it from all member lists")
   private boolean prune;
 
   @Override
@@ -29,7 +29,7 @@ final class ForceLeaveCommand implements Callable<Integer> {
       done.addProperty("Left", name);
       System.out.println(done);
     } else {
-      System.out.println(name + (prune ? " is forgotten" : " has left"));
+      System.out.println(name + (prune ? " was removed" : " has left"));
     }
     return ExitCode.OK.status();
   }

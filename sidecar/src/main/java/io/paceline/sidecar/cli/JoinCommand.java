@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "join",
-    description = "Have the agent join a cluster through one of its members.",
+    description = "Join a cluster through one of its members.",
     mixinStandardHelpOptions = true)
 final class JoinCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "leave",
-    description = "Have the agent leave the cluster gracefully and end.",
+    description = "Leave the cluster gracefully and stop the agent.",
     mixinStandardHelpOptions = true)
 final class LeaveCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -8,17 +8,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(
-    name = "monitor",
-    description = "Show the agent's log from now on, until it ends.",
-    mixinStandardHelpOptions = true)
+@Command(name = "monitor", description = "Follow the agent's log.", mixinStandardHelpOptions = true)
 final class MonitorCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
   @Option(
       names = "--log-level",
       paramLabel = "trace|debug|info|warn|error",
-      description = "from which level, whatever the agent's own (default: ${DEFAULT-VALUE})",
+      description = "lowest level to show, independent of the agent's (default: ${DEFAULT-VALUE})",
       defaultValue = "info")
   private String level = "info";
 

@@ -24,9 +24,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
-      "Exit codes: 0 done, 1 failed, 2 wrong command line, 3 not available now, 4 bad key file,",
-      "5 no agent answers, 6 the agent refused, 7 unsafe to listen there, 8 bad data directory,",
-      "9 another process has the node's name."
+      "Exit codes: 0 done, 1 failed, 2 wrong command line, 3 not available now,",
+      "4 bad key file, 5 agent unreachable, 6 request rejected, 7 unsafe address,",
+      "8 bad data directory, 9 node name in use."
     })
 public final class PacelineCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
@@ -61,8 +61,6 @@ public final class PacelineCommand implements Runnable {
     CommandLine commandLine = new CommandLine(new PacelineCommand());
     commandLine.addSubcommand("agent", new CommandLine(AgentCommand.spec()));
     commandLine.addSubcommand("validate", new CommandLine(ValidateCommand.spec()));
-    commandLine.addSubcommand("generate-completion", new GenerateCompletion());
-    commandLine.addSubcommand("help", new HelpCommand());
     for (Object command :
         List.of(
             new KeygenCommand(),
@@ -83,7 +81,9 @@ public final class PacelineCommand implements Runnable {
             new KeysCommand(),
             new ForceLeaveCommand(),
             new LeaveCommand(),
-            new VersionCommand())) {
+            new VersionCommand(),
+            new GenerateCompletion(),
+            new HelpCommand())) {
       commandLine.addSubcommand(command);
     }
     return commandLine
@@ -116,7 +116,8 @@ public final class PacelineCommand implements Runnable {
 
   private static String unknown(UnmatchedArgumentException unmatched) {
     String word = unmatched.getUnmatched().get(0);
-    String what = word.startsWith("-") ? "option" : "command";
+    boolean takesCommand = !unmatched.getCommandLine().getSubcommands().isEmpty();
+    String what = word.startsWith("-") ? "option" : takesCommand ? "command" : "argument";
     String message = "unknown " + what + " \"" + word + '"';
     List<String> similar = unmatched.getSuggestions();
     return similar.isEmpty() ? message : message + "; did you mean " + similar.get(0) + "?";

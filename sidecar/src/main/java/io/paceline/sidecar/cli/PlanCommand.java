@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "plan",
     description = {
-      "Show what to expect of a cluster of some size, and what it costs each member.",
-      "Without --members that of the running agent."
+      "Estimate detection times, traffic and memory for a cluster size.",
+      "Default: the size of the running agent's cluster."
     },
     mixinStandardHelpOptions = true)
 final class PlanCommand implements Callable<Integer> {
@@ -28,19 +28,19 @@ final class PlanCommand implements Callable<Integer> {
 
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Option(names = "--members", paramLabel = "COUNT", description = "how many")
+  @Option(names = "--members", paramLabel = "COUNT", description = "cluster size")
   private @Nullable Integer members;
 
   @Option(
       names = "--services",
       paramLabel = "COUNT",
-      description = "instances of services in all (default: as many as members)")
+      description = "service instances in the cluster (default: as many as members)")
   private @Nullable Integer services;
 
   @Option(
       names = "--profile",
       paramLabel = "lan|wan|local",
-      description = "the pace of the cluster (default: lan)")
+      description = "gossip timing (default: lan)")
   private String profile = "lan";
 
   @Override

@@ -21,10 +21,14 @@ import picocli.CommandLine.Parameters;
 final class QueryCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "what it is about")
+  @Parameters(index = "0", paramLabel = "NAME", description = "query name")
   private String name = "";
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "PAYLOAD", description = "sent along")
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "PAYLOAD",
+      description = "data for the query handlers")
   private String payload = "";
 
   @Option(names = "--node", paramLabel = "NAME", description = "only this member; may be repeated")
@@ -59,9 +63,13 @@ final class QueryCommand implements Callable<Integer> {
   static String table(String name, String json) {
     JsonObject done = JsonParser.parseString(json).getAsJsonObject();
     JsonArray responses = done.getAsJsonArray("Responses");
-    String acknowledged = "acknowledged by " + done.getAsJsonArray("Acks").size() + " members";
+    int acks = done.getAsJsonArray("Acks").size();
+    if (acks == 0 && responses.isEmpty()) {
+      return "no member acknowledged the query; check --node and --tag, or raise --timeout\n";
+    }
+    String acknowledged = "acknowledged by " + acks + (acks == 1 ? " member" : " members");
     if (responses.isEmpty()) {
-      return acknowledged + "; none of them responds to queries named \"" + name + "\"\n";
+      return acknowledged + "; no member responds to queries named \"" + name + "\"\n";
     }
     Table table = new Table("FROM", "RESPONSE");
     for (JsonElement element : responses) {

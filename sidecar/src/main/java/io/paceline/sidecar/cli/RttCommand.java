@@ -22,7 +22,7 @@ final class RttCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "B",
-      description = "the other (default: the agent's own)")
+      description = "another member (default: the agent)")
   private @Nullable String to;
 
   @Override

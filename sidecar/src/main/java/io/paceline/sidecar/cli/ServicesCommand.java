@@ -15,12 +15,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "services",
-    description = "Show the instances of all services of the cluster, or of some.",
+    description = "Show the service instances of the cluster.",
     mixinStandardHelpOptions = true)
 final class ServicesCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(paramLabel = "SERVICE", description = "only these")
+  @Parameters(paramLabel = "SERVICE", description = "only these services")
   private List<String> services = new ArrayList<>();
 
   @Override

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "watch",
     description = {
-      "Show what is there, and every change of it, until the agent ends.",
+      "Show members, services or events, and follow their changes.",
       "With --json each line is one object: Event and Data."
     },
     mixinStandardHelpOptions = true)
@@ -29,14 +29,14 @@ final class WatchCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "members|services|events",
-      description = "what: members, instances of services, or events sent by 'event'")
+      description = "members, service instances, or events sent by 'event'")
   private String topic = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "SERVICE",
-      description = "only instances of this one")
+      description = "only instances of this service")
   private @Nullable String service;
 
   private final WatchTable table = new WatchTable();

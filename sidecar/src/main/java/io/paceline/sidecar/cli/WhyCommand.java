@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "why",
-    description = "Tell what was said for and against a member.",
+    description = "Show why a member was suspected or declared dead.",
     mixinStandardHelpOptions = true)
 final class WhyCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();

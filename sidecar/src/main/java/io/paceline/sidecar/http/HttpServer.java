@@ -19,9 +19,10 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslContext;
-import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paceline.gossip.netty.Faults;
+import io.paceline.service.ListenException;
+import io.paceline.service.Transport;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -105,14 +106,7 @@ public final class HttpServer implements AutoCloseable {
       return new HttpServer(loop, connections, bound.channel());
     }
     stop(loop);
-    BindException failure =
-        new BindException(
-            "could not listen for HTTP on "
-                + NetUtil.toSocketAddressString(address)
-                + ": "
-                + bound.cause().getMessage());
-    failure.initCause(bound.cause());
-    throw failure;
+    throw new ListenException(ListenException.Protocol.HTTP, Transport.TCP, address, bound.cause());
   }
 
   /** Where it listens; the port is the real one if 0 was asked for. */

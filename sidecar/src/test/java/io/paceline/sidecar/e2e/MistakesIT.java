@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What goes wrong ends with one line that says what, and with the documented exit code. */
 class MistakesIT {
@@ -24,20 +29,45 @@ class MistakesIT {
 
   @TempDir Path directory;
 
-  @Test
-  void port_in_use_is_3_and_names_the_address() throws IOException {
-    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+  @ParameterizedTest
+  @CsvSource({"--bind, gossip", "--dns, DNS", "--http, HTTP"})
+  void port_in_use_is_3_and_no_seed_is_contacted(String option, String protocol)
+      throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerSocketChannel seed = ServerSocketChannel.open()) {
+      seed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+          .configureBlocking(false);
       String address = "127.0.0.1:" + taken.getLocalPort();
-      for (String option : List.of("--bind", "--dns", "--http")) {
-        assertFailure(agent(option, address), 3, String.valueOf(taken.getLocalPort()));
-      }
+      List<String> words = agentWords(option, address);
+      words.addAll(List.of("--join", "127.0.0.1:" + seed.socket().getLocalPort()));
+      Result result = PacelineJar.run(words);
+      assertFailure(result, 3, "could not listen for " + protocol + " on " + address);
+      assertThat(result.err()).contains("the port is in use", "another port with " + option);
+      assertThat(seed.accept()).as("a connection to the seed").isNull();
     }
+  }
+
+  /** The process owns no capability in its network namespace, even if root runs the test. */
+  @Test
+  void privileged_port_is_3_and_names_the_capability() {
+    String unshare = RealProgram.UNSHARE.path().toString();
+    RealProgram.requireMachine(
+        PacelineJar.finish(new ProcessBuilder(unshare, "--net", unshare, "--user", "true"))
+                .exitCode()
+            == 0,
+        "no namespace can be made here: it takes root");
+    String script =
+        "%s link set lo up && exec %s --user \"$@\"".formatted(RealProgram.IP.path(), unshare);
+    ProcessBuilder agent = PacelineJar.command(agentWords("--dns", "127.0.0.1:53"));
+    agent.command().addAll(0, List.of(unshare, "--net", "sh", "-c", script, "sh"));
+    assertFailure(
+        PacelineJar.finish(agent), 3, "CAP_NET_BIND_SERVICE, or choose a higher port with --dns");
   }
 
   @Test
   void address_that_this_host_does_not_have_is_3() {
     assertFailure(agent("--http", "240.0.0.0/4"), 3, "--http: \"240.0.0.0/4\" is no address");
-    assertFailure(agent("--dns", "192.0.2.1:0"), 3, "192.0.2.1");
+    assertFailure(agent("--dns", "192.0.2.1:0"), 3, "192.0.2.1:0 (TCP): this host does not have");
   }
 
   @Test
@@ -85,7 +115,8 @@ class MistakesIT {
 
   @Test
   void no_agent_is_5() {
-    assertFailure(PacelineJar.run("members", "--http-addr", "127.0.0.1:1"), 5, "no agent answers");
+    assertFailure(
+        PacelineJar.run("members", "--http-addr", "127.0.0.1:1"), 5, "could not reach an agent");
   }
 
   @Test
@@ -131,6 +162,10 @@ class MistakesIT {
 
   /** An agent on free ports, but for the option that is wrong. */
   private static Result agent(String option, String value) {
+    return PacelineJar.run(agentWords(option, value));
+  }
+
+  private static List<String> agentWords(String option, String value) {
     List<String> words = new ArrayList<>(List.of("agent", "--node", "x"));
     for (int i = 0; i < FREE_PORTS.length; i += 2) {
       if (!FREE_PORTS[i].equals(option)) {
@@ -138,7 +173,7 @@ class MistakesIT {
       }
     }
     words.addAll(List.of(option, value));
-    return PacelineJar.run(words);
+    return words;
   }
 
   private static void assertFailure(Result result, int exitCode, String reason) {

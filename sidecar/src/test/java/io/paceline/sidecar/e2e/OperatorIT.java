@@ -134,10 +134,10 @@ class OperatorIT {
 
   @Test
   void query_is_acknowledged_by_those_it_is_for() {
-    String all = succeed(CommandHere.run(a, "query", "anybody", "--timeout", "1s"));
-    assertThat(all).contains("FROM  ANSWER", "acknowledged by 2 members");
-    String one = succeed(CommandHere.run(a, "query", "anybody", "--node", "b", "--timeout", "1s"));
-    assertThat(one).contains("acknowledged by 1 members");
+    String all = succeed(CommandHere.run(a, "query", "uptime", "--timeout", "1s"));
+    assertThat(all).contains("acknowledged by 2 members");
+    String one = succeed(CommandHere.run(a, "query", "uptime", "--node", "b", "--timeout", "1s"));
+    assertThat(one).contains("acknowledged by 1 member;");
   }
 
   @Test
