@@ -4,6 +4,7 @@ import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.mdns.MdnsBridge;
 import io.paceline.gossip.Figure;
+import io.paceline.gossip.GossipCatalog;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.message.PeerAddress;
@@ -11,6 +12,7 @@ import io.paceline.gossip.netty.Faults;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.sidecar.api.HttpApi;
 import io.paceline.sidecar.api.LocalAgent;
+import io.paceline.sidecar.api.MemberServiceCatalog;
 import io.paceline.sidecar.http.HttpSecurity;
 import io.paceline.sidecar.http.HttpServer;
 import java.io.IOException;
@@ -49,6 +51,7 @@ public final class Agent implements AutoCloseable {
 
   // Set once, before the agent is handed out.
   private @Nullable ConsulSide consul;
+  private @Nullable ServiceCatalog catalog;
   private @Nullable DnsServer dns;
   private @Nullable HttpServer http;
 
@@ -70,7 +73,7 @@ public final class Agent implements AutoCloseable {
     Agent agent = new Agent(GossipNode.bind(checked.gossip));
     try {
       agent.node.listen(new MemberLog(agent.left::countDown), ForkJoinPool.commonPool());
-      agent.startConsul(config);
+      agent.startCatalog(config);
       agent.startDns(config.dns(), checked.dns);
       agent.startHttp(config, checked.http);
       agent.startMdns(config);
@@ -133,10 +136,12 @@ public final class Agent implements AutoCloseable {
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
-  private void startConsul(AgentConfig config) {
+  private void startCatalog(AgentConfig config) {
     if (config.consul().isPresent()) {
       consul = parts.add(ConsulSide.start(node, config, config.consul().get()));
     }
+    ServiceCatalog source = consul == null ? node.services() : consul.catalog();
+    catalog = source instanceof GossipCatalog ? MemberServiceCatalog.of(node) : source;
   }
 
   private void startDns(DnsSettings settings, DnsConfig.Builder config) throws IOException {
@@ -146,8 +151,7 @@ public final class Agent implements AutoCloseable {
 
   /** The one catalog that every server of this agent answers from. */
   private ServiceCatalog catalog() {
-    ConsulSide side = consul;
-    return side == null ? node.services() : side.catalog();
+    return started(catalog);
   }
 
   private void startHttp(AgentConfig config, HttpSecurity security) throws IOException {

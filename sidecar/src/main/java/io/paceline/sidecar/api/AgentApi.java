@@ -12,6 +12,7 @@ import io.paceline.sidecar.http.Router;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -22,10 +23,12 @@ final class AgentApi {
 
   private final LocalAgent agent;
   private final CheckTargets targets;
+  private final BlockingQueries blocking;
 
-  AgentApi(LocalAgent agent, CheckTargets targets) {
+  AgentApi(LocalAgent agent, CheckTargets targets, BlockingQueries blocking) {
     this.agent = agent;
     this.targets = targets;
+    this.blocking = blocking;
   }
 
   void addTo(Router.Builder routes) {
@@ -34,7 +37,7 @@ final class AgentApi {
         .get("/v1/agent/version", call -> done(version(call)))
         .get("/v1/agent/members", call -> done(members(call)))
         .get("/v1/agent/services", call -> done(services(call)))
-        .get("/v1/agent/service/", call -> done(service(call)))
+        .get("/v1/agent/service/", this::watchService)
         .put("/v1/agent/service/register", this::register)
         .put("/v1/agent/service/deregister/", this::deregister)
         .put("/v1/agent/join/", this::join)
@@ -121,13 +124,26 @@ final class AgentApi {
         });
   }
 
-  HttpReply service(HttpCall call) {
-    for (ServiceInstance instance : agent.registrations()) {
-      if (instance.id().equals(call.rest())) {
-        return json(call, out -> ConsulJson.agentService(out, instance, agent.datacenter()));
-      }
-    }
-    throw new HttpProblem(404, "unknown service ID: " + call.rest());
+  private CompletionStage<HttpReply> watchService(HttpCall call) {
+    String seen = call.parameter("hash").orElse("");
+    return blocking.holdWhile(
+        ContentHash.HEADER, seen, call, this::service, now -> registered(call.rest()));
+  }
+
+  private Optional<ServiceInstance> registered(String id) {
+    return agent.registrations().stream().filter(service -> service.id().equals(id)).findFirst();
+  }
+
+  private HttpReply service(HttpCall call) {
+    ServiceInstance instance =
+        registered(call.rest())
+            .orElseThrow(() -> new HttpProblem(404, "unknown service ID: " + call.rest()));
+    String datacenter = agent.datacenter();
+    String hash =
+        ContentHash.of(
+            Json.bytes(false, out -> ConsulJson.agentService(out, instance, datacenter)));
+    return json(call, out -> ConsulJson.agentService(out, instance, datacenter, hash))
+        .withHeader(ContentHash.HEADER, hash);
   }
 
   CompletionStage<HttpReply> register(HttpCall call) {

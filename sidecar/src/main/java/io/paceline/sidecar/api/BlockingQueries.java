@@ -1,117 +1,168 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.service.CatalogSnapshot;
+import io.paceline.service.ServiceCatalog;
+import io.paceline.sidecar.api.ResponseCache.Response;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.Queue;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Consul's blocking queries: a read with {@code ?index=} of what the client has seen is held until
- * what it reads has changed, or {@code ?wait=} is over. A held read costs no thread: all of them
- * are looked at ten times a second, as long as there are any. How many there can be is bounded by
- * the connections of the server. Safe for use by many threads.
+ * Consul's blocking queries: a read with the {@code ?index=} or {@code ?hash=} of its current
+ * response is held until that response changes, or {@code ?wait=} is over. A held query costs no
+ * thread, and no work until {@link #onChange} is called. Safe for use by many threads.
  *
- * <p>An index that this agent has not reached comes from before its restart, or from another agent:
- * it is answered at once, and the lower index in the answer makes the client begin anew. Consul
- * would hold it.
+ * <p>Any other index is answered at once. Consul would hold a higher one, but here it comes from
+ * another agent and says nothing about what the client has seen.
  */
 final class BlockingQueries {
   static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
   static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
-  private static final long TICK_MILLIS = 100;
+  /**
+   * Enough for a query on each of the server's connections. A query outlives a connection that its
+   * client closes, so beyond this the oldest are answered early.
+   */
+  static final int HELD_BYTES_MAX = 12 << 20;
 
-  /** A held read. */
-  private record Held(
-      HttpCall call,
-      Function<HttpCall, HttpReply> read,
-      Function<CatalogSnapshot, Object> watched,
-      Object seen,
-      long deadlineNanos,
-      CompletableFuture<HttpReply> reply) {}
+  private final ServiceCatalog catalog;
+  private final Executor executor;
+  private final ResponseCache cache;
+  private final QueryIndexes indexes = new QueryIndexes();
+  private final BoundedMap<Held, Held> held = new BoundedMap<>(HELD_BYTES_MAX);
 
-  private final LocalAgent agent;
-  private final LongSupplier nanoTime;
-  private final Executor nextTick;
-  private final Queue<Held> held = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean ticking = new AtomicBoolean();
-
-  BlockingQueries(LocalAgent agent) {
-    this(
-        agent,
-        System::nanoTime,
-        CompletableFuture.delayedExecutor(TICK_MILLIS, TimeUnit.MILLISECONDS));
-  }
-
-  BlockingQueries(LocalAgent agent, LongSupplier nanoTime, Executor nextTick) {
-    this.agent = agent;
-    this.nanoTime = nanoTime;
-    this.nextTick = nextTick;
+  /**
+   * Holds no query yet.
+   *
+   * @param executor answers the queries whose wait is over
+   */
+  BlockingQueries(ServiceCatalog catalog, Executor executor) {
+    this.catalog = catalog;
+    this.executor = executor;
+    this.cache = new ResponseCache(catalog);
   }
 
   /**
-   * Answers now or later.
+   * Answers a read that blocks on {@code ?index=}, and adds its index.
    *
-   * @param watched the part of the catalog that the read shows: it is held as long as that is equal
+   * @param inputs everything but the call that {@code read} depends on, cheap to get and compare
    */
   CompletionStage<HttpReply> answer(
+      HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
+    return holdWhile(
+        QueryIndexes.HEADER,
+        Long.toUnsignedString(index(call)),
+        call,
+        asked -> indexes.indexed(asked, read.apply(asked)),
+        inputs);
+  }
+
+  /**
+   * The same for a read that sets the header that identifies its content itself.
+   *
+   * @param seen the header's value in the last response that the client has
+   */
+  CompletionStage<HttpReply> holdWhile(
+      String header,
+      String seen,
       HttpCall call,
       Function<HttpCall, HttpReply> read,
-      Function<CatalogSnapshot, Object> watched) {
-    long index = index(call);
+      Function<CatalogSnapshot, Object> inputs) {
     Duration wait = wait(call);
-    CatalogSnapshot now = agent.catalog();
-    if (index == 0 || index != CatalogRead.index(now)) {
-      return CompletableFuture.completedStage(read.apply(call));
+    Predicate<HttpReply> isSeen = reply -> seen.equals(reply.headers().get(header));
+    Response current = cache.get(call, read, inputs);
+    if (!isSeen.test(current.reply())) {
+      return CompletableFuture.completedStage(current.reply());
     }
-    long deadline = nanoTime.getAsLong() + wait.toNanos();
-    Held query =
-        new Held(call, read, watched, watched.apply(now), deadline, new CompletableFuture<>());
-    held.add(query);
-    arm();
-    return query.reply();
-  }
-
-  private void arm() {
-    if (ticking.compareAndSet(false, true)) {
-      nextTick.execute(this::tick);
+    Held query = new Held(call, read, inputs, isSeen, current);
+    held.put(query, query, QueryKey.bytes(call)).forEach(Held::expire);
+    if (query.isOutdated()) { // a change since the read did not find it in the map
+      readAgain(List.of(query));
     }
+    return query.await(wait);
   }
 
-  /** Answers those whose time has come. */
-  private void tick() {
-    ticking.set(false);
-    CatalogSnapshot now = agent.catalog();
-    long nanos = nanoTime.getAsLong();
-    held.removeIf(query -> isDue(query, now, nanos) && complete(query));
-    if (!held.isEmpty()) {
-      arm();
-    }
+  /** Answers the held queries whose response has changed. To be called after any input changes. */
+  void onChange() {
+    held.values().stream()
+        .filter(Held::isOutdated)
+        .collect(Collectors.groupingBy(query -> QueryKey.of(query.call)))
+        .values()
+        .forEach(BlockingQueries::readAgain);
   }
 
-  private static boolean isDue(Held query, CatalogSnapshot now, long nanos) {
-    return nanos - query.deadlineNanos() >= 0
-        || !Objects.equals(query.seen(), query.watched().apply(now));
-  }
-
-  private static boolean complete(Held query) {
+  /** Equal queries share one response, also one that the cache does not keep. */
+  private static void readAgain(List<Held> equal) {
     try {
-      query.reply().complete(query.read().apply(query.call()));
+      Response response = equal.get(0).current();
+      equal.forEach(query -> query.offer(response));
     } catch (RuntimeException e) {
-      query.reply().completeExceptionally(e);
+      equal.forEach(query -> query.changed.completeExceptionally(e));
     }
-    return true;
+  }
+
+  private final class Held {
+    private final HttpCall call;
+    private final Function<HttpCall, HttpReply> read;
+    private final Function<CatalogSnapshot, Object> inputs;
+    private final Predicate<HttpReply> isSeen;
+    private final CompletableFuture<Optional<HttpReply>> changed = new CompletableFuture<>();
+    private volatile @Nullable Object checkedInputs;
+
+    Held(
+        HttpCall call,
+        Function<HttpCall, HttpReply> read,
+        Function<CatalogSnapshot, Object> inputs,
+        Predicate<HttpReply> isSeen,
+        Response current) {
+      this.call = call;
+      this.read = read;
+      this.inputs = inputs;
+      this.isSeen = isSeen;
+      this.checkedInputs = current.inputs();
+    }
+
+    CompletionStage<HttpReply> await(Duration wait) {
+      return changed
+          .completeOnTimeout(Optional.empty(), wait.toNanos(), TimeUnit.NANOSECONDS)
+          .whenComplete((reply, failure) -> held.remove(this))
+          .thenCompose(
+              reply ->
+                  reply.isPresent()
+                      ? CompletableFuture.completedFuture(reply.get())
+                      : CompletableFuture.supplyAsync(() -> current().reply(), executor));
+    }
+
+    boolean isOutdated() {
+      return !inputs.apply(catalog.snapshot()).equals(checkedInputs);
+    }
+
+    void offer(Response response) {
+      if (isSeen.test(response.reply())) {
+        checkedInputs = response.inputs();
+      } else {
+        changed.complete(Optional.of(response.reply()));
+      }
+    }
+
+    void expire() {
+      changed.complete(Optional.empty());
+    }
+
+    Response current() {
+      return cache.get(call, read, inputs);
+    }
   }
 
   /** 0 if there is none: nothing has been seen yet. */

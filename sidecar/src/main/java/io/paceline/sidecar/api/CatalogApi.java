@@ -33,7 +33,8 @@ final class CatalogApi {
     routes.get(
         "/v1/catalog/service/",
         call -> blocking.answer(call, this::service, now -> now.service(call.rest())));
-    get(routes, "/v1/catalog/nodes", this::nodes);
+    routes.get(
+        "/v1/catalog/nodes", call -> blocking.answer(call, this::nodes, CatalogSnapshot::nodes));
     get(routes, "/v1/catalog/services", this::services);
     get(routes, "/v1/catalog/node/", this::node);
     get(routes, "/v1/catalog/node-services/", this::nodeServices);

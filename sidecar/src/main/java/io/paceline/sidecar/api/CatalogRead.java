@@ -1,6 +1,5 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.Bytes;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
@@ -19,7 +18,7 @@ import java.util.function.Predicate;
  * One read of the catalog with Consul's common parameters: {@code dc}, {@code tag} (several must
  * all match), {@code node-meta}, {@code near} (by estimated round trip), {@code pretty}. As in
  * Consul a read without {@code dc} shows the agent's own datacenter. The snapshot is taken once, so
- * that the index in the headers and the content belong together.
+ * that the response shows one moment.
  */
 final class CatalogRead {
   private final HttpCall call;
@@ -105,11 +104,13 @@ final class CatalogRead {
     return all;
   }
 
-  /** The instances of the services that {@code ?service=} names; without it {@link #everything}. */
+  /**
+   * The instances of the services that {@code ?service=} names; without it all that are registered.
+   */
   List<ServiceEntry> named() {
     List<String> wanted = call.parameters("service");
     return wanted.isEmpty()
-        ? everything()
+        ? everything().stream().filter(entry -> !MemberServiceCatalog.isDerived(entry)).toList()
         : everything().stream().filter(one -> wanted.contains(one.instance().service())).toList();
   }
 
@@ -125,30 +126,13 @@ final class CatalogRead {
     return admits(entry.node());
   }
 
-  /**
-   * The answer with the headers of a catalog read. The index is the version of this agent's own
-   * view: it compares with earlier ones of the same agent only, and never is 0.
-   */
+  /** The response with the headers of a catalog read; {@link BlockingQueries} adds the index. */
   HttpReply reply(Json.Body body) {
-    return reply(Json.bytes(call.has("pretty"), body));
-  }
-
-  HttpReply reply(Bytes json) {
     Map<String, String> headers = new LinkedHashMap<>();
-    headers.put("X-Consul-Index", Long.toUnsignedString(index(catalog)));
     headers.put("X-Consul-Knownleader", "true");
     headers.put("X-Consul-Lastcontact", "0");
     headers.put("X-Consul-Effective-Consistency", "stale");
     headers.put("X-Consul-Query-Backend", "blocking-query");
-    return HttpReply.json(json).withHeaders(headers);
-  }
-
-  /** Whether the answer depends on nothing but the call and the records of the service. */
-  boolean isOfRecordsOnly() {
-    return near().isEmpty();
-  }
-
-  static long index(CatalogSnapshot catalog) {
-    return Math.max(1, catalog.version());
+    return HttpReply.json(Json.bytes(call.has("pretty"), body)).withHeaders(headers);
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one client follows: first the full state, then {@code ready}, then every change of it. A
  * client that reads slowly is shown the difference between what it has seen and what is, not each
- * step: what waits for it is bounded, however long it takes. Used by one thread at a time.
+ * step: what waits for it is bounded, however long it takes. Safe for use by many threads.
  */
 final class ChangeFeed {
   private static final Bytes READY = ChangeSet.event("ready", null);
@@ -52,7 +52,7 @@ final class ChangeFeed {
   private @Nullable Bytes refused;
 
   /**
-   * Nothing is offered before {@link #pulse}.
+   * Nothing is offered before {@link #offerChanges}.
    *
    * @param service the only one whose instances are shown; empty for all
    */
@@ -64,11 +64,16 @@ final class ChangeFeed {
     this.happened = topics.contains(Topic.HISTORY) ? 0 : source.history().last();
   }
 
-  /** Offers what there is room for; whether there is more. */
-  boolean pulse() {
-    if (refused == null && !pending.hasNext()) {
-      pending = next().iterator();
+  /** Offers the changes up to now, as far as there is room; returns whether some are left. */
+  synchronized boolean offerChanges() {
+    if (offerPending()) {
+      return true;
     }
+    pending = next().iterator();
+    return offerPending();
+  }
+
+  private boolean offerPending() {
     while (refused != null || pending.hasNext()) {
       Bytes part = refused != null ? refused : pending.next();
       refused = stream.offer(part) ? null : part;

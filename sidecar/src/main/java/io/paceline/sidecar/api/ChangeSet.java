@@ -53,12 +53,21 @@ final class ChangeSet {
       return ofService(before.service(only), now.service(only));
     }
     Stream<Bytes> shown =
-        now.services().stream().flatMap(view -> ofService(before.service(view.service()), view));
+        now.services().stream().flatMap(view -> ofRegistered(before.service(view.service()), view));
     Stream<Bytes> ended =
         before.services().stream()
             .filter(view -> now.service(view.service()).isEmpty())
-            .flatMap(view -> ofService(view, now.service(view.service())));
+            .flatMap(view -> ofRegistered(view, now.service(view.service())));
     return Stream.concat(shown, ended);
+  }
+
+  private static Stream<Bytes> ofRegistered(ServiceView before, ServiceView now) {
+    return before.equals(now) ? Stream.empty() : ofService(registered(before), registered(now));
+  }
+
+  private static ServiceView registered(ServiceView view) {
+    return new ServiceView(
+        view.service(), view.select(entry -> !MemberServiceCatalog.isDerived(entry)));
   }
 
   private static Stream<Bytes> ofService(ServiceView before, ServiceView now) {

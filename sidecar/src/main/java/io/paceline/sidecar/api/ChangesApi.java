@@ -18,29 +18,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * {@code /v1/paceline/changes}: members, services and what happened to them, as server-sent events
- * that a page or a command follows. All feeds are looked at four times a second as long as there
- * are any, so that a follower costs no thread. Safe for use by many threads.
+ * that a page or a command follows. A feed costs no thread: it is written after a change, and when
+ * a slow client has caught up. Safe for use by many threads.
  */
 final class ChangesApi {
-  private static final long PULSE_MILLIS = 250;
-  private static final long MORE_MILLIS = 20;
-  private static final int PULSES_PER_COMMENT = 40;
+  private static final long HEARTBEAT_SECONDS = 10;
 
   private final ChangeFeed.Source source;
+  private final Executor executor;
   private final Map<HttpStream, ChangeFeed> feeds = new ConcurrentHashMap<>(); // by identity
-  private final AtomicBoolean pulsing = new AtomicBoolean();
-  private int pulses; // of the one pulse that runs at a time
 
-  ChangesApi(LocalAgent agent) {
-    History history = new History();
-    agent.node().listen(history, ForkJoinPool.commonPool());
+  ChangesApi(LocalAgent agent, Executor executor) {
+    History history = new History(this::onChange);
     this.source = new NodeSource(agent.node(), agent.services(), history);
+    this.executor = executor;
+    agent.node().listen(history, executor);
+    agent.services().watchAll(snapshot -> onChange(), executor);
   }
 
   private record NodeSource(GossipNode node, ServiceCatalog services, History history)
@@ -65,7 +62,8 @@ final class ChangesApi {
     HttpStream stream = new HttpStream(feeds::remove);
     String service = call.parameter("service").orElse("");
     feeds.put(stream, new ChangeFeed(source, topics, service, stream));
-    arm(0);
+    executor.execute(() -> write(stream));
+    scheduleHeartbeat(stream);
     return CompletableFuture.completedStage(HttpReply.following("text/event-stream", stream));
   }
 
@@ -83,28 +81,27 @@ final class ChangesApi {
     return topics.isEmpty() ? EnumSet.allOf(ChangeFeed.Topic.class) : topics;
   }
 
-  private void arm(long millis) {
-    if (pulsing.compareAndSet(false, true)) {
-      Executor later = CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS);
-      later.execute(this::pulse);
+  private void onChange() {
+    feeds.keySet().forEach(this::write);
+  }
+
+  private void write(HttpStream stream) {
+    ChangeFeed feed = feeds.get(stream);
+    if (feed != null && feed.offerChanges()) {
+      stream.whenDrained(() -> executor.execute(() -> write(stream)));
     }
   }
 
-  private void pulse() {
-    boolean more = false;
-    try {
-      boolean comment = pulses++ % PULSES_PER_COMMENT == PULSES_PER_COMMENT - 1;
-      for (ChangeFeed feed : feeds.values()) {
-        more |= feed.pulse();
-        if (comment) {
-          feed.comment();
-        }
-      }
-    } finally {
-      pulsing.set(false); // only now: one pulse at a time
-      if (!feeds.isEmpty()) {
-        arm(more ? MORE_MILLIS : PULSE_MILLIS);
-      }
+  private void scheduleHeartbeat(HttpStream stream) {
+    CompletableFuture.delayedExecutor(HEARTBEAT_SECONDS, TimeUnit.SECONDS, executor)
+        .execute(() -> heartbeat(stream));
+  }
+
+  private void heartbeat(HttpStream stream) {
+    ChangeFeed feed = feeds.get(stream);
+    if (feed != null) {
+      feed.comment();
+      scheduleHeartbeat(stream);
     }
   }
 }

@@ -76,6 +76,12 @@ final class ConsulJson {
   /** The form of {@code /v1/agent/service/ID}: the agent's own view of a registration. */
   static void agentService(JsonWriter out, ServiceInstance instance, String datacenter)
       throws IOException {
+    agentService(out, instance, datacenter, "");
+  }
+
+  /** The same with a content hash, unless that is empty. */
+  static void agentService(JsonWriter out, ServiceInstance instance, String datacenter, String hash)
+      throws IOException {
     out.beginObject();
     out.name("ID").value(ExternalRegistrations.idAtNode(instance));
     out.name("Service").value(instance.service());
@@ -87,6 +93,9 @@ final class ConsulJson {
     weights(out, "Weights", instance.weights());
     out.name("EnableTagOverride").value(false);
     extras(out, "", instance);
+    if (!hash.isEmpty()) {
+      out.name("ContentHash").value(hash);
+    }
     out.name("Datacenter").value(datacenter);
     out.endObject();
   }

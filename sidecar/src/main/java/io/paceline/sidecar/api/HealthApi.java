@@ -1,7 +1,5 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
@@ -18,7 +16,6 @@ import java.util.function.Predicate;
 final class HealthApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;
-  private final KeptBodies kept = new KeptBodies();
 
   HealthApi(LocalAgent agent, BlockingQueries blocking) {
     this.agent = agent;
@@ -34,28 +31,28 @@ final class HealthApi {
 
   /** A read that shows one service only. */
   private void ofService(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
-    routes.get(path, call -> blocking.answer(call, read, now -> now.service(call.rest())));
+    routes.get(
+        path, call -> blocking.answer(call, read, now -> withChecks(now.service(call.rest()))));
   }
 
   private void get(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
-    routes.get(path, call -> blocking.answer(call, read, CatalogSnapshot::version));
+    routes.get(
+        path,
+        call ->
+            blocking.answer(
+                call,
+                read,
+                now -> List.of(withChecks(now.version()), agent.registry().nodeChecks())));
+  }
+
+  /** A part of the catalog, and what {@link ShownChecks} adds to its instances. */
+  private Object withChecks(Object part) {
+    return List.of(part, agent.members(), agent.registry().checks());
   }
 
   HttpReply service(HttpCall call) {
     require(call, "service name");
     CatalogRead read = new CatalogRead(call, agent);
-    return read.isOfRecordsOnly()
-        ? read.reply(
-            kept.get(
-                call,
-                () -> entries(call, read),
-                read.catalog().service(call.rest()),
-                agent.members(),
-                agent.registry().checks()))
-        : read.reply(entries(call, read));
-  }
-
-  private Bytes entries(HttpCall call, CatalogRead read) {
     HealthStatus worst = passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
     Predicate<HealthEntry> filter = ConsulFilters.of(call, ConsulFilters.HEALTH);
     ShownChecks shown = new ShownChecks(agent);
@@ -65,8 +62,7 @@ final class HealthApi {
             .map(entry -> new HealthEntry(entry, shown.of(entry)))
             .filter(filter)
             .toList();
-    return Json.bytes(
-        call.has("pretty"),
+    return read.reply(
         out -> {
           out.beginArray();
           for (HealthEntry entry : entries) {

@@ -30,21 +30,29 @@ public final class History implements MembershipListener {
    */
   record Happened(long number, Instant at, String what, String name, String detail) {}
 
+  private final Runnable onAdded;
+
   // Guarded by this.
   private final Deque<Happened> ofMembers = new ArrayDeque<>();
   private final Deque<Happened> events = new ArrayDeque<>();
   private long last;
 
+  History(Runnable onAdded) {
+    this.onAdded = onAdded;
+  }
+
   @Override
   public void onMembership(MembershipEvent event) {
     Member member = event.member();
     add(ofMembers, word(event), member.name(), member.address().toString());
+    onAdded.run();
   }
 
   @Override
   public void onUserEvent(UserEvent event) {
     String payload = Base64.getEncoder().encodeToString(event.payload().toByteArray());
     add(events, "user-event", event.name(), payload);
+    onAdded.run();
   }
 
   private synchronized void add(Deque<Happened> to, String what, String name, String detail) {

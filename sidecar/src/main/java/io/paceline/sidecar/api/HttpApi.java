@@ -6,6 +6,8 @@ import io.paceline.sidecar.http.HttpHandler;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 
 /** The whole HTTP API of an agent. Safe for use by many threads. */
 public final class HttpApi implements HttpHandler {
@@ -18,9 +20,12 @@ public final class HttpApi implements HttpHandler {
    * @param diagnostics whether {@code /debug/} is served
    */
   public HttpApi(LocalAgent agent, CheckTargets targets, boolean diagnostics) {
-    BlockingQueries blocking = new BlockingQueries(agent);
+    // Not the pool itself: on two cores CompletableFuture replaces it with a thread for each task.
+    Executor executor = task -> ForkJoinPool.commonPool().execute(task);
+    BlockingQueries blocking = new BlockingQueries(agent.services(), executor);
+    agent.watch(blocking::onChange, executor);
     Router.Builder routes = Router.builder();
-    new AgentApi(agent, targets).addTo(routes);
+    new AgentApi(agent, targets, blocking).addTo(routes);
     new AgentHealthApi(agent).addTo(routes);
     new ChecksApi(agent, targets).addTo(routes);
     new CatalogApi(agent, blocking).addTo(routes);
@@ -35,7 +40,7 @@ public final class HttpApi implements HttpHandler {
     new KeyringApi(agent).addTo(routes);
     new MetricsApi(agent).addTo(routes);
     new MonitorApi().addTo(routes);
-    new ChangesApi(agent).addTo(routes);
+    new ChangesApi(agent, executor).addTo(routes);
     PageApi.addTo(routes);
     if (diagnostics) {
       new DiagnosticsApi().addTo(routes);

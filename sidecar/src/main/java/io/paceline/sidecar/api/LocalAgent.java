@@ -10,6 +10,7 @@ import io.paceline.service.checks.ServiceRegistry;
 import io.paceline.service.selection.RoundTrips;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -44,6 +45,12 @@ public record LocalAgent(
   /** The current state of {@link #services}. */
   CatalogSnapshot catalog() {
     return services.snapshot();
+  }
+
+  /** Runs the listener after changes of the catalog or of this node's registrations. */
+  void watch(Runnable listener, Executor executor) {
+    services.watchAll(snapshot -> listener.run(), executor);
+    node.services().watchAll(snapshot -> listener.run(), executor);
   }
 
   /** Only to find the owner of a record before a write: Consul's records have none in gossip. */

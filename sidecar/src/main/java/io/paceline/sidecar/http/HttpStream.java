@@ -20,6 +20,7 @@ public final class HttpStream {
   private boolean ended;
   private boolean closed;
   private @Nullable Runnable onOffered;
+  private @Nullable Runnable onDrained;
 
   /**
    * A body that nobody reads yet.
@@ -30,11 +31,12 @@ public final class HttpStream {
     this.onClosed = onClosed;
   }
 
-  /** Whether the part will be sent, if the client stays. */
+  /** Whether the part will be sent, if the client stays. A drained stream takes any size. */
   public boolean offer(Bytes part) {
     Runnable tell;
     synchronized (this) {
-      if (ended || closed || waiting + part.size() > HttpLimits.STREAM_BYTES_MAX) {
+      boolean full = waiting > 0 && waiting + part.size() > HttpLimits.STREAM_BYTES_MAX;
+      if (ended || closed || full) {
         return false;
       }
       parts.add(part);
@@ -48,6 +50,23 @@ public final class HttpStream {
   /** Whether all that was offered was taken. */
   public synchronized boolean isDrained() {
     return parts.isEmpty();
+  }
+
+  /**
+   * Runs a task once, as soon as all offered parts were taken. It replaces a task that still waits.
+   * It may run on the connection's event loop, and does not run after the stream is closed.
+   */
+  public void whenDrained(Runnable task) {
+    synchronized (this) {
+      if (ended || closed) {
+        return;
+      }
+      if (!parts.isEmpty()) {
+        onDrained = task;
+        return;
+      }
+    }
+    task.run();
   }
 
   /** No part will follow; the ones that wait still go out. */
@@ -73,11 +92,18 @@ public final class HttpStream {
     onOffered = tell;
   }
 
-  synchronized @Nullable Bytes poll() {
-    Bytes part = parts.poll();
-    if (part != null) {
-      waiting -= part.size();
+  @Nullable Bytes poll() {
+    Bytes part;
+    Runnable drained = null;
+    synchronized (this) {
+      part = parts.poll();
+      waiting -= part == null ? 0 : part.size();
+      if (parts.isEmpty()) {
+        drained = onDrained;
+        onDrained = null;
+      }
     }
+    run(drained);
     return part;
   }
 
@@ -94,6 +120,7 @@ public final class HttpStream {
       closed = true;
       parts.clear();
       onOffered = null;
+      onDrained = null;
     }
     onClosed.accept(this);
   }

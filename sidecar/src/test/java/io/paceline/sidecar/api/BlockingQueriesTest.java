@@ -1,76 +1,135 @@
 package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.service.Bytes;
+import io.paceline.service.Check;
+import io.paceline.service.HealthStatus;
+import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
-import io.paceline.sidecar.http.HttpCall;
-import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
+import io.paceline.sidecar.http.Router;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Driven by a clock and ticks of its own. */
+/**
+ * Notifications run on the test's thread, so a query that is still held after one was not woken.
+ */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BlockingQueriesTest {
-  @AutoClose private final TestAgent agent = new TestAgent("n");
-  private final Queue<Runnable> ticks = new ArrayDeque<>();
-  private long nanos = Long.MAX_VALUE - 1; // wraps: only differences count
-  private final BlockingQueries queries = new BlockingQueries(agent.local, () -> nanos, ticks::add);
+  private static final String WEB = "/v1/health/service/web?passing";
 
-  @Test
-  void read_without_an_index_or_with_an_older_one_is_answered_at_once() {
-    assertThat(ask(Map.of())).isCompleted();
-    register("web");
-    assertThat(ask(Map.of("index", List.of("1")))).isCompleted();
-    assertThat(ticks).isEmpty();
+  private final TestCatalog catalog = ConsulFixture.catalog();
+  @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog);
+  private final BlockingQueries queries = new BlockingQueries(catalog, Runnable::run);
+  private final Router router;
+
+  BlockingQueriesTest() {
+    Router.Builder routes = Router.builder();
+    new CatalogApi(agent.local, queries).addTo(routes);
+    new HealthApi(agent.local, queries).addTo(routes);
+    router = routes.build();
+    catalog.watchAll(snapshot -> queries.onChange(), Runnable::run);
   }
 
-  @Test
-  void read_is_held_until_its_service_changes() {
-    CompletableFuture<HttpReply> held = ask(current("10m"));
-    tick();
-    assertThat(held).isNotCompleted();
-    register("other");
-    tick();
-    assertThat(held).isNotCompleted();
-    register("web");
-    tick();
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0", "1", "18446744073709551615"})
+  void answers_any_other_index_than_the_current_one_at_once(String index) {
+    assertThat(get(WEB + "&index=" + index)).isCompleted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        WEB,
+        "/v1/catalog/service/web?tag=new",
+        "/v1/catalog/services?",
+        "/v1/catalog/node/n1?",
+        "/v1/catalog/node-services/n1?",
+        "/v1/health/checks/web?",
+        "/v1/health/node/n1?",
+        "/v1/health/state/passing?"
+      })
+  void holds_a_query_until_its_own_response_changes(String uri) {
+    catalog.with(ServiceInstance.builder("db").node("n2").port(1).build());
+    long seen = index(get(uri));
+    catalog.with(ServiceInstance.builder("db").node("n2").port(2).build());
+    CompletableFuture<HttpReply> held = get(uri + "&index=" + seen);
+    catalog.with(ServiceInstance.builder("db").node("n2").port(3).build());
+    assertThat(held).isNotDone();
+
+    changeWeb();
     assertThat(held).isCompleted();
-    assertThat(ticks).as("nobody waits, so nobody ticks").isEmpty();
+    assertThat(held.join().body().utf8()).contains("\"new\"");
+    assertThat(index(held)).isGreaterThan(seen);
   }
 
   @Test
-  void read_is_answered_when_its_wait_is_over() {
-    CompletableFuture<HttpReply> held = ask(current("1s"));
-    nanos += Duration.ofSeconds(1).toNanos() - 1;
-    tick();
-    assertThat(held).isNotCompleted();
-    nanos += 1;
-    tick();
+  void wakes_a_watcher_of_nodes_only_when_a_node_changes() {
+    CompletableFuture<HttpReply> held = watch("/v1/catalog/nodes?");
+    changeWeb();
+    assertThat(held).isNotDone();
+
+    catalog.with(new NodeEntry("n4", "10.0.0.4", "dc1", Map.of(), Map.of()));
     assertThat(held).isCompleted();
   }
 
   @Test
-  void wait_is_at_most_ten_minutes() {
-    CompletableFuture<HttpReply> held = ask(current("9999h"));
-    nanos += BlockingQueries.WAIT_MAX.toNanos();
-    tick();
-    assertThat(held).isCompleted();
+  void wakes_five_thousand_watchers_with_one_response() {
+    var held = Stream.generate(() -> watch(WEB)).limit(5_000).toList();
+    assertThat(held).noneMatch(CompletableFuture::isDone);
+
+    changeWeb();
+    assertThat(held).allMatch(CompletableFuture::isDone);
+    assertThat(held).allSatisfy(one -> assertThat(one.join()).isSameAs(held.get(0).join()));
   }
 
   @Test
-  void index_from_another_life_is_answered_at_once_so_that_the_client_begins_anew() {
-    assertThat(ask(Map.of("index", List.of("18446744073709551615")))).isCompleted();
-    assertThat(ask(Map.of("index", List.of("4711")))).isCompleted();
+  void answers_with_the_same_index_when_the_wait_is_over() {
+    long seen = index(get(WEB));
+    assertThat(index(watch(WEB + "&wait=1ms"))).isEqualTo(seen);
+  }
+
+  @Test
+  void waits_at_most_ten_minutes() {
+    assertThat(BlockingQueries.wait(TestAgent.call("GET", "/?wait=9999h", ""))).hasMinutes(10);
+  }
+
+  @Test
+  void answers_the_oldest_query_early_when_too_many_are_held() {
+    String large = WEB + "&token=" + "x".repeat(8_000);
+    var held =
+        Stream.generate(() -> watch(large)).limit(BlockingQueries.HELD_BYTES_MAX / 16_000).toList();
+
+    assertThat(held.get(0)).isCompleted();
+    assertThat(held.get(held.size() / 2)).isNotDone();
+  }
+
+  @Test
+  void holds_a_read_of_a_local_service_by_its_content_hash() {
+    String uri = "/v1/agent/service/api";
+    agent.registry().register(ServiceInstance.builder("api").port(1).build()).join();
+    String hash = agent.get(uri).headers().get("X-Consul-ContentHash");
+    assertThat(agent.get(uri + "?hash=other").body().utf8()).contains("\"ContentHash\":\"" + hash);
+
+    CompletableFuture<HttpReply> held = agent.send("GET", uri + "?hash=" + hash, "");
+    agent.registry().register(ServiceInstance.builder("other").build()).join();
+    agent.registry().register(ServiceInstance.builder("api").port(2).build()).join();
+    assertThat(held.join().body().utf8()).contains("\"Port\":2");
+
+    held =
+        agent.send("GET", uri + "?hash=" + held.join().headers().get("X-Consul-ContentHash"), "");
+    agent.registry().deregister("api").join();
+    assertThat(held.join().status()).isEqualTo(404);
   }
 
   @ParameterizedTest
@@ -79,9 +138,8 @@ class BlockingQueriesTest {
     "1,zork,Invalid wait time", "1,-1s,Invalid wait time", "1,1s5,Invalid wait time"
   })
   void mistakes_are_refused(String index, String wait, String reason) {
-    assertThatThrownBy(() -> ask(Map.of("index", List.of(index), "wait", List.of(wait))))
-        .isInstanceOf(HttpProblem.class)
-        .hasMessage(reason);
+    assertThat(get(WEB + "&index=" + index + "&wait=" + wait))
+        .isCompletedWithValue(HttpReply.text(400, reason));
   }
 
   @ParameterizedTest
@@ -90,25 +148,21 @@ class BlockingQueriesTest {
     assertThat(GoDuration.parse(text)).contains(Duration.ofMillis(millis));
   }
 
-  private Map<String, List<String>> current(String wait) {
-    String index = Long.toString(CatalogRead.index(agent.local.catalog()));
-    return Map.of("index", List.of(index), "wait", List.of(wait));
+  private void changeWeb() {
+    Check check = new Check("new", "new", HealthStatus.PASSING, "", "", "");
+    catalog.with(
+        ServiceInstance.builder("web").node("n1").tags("new").checks(List.of(check)).build());
   }
 
-  private CompletableFuture<HttpReply> ask(Map<String, List<String>> query) {
-    HttpCall call = new HttpCall("GET", "/v1/health/service/web", "web", query, Bytes.EMPTY);
-    return queries
-        .answer(call, c -> HttpReply.text(200, "read"), now -> now.service("web"))
-        .toCompletableFuture();
+  private CompletableFuture<HttpReply> watch(String uri) {
+    return get(uri + "&index=" + index(get(uri)));
   }
 
-  private void register(String name) {
-    agent.registry().register(ServiceInstance.builder(name).build()).join();
+  private CompletableFuture<HttpReply> get(String uri) {
+    return router.handle(TestAgent.call("GET", uri, "")).toCompletableFuture();
   }
 
-  private void tick() {
-    Runnable tick = ticks.poll();
-    assertThat(tick).as("a held read needs a tick").isNotNull();
-    tick.run();
+  private static long index(CompletableFuture<HttpReply> reply) {
+    return Long.parseLong(Objects.requireNonNull(reply.join().headers().get("X-Consul-Index")));
   }
 }

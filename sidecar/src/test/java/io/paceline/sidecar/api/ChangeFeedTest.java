@@ -29,7 +29,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
   private static final Set<Topic> ALL = EnumSet.allOf(Topic.class);
 
   private final SnapshotBuilder services = new SnapshotBuilder();
-  private final History history = new History();
+  private final History history = new History(() -> {});
   private final HttpStream stream = new HttpStream(closed -> {});
   private List<Member> members = List.of(member("a", MemberStatus.ALIVE));
 
@@ -52,36 +52,35 @@ class ChangeFeedTest implements ChangeFeed.Source {
   void state_comes_first_and_then_only_what_changes() {
     put("web", "w1", 80);
     ChangeFeed feed = new ChangeFeed(this, ALL, "", stream);
-    assertThat(pulse(feed)).containsExactly("member a", "service w1", "ready");
-    assertThat(pulse(feed)).isEmpty();
+    assertThat(changes(feed)).containsExactly("member a", "service w1", "ready");
+    assertThat(changes(feed)).isEmpty();
 
     put("web", "w2", 81);
     members = List.of(member("a", MemberStatus.FAILED), member("b", MemberStatus.ALIVE));
     history.onMembership(new MembershipEvent.Failed(members.get(0)));
-    assertThat(pulse(feed))
+    assertThat(changes(feed))
         .containsExactly("member a", "member b", "service w2", "happened member-failed a");
 
     services.remove("web", "n", "w1");
     members = List.of(member("a", MemberStatus.FAILED));
-    assertThat(pulse(feed)).containsExactly("member-gone b", "service-gone w1");
+    assertThat(changes(feed)).containsExactly("member-gone b", "service-gone w1");
     services.remove("web", "n", "w2");
-    assertThat(pulse(feed)).containsExactly("service-gone w2");
+    assertThat(changes(feed)).containsExactly("service-gone w2");
   }
 
   @Test
   void what_came_and_went_while_the_client_read_slowly_is_not_sent() {
     ChangeFeed feed = new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "", stream);
-    pulse(feed);
+    changes(feed);
     while (stream.offer(Bytes.utf8("x".repeat(1_000)))) {} // the client does not read
     put("web", "w1", 80);
-    assertThat(feed.pulse()).isTrue();
+    assertThat(feed.offerChanges()).isTrue();
     put("web", "w2", 80);
     put("api", "short", 80);
     services.remove("api", "n", "short");
-    assertThat(feed.pulse()).isTrue();
+    assertThat(feed.offerChanges()).isTrue();
     TakenParts.of(stream);
-    assertThat(pulse(feed)).containsExactly("service w1");
-    assertThat(pulse(feed)).containsExactly("service w2");
+    assertThat(changes(feed)).containsExactly("service w1", "service w2");
   }
 
   @Test
@@ -89,11 +88,11 @@ class ChangeFeedTest implements ChangeFeed.Source {
     put("web", "w1", 80);
     put("api", "a1", 80);
     history.onMembership(new MembershipEvent.Joined(members.get(0)));
-    assertThat(pulse(new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "WEB", stream)))
+    assertThat(changes(new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "WEB", stream)))
         .containsExactly("service w1", "ready");
-    assertThat(pulse(new ChangeFeed(this, EnumSet.of(Topic.HISTORY), "", stream)))
+    assertThat(changes(new ChangeFeed(this, EnumSet.of(Topic.HISTORY), "", stream)))
         .containsExactly("happened member-join a", "ready");
-    assertThat(pulse(new ChangeFeed(this, EnumSet.of(Topic.EVENTS), "", stream)))
+    assertThat(changes(new ChangeFeed(this, EnumSet.of(Topic.EVENTS), "", stream)))
         .containsExactly("ready");
   }
 
@@ -118,8 +117,8 @@ class ChangeFeedTest implements ChangeFeed.Source {
   }
 
   /** The events' names and what they are about. */
-  private List<String> pulse(ChangeFeed feed) {
-    feed.pulse();
+  private List<String> changes(ChangeFeed feed) {
+    feed.offerChanges();
     return TakenParts.of(stream).stream().map(ChangeFeedTest::brief).toList();
   }
 

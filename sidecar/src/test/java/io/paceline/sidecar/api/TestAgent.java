@@ -75,11 +75,14 @@ final class TestAgent implements AutoCloseable {
   }
 
   /** Single quotes in the body stand for double quotes. */
-  CompletableFuture<HttpReply> send(String method, String uri, String body) {
+  static HttpCall call(String method, String uri, String body) {
     QueryStringDecoder parsed = new QueryStringDecoder(uri);
     Bytes json = Bytes.utf8(body.replace('\'', '"'));
-    return api.handle(new HttpCall(method, parsed.path(), "", parsed.parameters(), json))
-        .toCompletableFuture();
+    return new HttpCall(method, parsed.path(), "", parsed.parameters(), json);
+  }
+
+  CompletableFuture<HttpReply> send(String method, String uri, String body) {
+    return api.handle(call(method, uri, body)).toCompletableFuture();
   }
 
   HttpReply get(String uri) {

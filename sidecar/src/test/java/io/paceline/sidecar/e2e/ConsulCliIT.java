@@ -49,7 +49,7 @@ class ConsulCliIT {
           .contains("\"web-ttl\"", "\"passing\"", "8080");
       maintenance(agent, token);
       ok(agent, token, "services", "deregister", "-id=db");
-      assertThat(ok(agent, token, "catalog", "services")).isEqualTo("web\n");
+      assertThat(ok(agent, token, "catalog", "services")).isEqualTo("consul\nweb\n");
       assertThat(run(agent, token, "kv", "put", "a", "b").err()).contains("no key/value store");
       assertThat(ok(agent, token, "leave")).contains("Graceful leave complete");
       assertThat(agent.awaitEnd()).isZero();

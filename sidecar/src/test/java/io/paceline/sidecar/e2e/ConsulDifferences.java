@@ -63,7 +63,6 @@ final class ConsulDifferences {
           difference(".*/health/service/api", "$[].Node.Meta", TAGS),
           difference(".*/catalog/nodes.*", "$[srv1].TaggedAddresses", ONE_ADDRESS),
           difference(".*/health/service/api", "$[].Node.TaggedAddresses", ONE_ADDRESS),
-          difference(".*/catalog/services", "$.consul", "there are no servers"),
           sometimes(".*/agent/checks", "$.hc.Output", WORDS),
           sometimes(".*/agent/checks", "$.service:api-2:2.Output", WORDS),
           sometimes(".*/health/state/.*", "$[srv1].Output", WORDS),
@@ -95,7 +94,7 @@ final class ConsulDifferences {
               "every instance was registered at an agent, which derives them"),
           difference(
               "GET /v1/(nope)?", "header X-Consul-Default-Acl-Policy", "every answer carries it"),
-          difference(".*/agent/service/api-1", "$.ContentHash", "no blocking by hash is served"),
+          difference(".*/agent/service/api-1", "$.ContentHash", "another hash function"),
           difference(
               "GET /v1/agent/health/service/name/api",
               "$[].Service.EnableTagOverride",

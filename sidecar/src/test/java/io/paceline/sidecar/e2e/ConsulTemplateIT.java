@@ -15,8 +15,8 @@ class ConsulTemplateIT {
   /** Lines of a load balancer's configuration. */
   private static final String TEMPLATE =
       """
-      {{ range services }}{{ range service .Name }}server {{ .ID }} {{ .Address }}:{{ .Port }} {{ .Tags | join "," }}
-      {{ end }}{{ end }}\
+      {{ range services }}{{ if ne .Name "consul" }}{{ range service .Name }}server {{ .ID }} {{ .Address }}:{{ .Port }} {{ .Tags | join "," }}
+      {{ end }}{{ end }}{{ end }}\
       """;
 
   @TempDir Path directory;

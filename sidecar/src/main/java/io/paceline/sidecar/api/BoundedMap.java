@@ -1,0 +1,59 @@
+package io.paceline.sidecar.api;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map with a limit in bytes that evicts its least recently used entries. Safe for use by many
+ * threads.
+ */
+final class BoundedMap<K, V> {
+  private record Sized<V>(V value, int bytes) {}
+
+  private final int bytesMax;
+
+  // Guarded by this.
+  private final Map<K, Sized<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private long bytes;
+
+  BoundedMap(int bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  synchronized @Nullable V get(K key) {
+    Sized<V> entry = entries.get(key);
+    return entry == null ? null : entry.value();
+  }
+
+  /** Returns the evicted values. A value above the limit evicts only itself. */
+  synchronized List<V> put(K key, V value, int size) {
+    remove(key);
+    if (size > bytesMax) {
+      return List.of(value);
+    }
+    entries.put(key, new Sized<>(value, size));
+    bytes += size;
+    List<V> evicted = new ArrayList<>();
+    for (Iterator<Sized<V>> eldest = entries.values().iterator();
+        bytes > bytesMax;
+        eldest.remove()) {
+      Sized<V> entry = eldest.next();
+      bytes -= entry.bytes();
+      evicted.add(entry.value());
+    }
+    return evicted;
+  }
+
+  synchronized void remove(K key) {
+    Sized<V> entry = entries.remove(key);
+    bytes -= entry == null ? 0 : entry.bytes();
+  }
+
+  synchronized List<V> values() {
+    return entries.values().stream().map(Sized::value).toList();
+  }
+}
