@@ -48,7 +48,7 @@ public final class DeadPeerReaper implements MembershipListener, AutoCloseable {
   private DeadPeerReaper(
       ConsulServers servers, ReaperConfig config, String self, List<Member> members) {
     this.servers = servers;
-    this.loop = new ReaperLoop(servers, config, self, members, servers.nanoTime());
+    this.loop = new ReaperLoop(servers, config, self, members);
   }
 
   /**

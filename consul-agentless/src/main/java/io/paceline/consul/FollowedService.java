@@ -2,6 +2,7 @@ package io.paceline.consul;
 
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.service.ServiceEntry;
+import io.paceline.service.internal.TokenBucket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -70,8 +71,8 @@ final class FollowedService {
     this.maxStale = maxStale;
     this.timeouts = timeouts;
     this.backoff = backoff;
-    this.pace = new TokenBucket(1, 2, nowNanos);
-    this.slowPace = new TokenBucket(1 / 15.0, 1, nowNanos);
+    this.pace = new TokenBucket(1, 2);
+    this.slowPace = new TokenBucket(1 / 15.0, 1);
     this.wait = timeouts.hold();
     this.answeredAt = nowNanos;
     this.idleSince = nowNanos;

@@ -4,6 +4,7 @@ import io.paceline.consul.ConsulException.Kind;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.MembershipEvent;
+import io.paceline.service.internal.TokenBucket;
 import io.paceline.service.selection.RendezvousRank;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,17 +82,12 @@ final class ReaperLoop {
   private int marked;
   private int removed;
 
-  ReaperLoop(
-      ConsulServers servers,
-      ReaperConfig config,
-      String self,
-      List<Member> members,
-      long nowNanos) {
+  ReaperLoop(ConsulServers servers, ReaperConfig config, String self, List<Member> members) {
     this.servers = servers;
     this.config = config;
     this.self = self;
-    this.marks = new TokenBucket(10, 10, nowNanos);
-    this.removals = new TokenBucket(2, 2, nowNanos);
+    this.marks = new TokenBucket(10, 10);
+    this.removals = new TokenBucket(2, 2);
     members.forEach(member -> this.members.put(member.name(), member));
   }
 

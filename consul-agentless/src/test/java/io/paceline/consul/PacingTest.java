@@ -59,18 +59,6 @@ final class PacingTest {
   }
 
   @Test
-  void bucket_allows_its_burst_at_once_and_then_its_rate() {
-    TokenBucket bucket = new TokenBucket(1, 2, T0);
-    assertThat(bucket.reserve(T0)).isZero();
-    assertThat(bucket.reserve(T0)).isZero();
-    assertThat(bucket.reserve(T0)).isEqualTo(SECOND);
-    assertThat(bucket.reserve(T0 + SECOND)).isEqualTo(SECOND);
-    assertThat(bucket.reserve(T0 + 10 * SECOND)).isZero();
-    assertThat(bucket.tryTake(T0 + 10 * SECOND)).isTrue();
-    assertThat(bucket.tryTake(T0 + 10 * SECOND)).isFalse();
-  }
-
-  @Test
   void index_that_goes_backwards_or_is_missing_starts_over_and_zero_becomes_one() {
     ConsulIndex at = new ConsulIndex(40);
     assertThat(at.next(OptionalLong.of(41))).isEqualTo(new ConsulIndex(41));

@@ -43,10 +43,7 @@ final class ReaperLoopTest {
               clock.getAsLong());
       registration.want(Map.of("a", ServiceInstance.builder("web").id("a").node("n").build()));
       registrations.put(name, registration);
-      reapers.put(
-          name,
-          new ReaperLoop(
-              consul.servers(name.hashCode()), CONFIG, name, members, clock.getAsLong()));
+      reapers.put(name, new ReaperLoop(consul.servers(name.hashCode()), CONFIG, name, members));
     }
     run(Duration.ofSeconds(2));
   }

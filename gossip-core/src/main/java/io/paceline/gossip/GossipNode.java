@@ -66,7 +66,7 @@ public final class GossipNode implements AutoCloseable {
     try {
       PeerAddress address = addresses.choose();
       ConfigRules.requireAllowed("address", address.ip(), config.joinPolicy());
-      OpenGossip.warn(driver.address(), config.security(), keys.isPresent());
+      PlaintextWarning.warn(driver.address(), config.security(), keys.isPresent());
       startEngine(keys, address);
       addresses.start();
     } catch (IOException | RuntimeException e) {

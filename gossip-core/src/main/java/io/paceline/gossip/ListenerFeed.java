@@ -6,15 +6,13 @@ import io.paceline.gossip.MembershipEvent.Left;
 import io.paceline.gossip.MembershipEvent.Reaped;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.ServiceCatalog.Subscription;
+import io.paceline.service.internal.CoalescedTask;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What one listener still has to be told. The engine's thread puts events in and never waits; the
@@ -25,24 +23,21 @@ import org.slf4j.LoggerFactory;
  * remains is bounded by the number of members.
  */
 final class ListenerFeed implements Subscription {
-  private static final Logger LOG = LoggerFactory.getLogger(ListenerFeed.class);
 
   static final int EVENTS_MAX = 1024;
   static final int USER_EVENTS_MAX = 256;
 
   private final MembershipListener listener;
-  private final Executor executor;
+  private final CoalescedTask task;
   private final Consumer<ListenerFeed> onClose;
 
   // guarded by this
   private List<Object> waiting = new ArrayList<>();
   private int foldAt = EVENTS_MAX;
-  private boolean running;
-  private boolean closed;
 
   ListenerFeed(MembershipListener listener, Executor executor, Consumer<ListenerFeed> onClose) {
     this.listener = listener;
-    this.executor = executor;
+    this.task = new CoalescedTask("a membership listener", this::run, executor);
     this.onClose = onClose;
   }
 
@@ -61,34 +56,18 @@ final class ListenerFeed implements Subscription {
 
   private void add(Object event) {
     synchronized (this) {
-      if (closed) {
-        return;
-      }
       waiting.add(event);
       if (waiting.size() > foldAt) {
         waiting = fold(waiting);
         foldAt = Math.max(EVENTS_MAX, 2 * waiting.size());
       }
-      if (running) {
-        return;
-      }
-      running = true;
     }
-    dispatch();
-  }
-
-  private void dispatch() {
-    try {
-      executor.execute(this::run);
-    } catch (RejectedExecutionException e) {
-      LOG.warn("a membership listener's executor refuses; the listener is dropped", e);
-      close();
-    }
+    task.wake();
   }
 
   private void run() {
     for (List<Object> batch = take(); !batch.isEmpty(); batch = take()) {
-      batch.forEach(this::tell);
+      batch.forEach(event -> task.call(() -> tell(event)));
     }
   }
 
@@ -96,24 +75,17 @@ final class ListenerFeed implements Subscription {
     List<Object> batch = waiting;
     waiting = new ArrayList<>();
     foldAt = EVENTS_MAX;
-    running = !batch.isEmpty();
     return batch;
   }
 
   private void tell(Object event) {
-    if (isClosed()) {
-      return;
-    }
-    try {
-      if (event instanceof MembershipEvent membership) {
-        listener.onMembership(membership);
-      } else if (event instanceof UserEvent userEvent) {
-        listener.onUserEvent(userEvent);
-      } else if (event instanceof PeerAddress keeper) {
-        listener.onNameLost(keeper);
-      }
-    } catch (RuntimeException | AssertionError e) {
-      LOG.error("a membership listener threw; it goes on getting events", e);
+
+    if (event instanceof MembershipEvent membership) {
+      listener.onMembership(membership);
+    } else if (event instanceof UserEvent userEvent) {
+      listener.onUserEvent(userEvent);
+    } else if (event instanceof PeerAddress keeper) {
+      listener.onNameLost(keeper);
     }
   }
 
@@ -139,16 +111,9 @@ final class ListenerFeed implements Subscription {
     return earlier instanceof Joined && !down ? new Joined(later.member()) : later;
   }
 
-  private synchronized boolean isClosed() {
-    return closed;
-  }
-
   @Override
   public void close() {
-    synchronized (this) {
-      closed = true;
-      waiting.clear();
-    }
+    task.close();
     onClose.accept(this);
   }
 }

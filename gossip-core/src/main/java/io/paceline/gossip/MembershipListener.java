@@ -3,9 +3,10 @@ package io.paceline.gossip;
 import io.paceline.gossip.message.PeerAddress;
 
 /**
- * Is told what happens in the cluster: always on its own executor, never two calls at a time, in
- * the order in which the local node learnt it. One that throws is logged and told on; one that is
- * slow has several events of one member folded into one, and delays nobody else.
+ * Receives the events of the cluster: on its own executor, one call at a time, in the order in
+ * which the local node learnt of them. Exceptions are logged; the listener keeps receiving events.
+ * A slow listener delays no other one, and has several events of one member folded into one. Events
+ * that the executor rejects are delivered with the next event.
  */
 @FunctionalInterface
 public interface MembershipListener {

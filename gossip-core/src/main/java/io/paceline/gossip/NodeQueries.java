@@ -38,8 +38,7 @@ final class NodeQueries {
 
   CompletableFuture<Finished> ask(
       QueryRequest request, Consumer<? super QueryProgress> listener, Executor executor) {
-    InOrder order = new InOrder(new OffLoopExecutor(driver, executor));
-    return ask(request, progress -> order.run(() -> listener.accept(progress)));
+    return ask(request, new QueryFeed(listener, new OffLoopExecutor(driver, executor))::offer);
   }
 
   private CompletableFuture<Finished> ask(

@@ -5,10 +5,12 @@ import io.paceline.service.CatalogEvent.Deregistered;
 import io.paceline.service.CatalogEvent.Registered;
 import io.paceline.service.CatalogEvent.Updated;
 import io.paceline.service.ServiceCatalog.Subscription;
+import io.paceline.service.internal.CoalescedTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,7 +48,16 @@ final class CatalogFlow implements Flow.Subscription {
     this.service = service;
     this.executor = executor;
     this.subscriber = subscriber;
-    this.task = new CoalescedTask(this::run, executor, refused -> cancel());
+    this.task = new CoalescedTask("a subscriber", this::run, run -> executeOrCancel(executor, run));
+  }
+
+  /** A Flow subscription that cannot signal any more counts as cancelled. */
+  private void executeOrCancel(Executor executor, Runnable run) {
+    try {
+      executor.execute(run);
+    } catch (RejectedExecutionException e) {
+      cancel();
+    }
   }
 
   /** On the subscriber's own thread, before anything else is signalled (1.3, 1.9). */

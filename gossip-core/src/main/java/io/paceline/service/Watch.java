@@ -6,14 +6,12 @@ import io.paceline.service.CatalogEvent.Registered;
 import io.paceline.service.CatalogEvent.Updated;
 import io.paceline.service.ServiceCatalog.ServiceListener;
 import io.paceline.service.ServiceCatalog.Subscription;
+import io.paceline.service.internal.CoalescedTask;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One listener that follows one service. The publisher's thread wakes it, the listener's executor
@@ -21,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * and every wake-up is followed by a look at a snapshot that is at least as new.
  */
 final class Watch implements Subscription {
-  private static final Logger log = LoggerFactory.getLogger(Watch.class);
 
   private final String service;
   private final ServiceListener listener;
@@ -29,7 +26,6 @@ final class Watch implements Subscription {
   private final Consumer<Watch> onClose;
 
   private final CoalescedTask task;
-  private volatile boolean closed;
 
   /** What the publisher compared last; only its thread touches it. */
   private @Nullable ServiceView published;
@@ -47,7 +43,7 @@ final class Watch implements Subscription {
     this.listener = listener;
     this.catalog = catalog;
     this.onClose = onClose;
-    this.task = new CoalescedTask(this::deliver, executor, this::onRefused);
+    this.task = new CoalescedTask("a listener of service " + service, this::deliver, executor);
   }
 
   void onPublished(CatalogSnapshot snapshot) {
@@ -60,12 +56,6 @@ final class Watch implements Subscription {
 
   void wake() {
     task.wake();
-  }
-
-  private void onRefused(RejectedExecutionException e) {
-    if (!closed) {
-      log.warn("the executor of a listener of service {} refused: {}", service, e.toString());
-    }
   }
 
   private void deliver() {
@@ -99,14 +89,7 @@ final class Watch implements Subscription {
   }
 
   private void tell(CatalogEvent event) {
-    if (closed) {
-      return;
-    }
-    try {
-      listener.onEvent(event);
-    } catch (Throwable e) { // even an Error of the listener must not silence its later events
-      log.error("a listener of service {} failed", service, e);
-    }
+    task.call(() -> listener.onEvent(event));
   }
 
   /** A missing service gives a new empty view at each look. */
@@ -117,7 +100,7 @@ final class Watch implements Subscription {
 
   @Override
   public void close() {
-    closed = true;
+    task.close();
     onClose.accept(this);
   }
 }

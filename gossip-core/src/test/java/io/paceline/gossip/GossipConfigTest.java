@@ -71,7 +71,8 @@ final class GossipConfigTest {
   }
 
   private static Optional<String> danger(boolean keys, boolean incoming, boolean outgoing) {
-    return OpenGossip.danger(new GossipConfig.Security(List.of(), incoming, outgoing, true), keys);
+    return PlaintextWarning.danger(
+        new GossipConfig.Security(List.of(), incoming, outgoing, true), keys);
   }
 
   @Test

@@ -14,6 +14,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class ListenerFeedTest {
@@ -107,5 +110,23 @@ final class ListenerFeedTest {
     runAll();
 
     assertThat(heard).isEmpty();
+  }
+
+  @Test
+  void events_that_the_executor_rejected_are_delivered_with_the_next_one() {
+    AtomicBoolean full = new AtomicBoolean(true);
+    Executor executor =
+        task -> {
+          if (full.getAndSet(false)) {
+            throw new RejectedExecutionException("full");
+          }
+          task.run();
+        };
+    ListenerFeed retried = new ListenerFeed(new Recorder(), executor, closed -> {});
+
+    retried.offer(new Joined(member("b", 1)));
+    retried.offer(new Failed(member("b", 1)));
+
+    assertThat(heard).containsExactly(new Joined(member("b", 1)), new Failed(member("b", 1)));
   }
 }

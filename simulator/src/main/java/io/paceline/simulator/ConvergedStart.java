@@ -42,7 +42,7 @@ final class ConvergedStart implements Engines {
   @Override
   public GossipEngine create(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox) {
-    EngineConfig config = Engines.config(simulation, node, lastEpoch).withAcquainted(members);
+    EngineConfig config = Engines.config(simulation, node, lastEpoch).withPreloaded(members);
     return Engines.layered(simulation, config, random, outbox);
   }
 }

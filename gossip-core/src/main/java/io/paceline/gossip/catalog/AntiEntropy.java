@@ -5,6 +5,7 @@ import io.paceline.gossip.catalog.CatalogMessage.LogState;
 import io.paceline.gossip.catalog.CatalogMessage.Request;
 import io.paceline.gossip.catalog.CatalogMessage.Summary;
 import io.paceline.service.Bytes;
+import io.paceline.service.internal.TokenBucket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs what rumours missed, by comparison with one random member at a time.
+ * Repairs what broadcasts missed, by comparison with one random member at a time.
  *
  * <pre>{@code
  * A  --- Digest: 32 folds ------------------------->  B   equal: the end, after about 300 bytes
@@ -33,9 +34,9 @@ final class AntiEntropy {
   private final String localName;
   private final Replicas replicas;
   private final Peers peers;
-  private final Courier courier;
+  private final CatalogTransmitter transmitter;
 
-  private final RateBudget answers = new RateBudget(CatalogLimits.ANSWER_BYTES);
+  private final TokenBucket answers = new TokenBucket(CatalogLimits.ANSWER_BYTES);
 
   /** Owners beyond a limit, and until when they are not asked for. */
   private final Map<String, Long> refusedUntil = new HashMap<>();
@@ -44,12 +45,16 @@ final class AntiEntropy {
   private Bytes encodedDigest = Bytes.EMPTY;
 
   AntiEntropy(
-      CatalogConfig config, String localName, Replicas replicas, Peers peers, Courier courier) {
+      CatalogConfig config,
+      String localName,
+      Replicas replicas,
+      Peers peers,
+      CatalogTransmitter transmitter) {
     this.config = config;
     this.localName = localName;
     this.replicas = replicas;
     this.peers = peers;
-    this.courier = courier;
+    this.transmitter = transmitter;
   }
 
   /**
@@ -59,9 +64,9 @@ final class AntiEntropy {
    */
   void compareWith(CatalogPeer peer, boolean asks) {
     if (asks) {
-      courier.send(peer, digest(HashRange.ALL, true));
+      transmitter.send(peer, digest(HashRange.ALL, true));
     } else {
-      courier.send(peer, digestOfAll());
+      transmitter.send(peer, digestOfAll());
     }
   }
 
@@ -97,17 +102,17 @@ final class AntiEntropy {
   void remind(CatalogPeer peer) {
     OwnerLog log = replicas.log(peer.name());
     List<LogState> remembered = log == null ? List.of() : List.of(LogState.of(log));
-    courier.send(peer, new Summary(localName, List.of(), remembered));
+    transmitter.send(peer, new Summary(localName, List.of(), remembered));
   }
 
   /** Asks for a whole log. */
   void requestWhole(CatalogPeer peer, String owner) {
-    courier.send(peer, new Request(localName, List.of(LogState.none(owner))));
+    transmitter.send(peer, new Request(localName, List.of(LogState.none(owner))));
   }
 
   /** Asks for what a log lacks. */
   void request(CatalogPeer peer, OwnerLog log) {
-    courier.send(peer, new Request(localName, List.of(wanted(log))));
+    transmitter.send(peer, new Request(localName, List.of(wanted(log))));
   }
 
   /** Only a whole log helps who is behind the floor, whatever floor the other one has. */
@@ -135,7 +140,7 @@ final class AntiEntropy {
       CatalogPeer sender, HashRange part, boolean theirsIsEmpty, List<HashRange> toList) {
     boolean crowded = replicas.shownIn(part).size() > CatalogLimits.LISTED_OWNERS;
     if (crowded && !theirsIsEmpty && !part.isTiny()) {
-      courier.send(sender, digest(part, false));
+      transmitter.send(sender, digest(part, false));
     } else {
       addJoined(toList, part);
     }
@@ -167,7 +172,7 @@ final class AntiEntropy {
     for (HashRange range : ranges) {
       packer.add(range, replicas.shownIn(range));
     }
-    packer.summaries().forEach(summary -> courier.send(to, summary));
+    packer.summaries().forEach(summary -> transmitter.send(to, summary));
   }
 
   /**
@@ -191,10 +196,10 @@ final class AntiEntropy {
       }
     }
     if (!wanted.isEmpty()) {
-      courier.send(sender, new Request(localName, wanted));
+      transmitter.send(sender, new Request(localName, wanted));
     }
     if (!ahead.isEmpty()) {
-      courier.send(sender, new Summary(localName, List.of(), ahead));
+      transmitter.send(sender, new Summary(localName, List.of(), ahead));
     }
     return !wanted.isEmpty();
   }
@@ -218,7 +223,7 @@ final class AntiEntropy {
   }
 
   void onRequest(long nowNanos, CatalogPeer sender, Request request) {
-    if (!answers.isLeft(nowNanos)) {
+    if (!answers.hasCredit(nowNanos)) {
       return; // anybody can forge a small request for a large answer; the next digest asks again
     }
     List<LogBlock> blocks = new ArrayList<>();
@@ -231,7 +236,7 @@ final class AntiEntropy {
         blocks.add(block);
       }
     }
-    answers.take(nowNanos, courier.send(List.of(sender), blocks, false));
+    answers.charge(nowNanos, transmitter.send(List.of(sender), blocks, false));
   }
 
   /** Whether this copy of a log may help somebody who holds that much. */

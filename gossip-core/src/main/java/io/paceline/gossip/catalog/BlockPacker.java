@@ -14,20 +14,20 @@ final class BlockPacker {
   /** What a body has around its blocks. */
   private static final int HEAD_BYTES = 16;
 
-  private final boolean rumour;
+  private final boolean broadcast;
   private final int bytesMax;
   private final List<Bytes> bodies = new ArrayList<>();
 
   private List<LogBlock> open = new ArrayList<>();
   private int openBytes = HEAD_BYTES;
 
-  private BlockPacker(boolean rumour, int bytesMax) {
-    this.rumour = rumour;
+  private BlockPacker(boolean broadcast, int bytesMax) {
+    this.broadcast = broadcast;
     this.bytesMax = bytesMax;
   }
 
-  static List<Bytes> pack(List<LogBlock> blocks, boolean rumour, int bytesMax) {
-    BlockPacker packer = new BlockPacker(rumour, bytesMax);
+  static List<Bytes> pack(List<LogBlock> blocks, boolean broadcast, int bytesMax) {
+    BlockPacker packer = new BlockPacker(broadcast, bytesMax);
     for (LogBlock block : blocks) {
       packer.add(block);
     }
@@ -86,7 +86,7 @@ final class BlockPacker {
 
   private void close() {
     if (!open.isEmpty()) {
-      bodies.add(CatalogCodec.encode(new Blocks(open, rumour)));
+      bodies.add(CatalogCodec.encode(new Blocks(open, broadcast)));
       open = new ArrayList<>();
       openBytes = HEAD_BYTES;
     }

@@ -6,14 +6,14 @@ import java.time.Duration;
  * How the catalog spreads, repairs and bounds itself.
  *
  * @param digestInterval how often a random member's digest is compared with ours, 1 to 5 s. Raising
- *     it saves about 300 bytes per exchange and lengthens the repair of a change that every rumour
- *     missed
+ *     it saves about 300 bytes per exchange and lengthens the repair of a change that every
+ *     broadcast missed
  * @param fanOut how many random members a change is sent to at once, by each member that hears of
  *     it first. With 3, 94 % of the members hear of it in that first wave
  * @param retransmits how many more times a change is sent to as many members, with time between
  * @param retransmitInterval that time
- * @param rumourBytesPerSecond retransmission rests while rumours exceed this rate; the first wave
- *     never does
+ * @param broadcastBytesPerSecond retransmission rests while broadcasts exceed this rate; the first
+ *     wave never does
  * @param packetBytesMax largest body sent as a datagram. What is larger goes by stream
  * @param epochHold how long the first publication waits for a peer to tell which epochs of the
  *     local node it has seen
@@ -30,7 +30,7 @@ public record CatalogConfig(
     int fanOut,
     int retransmits,
     Duration retransmitInterval,
-    int rumourBytesPerSecond,
+    int broadcastBytesPerSecond,
     int packetBytesMax,
     Duration epochHold,
     Duration tombstoneKeep,
@@ -65,7 +65,7 @@ public record CatalogConfig(
     }
     require("fan-out", fanOut, 1, 16);
     require("retransmits", retransmits, 0, 16);
-    require("rumour bytes per second", rumourBytesPerSecond, 0, Integer.MAX_VALUE);
+    require("broadcast bytes per second", broadcastBytesPerSecond, 0, Integer.MAX_VALUE);
     require("packet bytes", packetBytesMax, 512, 65_000);
     require("records of one owner", ownerRecordsMax, 1, 1_000_000);
     // a whole log travels as one reliable user message, of which memberlist takes 20 MiB

@@ -20,9 +20,9 @@ final class CatalogLimits {
   static final int TOMBSTONES = 1_000;
 
   /** Changes that wait for their retransmission; the oldest is dropped for a new one. */
-  static final int RUMOURS = 512;
+  static final int BROADCASTS = 512;
 
-  /** Different datagrams of rumours that are sent again at one time. */
+  /** Different datagrams of broadcasts that are sent again at one time. */
   static final int PACKETS_PER_ROUND = 4;
 
   /** What one piggyback may add to a packet that leaves anyway. */
@@ -43,7 +43,7 @@ final class CatalogLimits {
   /** Logs of owners that are down; the one that is down longest is forgotten for a new one. */
   static final int LOGS_DOWN = 10_000;
 
-  /** Rumours kept for owners that membership has not yet told us of. */
+  /** Broadcasts kept for owners that membership has not yet told us of. */
   static final int EARLY_BLOCKS = 256;
 
   /** Their bytes. */

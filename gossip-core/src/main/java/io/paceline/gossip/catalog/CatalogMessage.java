@@ -58,15 +58,15 @@ sealed interface CatalogMessage {
   /**
    * Pieces of logs.
    *
-   * @param rumour whether who learns something from it passes that on
+   * @param broadcast whether who learns something from it passes that on
    */
-  record Blocks(List<LogBlock> blocks, boolean rumour) implements CatalogMessage {
+  record Blocks(List<LogBlock> blocks, boolean broadcast) implements CatalogMessage {
     static final int ANSWER_KIND = 4;
     static final int RUMOUR_KIND = 5;
 
     @Override
     public int kind() {
-      return rumour ? RUMOUR_KIND : ANSWER_KIND;
+      return broadcast ? RUMOUR_KIND : ANSWER_KIND;
     }
   }
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link OwnerLog}: a copy of one owner's log, and the rules of its merge
  *   <li>{@link Replicas}: all logs, which of them are shown, and their limits
  *   <li>{@link LocalLog}: the one log that is ours; {@link Publication}: how it begins and is sent
- *   <li>{@link Rumours}: changes on their way out, at once and a few times more
+ *   <li>{@link CatalogBroadcasts}: changes on their way out, at once and a few times more
  *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
  *   <li>{@link CatalogView}: what readers see
  * </ul>
@@ -47,7 +47,7 @@ public final class CatalogProtocol {
   /** Starts every catalog message, and no message of Serf. */
   public static final int FIRST_BYTE = 0xC0;
 
-  /** How long a missed rumour may be late before it is asked for. */
+  /** How long a missed broadcast may be late before it is asked for. */
   private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final String localName;
@@ -60,7 +60,7 @@ public final class CatalogProtocol {
   private final Peers peers;
   private final Replicas replicas;
   private final LocalLog local;
-  private final Rumours rumours;
+  private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
   private final Gaps gaps;
   private final Publication publication;
@@ -83,18 +83,18 @@ public final class CatalogProtocol {
     this.timers = timers;
     this.outbox = outbox;
     fragments = new FragmentSender(config, outbox, counters, random, localName);
-    Courier courier = new Courier(config, outbox, counters, fragments);
-    received = new FragmentReceiver(courier, localName);
+    CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters, fragments);
+    received = new FragmentReceiver(transmitter, localName);
     peers = new Peers(random);
     view = new CatalogView(peers);
     replicas = new Replicas(config, peers, view, counters);
     local = new LocalLog(config, localName);
-    rumours = new Rumours(config, timers, replicas, peers, courier);
-    antiEntropy = new AntiEntropy(config, localName, replicas, peers, courier);
+    broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
+    antiEntropy = new AntiEntropy(config, localName, replicas, peers, transmitter);
     gaps = new Gaps(replicas, peers, antiEntropy);
     publication =
         new Publication(
-            config, outbox, timers, counters, peers, replicas, local, rumours, antiEntropy);
+            config, outbox, timers, counters, peers, replicas, local, broadcasts, antiEntropy);
     digests = new DigestSchedule(timers, random, config, this::sendDigestAlone);
     local.log().listener((before, after) -> view.change(localName, before, after));
   }
@@ -212,7 +212,7 @@ public final class CatalogProtocol {
 
   /** Whether something waits for a ride: without it {@link #piggyback} need not be asked. */
   public boolean wantsRide(long nowNanos) {
-    return !rumours.isEmpty() || digests.mayRide(nowNanos);
+    return !broadcasts.isEmpty() || digests.mayRide(nowNanos);
   }
 
   /**
@@ -223,7 +223,7 @@ public final class CatalogProtocol {
     if (peers.capable(member) == null) {
       return Bytes.EMPTY;
     }
-    Bytes body = rumours.piggyback(nowNanos, bytesMax);
+    Bytes body = broadcasts.piggyback(nowNanos, bytesMax);
     if (body.isEmpty()
         && digests.mayRide(nowNanos)
         && antiEntropy.digestOfAll().size() <= bytesMax) {
@@ -305,40 +305,40 @@ public final class CatalogProtocol {
     }
   }
 
-  private void onBlocks(long nowNanos, @Nullable CatalogPeer teller, Blocks message) {
+  private void onBlocks(long nowNanos, @Nullable CatalogPeer sender, Blocks message) {
     List<LogBlock> news = new ArrayList<>();
     List<String> informed = new ArrayList<>();
     for (LogBlock block : message.blocks()) {
       if (block.owner().equals(localName)) {
         publication.onClaim(nowNanos, block.life(), block.to());
-      } else if (isNews(nowNanos, teller, block, message.rumour())) {
+      } else if (isNews(nowNanos, sender, block, message.broadcast())) {
         news.add(block);
         informed.add(block.owner());
       }
     }
-    if (message.rumour() && !news.isEmpty()) {
-      if (teller != null) {
-        informed.add(teller.name());
+    if (message.broadcast() && !news.isEmpty()) {
+      if (sender != null) {
+        informed.add(sender.name());
       }
-      rumours.spread(nowNanos, news, informed);
+      broadcasts.spread(nowNanos, news, informed);
     }
   }
 
   private boolean isNews(
-      long nowNanos, @Nullable CatalogPeer teller, LogBlock block, boolean rumour) {
+      long nowNanos, @Nullable CatalogPeer sender, LogBlock block, boolean broadcast) {
     Outcome outcome = replicas.merge(block);
     switch (outcome) {
-      case NEWS -> lookForGap(nowNanos, teller, block);
-      case KNOWN -> remindIfOutlived(teller, block);
-      case NEEDS_WHOLE -> requestWhole(teller, block);
-      case UNKNOWN_OWNER -> onUnknownOwner(block, rumour);
+      case NEWS -> lookForGap(nowNanos, sender, block);
+      case KNOWN -> remindIfOutlived(sender, block);
+      case NEEDS_WHOLE -> requestWhole(sender, block);
+      case UNKNOWN_OWNER -> onUnknownOwner(block, broadcast);
       case REFUSED -> onRefused(nowNanos, block);
     }
     return outcome == Outcome.NEWS;
   }
 
-  private void lookForGap(long nowNanos, @Nullable CatalogPeer teller, LogBlock block) {
-    if (teller != null && gaps.onNews(block.owner(), teller) && gapRepair == null) {
+  private void lookForGap(long nowNanos, @Nullable CatalogPeer sender, LogBlock block) {
+    if (sender != null && gaps.onNews(block.owner(), sender) && gapRepair == null) {
       gapRepair = timers.at(nowNanos + GAP_NANOS, this::repairGaps);
     }
   }
@@ -349,25 +349,25 @@ public final class CatalogProtocol {
   }
 
   /** An owner that publishes under an older life than we remember does not know of the later. */
-  private void remindIfOutlived(@Nullable CatalogPeer teller, LogBlock block) {
+  private void remindIfOutlived(@Nullable CatalogPeer sender, LogBlock block) {
     OwnerLog log = replicas.log(block.owner());
     if (log != null
         && log.life().isAfter(block.life())
-        && teller != null
-        && teller.name().equals(block.owner())) {
-      antiEntropy.remind(teller);
+        && sender != null
+        && sender.name().equals(block.owner())) {
+      antiEntropy.remind(sender);
     }
   }
 
-  private void requestWhole(@Nullable CatalogPeer teller, LogBlock block) {
-    if (teller != null) {
-      antiEntropy.requestWhole(teller, block.owner());
+  private void requestWhole(@Nullable CatalogPeer sender, LogBlock block) {
+    if (sender != null) {
+      antiEntropy.requestWhole(sender, block.owner());
     }
   }
 
-  private void onUnknownOwner(LogBlock block, boolean rumour) {
+  private void onUnknownOwner(LogBlock block, boolean broadcast) {
     counters.increment(CatalogCounter.UNKNOWN_OWNER);
-    if (rumour) {
+    if (broadcast) {
       early.add(block);
     }
   }

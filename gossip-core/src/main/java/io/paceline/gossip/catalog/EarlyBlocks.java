@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Rumours about owners that membership has not told us of yet: both spread by chance, and a new
- * member's first registration may overtake the news that it joined. Without these the digest would
- * have to repair it. Bounded; the oldest owner is forgotten first.
+ * CatalogBroadcasts about owners that membership has not told us of yet: both spread at random, and
+ * a new member's first registration may overtake the news that it joined. Without these the digest
+ * would have to repair it. Bounded; the oldest owner is forgotten first.
  */
 final class EarlyBlocks {
   private final Map<String, List<LogBlock>> byOwner = new LinkedHashMap<>();

@@ -27,7 +27,7 @@ final class FragmentReceiver {
     private int idle;
   }
 
-  private final Courier courier;
+  private final CatalogTransmitter transmitter;
   private final String localName;
 
   /** Those that are complete stay for a while without their bytes: their last ack may get lost. */
@@ -35,8 +35,8 @@ final class FragmentReceiver {
 
   private long bytes;
 
-  FragmentReceiver(Courier courier, String localName) {
-    this.courier = courier;
+  FragmentReceiver(CatalogTransmitter transmitter, String localName) {
+    this.transmitter = transmitter;
     this.localName = localName;
   }
 
@@ -53,7 +53,7 @@ final class FragmentReceiver {
       transfers.put(key, transfer);
     }
     Bytes message = take(transfer, fragment);
-    courier.send(sender, new FragmentAck(localName, fragment.transfer(), transfer.next));
+    transmitter.send(sender, new FragmentAck(localName, fragment.transfer(), transfer.next));
     return message;
   }
 

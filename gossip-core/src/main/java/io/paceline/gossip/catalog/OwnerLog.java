@@ -2,6 +2,7 @@ package io.paceline.gossip.catalog;
 
 import io.paceline.service.Bytes;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.StableHash;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

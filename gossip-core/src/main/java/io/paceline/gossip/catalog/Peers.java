@@ -61,7 +61,7 @@ final class Peers {
     return peer != null && peer.isCapable() ? peer : null;
   }
 
-  /** Different capable members by chance, as many as wanted if there are. */
+  /** Different capable members at random, as many as wanted if there are. */
   List<CatalogPeer> random(int wanted, List<String> except) {
     List<CatalogPeer> chosen = new ArrayList<>(wanted);
     for (int i = 0; i < capable.size() && chosen.size() < wanted; i++) {

@@ -36,7 +36,7 @@ final class Publication {
   private final Peers peers;
   private final Replicas replicas;
   private final LocalLog local;
-  private final Rumours rumours;
+  private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
 
   private @Nullable Timer hold;
@@ -60,7 +60,7 @@ final class Publication {
       Peers peers,
       Replicas replicas,
       LocalLog local,
-      Rumours rumours,
+      CatalogBroadcasts broadcasts,
       AntiEntropy antiEntropy) {
     this.config = config;
     this.outbox = outbox;
@@ -69,7 +69,7 @@ final class Publication {
     this.peers = peers;
     this.replicas = replicas;
     this.local = local;
-    this.rumours = rumours;
+    this.broadcasts = broadcasts;
     this.antiEntropy = antiEntropy;
   }
 
@@ -137,7 +137,7 @@ final class Publication {
     told = true;
     replicas.publish(local.log());
     sentUpTo = local.log().upTo();
-    rumours.spread(nowNanos, List.of(local.log().wholeBlock()), List.of());
+    broadcasts.spread(nowNanos, List.of(local.log().wholeBlock()), List.of());
   }
 
   // Changes.
@@ -163,7 +163,7 @@ final class Publication {
     } else if (log.upTo() > sentUpTo) {
       LogBlock changes = log.block(sentUpTo, log.upTo());
       sentUpTo = log.upTo();
-      rumours.spread(nowNanos, List.of(changes), List.of());
+      broadcasts.spread(nowNanos, List.of(changes), List.of());
     }
   }
 }

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /**
  * Which versions of a log a replica has seen: all up to some version, and a few ranges beyond gaps,
- * since rumours overtake each other. A range {@code (from, to]} excludes its start.
+ * since broadcasts overtake each other. A range {@code (from, to]} excludes its start.
  */
 final class VersionRanges {
   private final TreeMap<Long, Long> beyond = new TreeMap<>();

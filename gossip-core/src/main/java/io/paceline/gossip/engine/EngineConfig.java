@@ -21,7 +21,7 @@ import java.util.Map;
  * @param catalog how the service catalog behaves
  * @param joinPolicy who may become a member
  * @param lastEpoch the catalog epoch of this node's last life, 0 if it has no memory
- * @param acquainted members that all of the cluster knows, this engine from its start: for
+ * @param preloaded members that all of the cluster knows, this engine from its start: for
  *     simulations that begin with a large cluster; otherwise none
  */
 public record EngineConfig(
@@ -33,11 +33,11 @@ public record EngineConfig(
     CatalogConfig catalog,
     JoinPolicy joinPolicy,
     long lastEpoch,
-    List<SwimMember> acquainted) {
+    List<SwimMember> preloaded) {
 
   public EngineConfig {
     tags = OrderedMap.copyOf(tags);
-    acquainted = List.copyOf(acquainted);
+    preloaded = List.copyOf(preloaded);
   }
 
   /** The defaults at the given pace, for a node without a memory. */
@@ -57,19 +57,18 @@ public record EngineConfig(
 
   public EngineConfig withSerf(SerfConfig value) {
     return new EngineConfig(
-        name, address, tags, swim, value, catalog, joinPolicy, lastEpoch, acquainted);
+        name, address, tags, swim, value, catalog, joinPolicy, lastEpoch, preloaded);
   }
 
   public EngineConfig withLastEpoch(long value) {
-    return new EngineConfig(
-        name, address, tags, swim, serf, catalog, joinPolicy, value, acquainted);
+    return new EngineConfig(name, address, tags, swim, serf, catalog, joinPolicy, value, preloaded);
   }
 
   public EngineConfig withJoinPolicy(JoinPolicy value) {
-    return new EngineConfig(name, address, tags, swim, serf, catalog, value, lastEpoch, acquainted);
+    return new EngineConfig(name, address, tags, swim, serf, catalog, value, lastEpoch, preloaded);
   }
 
-  public EngineConfig withAcquainted(List<SwimMember> value) {
+  public EngineConfig withPreloaded(List<SwimMember> value) {
     return new EngineConfig(name, address, tags, swim, serf, catalog, joinPolicy, lastEpoch, value);
   }
 }

@@ -67,7 +67,7 @@ public final class LayeredEngine implements GossipEngine {
             sizer,
             out,
             layers,
-            new PolicyDoorkeeper(config.joinPolicy()));
+            new JoinPolicyAdmission(config.joinPolicy()));
     serf =
         new SerfProtocol(
             config.name(),
@@ -97,7 +97,7 @@ public final class LayeredEngine implements GossipEngine {
     catalog.start(nowNanos, config.lastEpoch(), random.nextLong());
     serf.start(nowNanos);
     swim.start(nowNanos, meta(config.tags()));
-    swim.acquaint(nowNanos, config.acquainted());
+    swim.preload(nowNanos, config.preloaded());
   }
 
   /** The catalog's tag goes out with the user's, so that peers know whom to send services. */

@@ -76,8 +76,8 @@ final class Layers implements SwimDelegate {
 
   /** The catalog is not asked: its news go out on its own timers, to those who understand it. */
   @Override
-  public boolean hasNews() {
-    return serf.hasNews();
+  public boolean hasBroadcasts() {
+    return serf.hasBroadcasts();
   }
 
   @Override

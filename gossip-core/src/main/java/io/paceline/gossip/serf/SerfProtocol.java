@@ -333,7 +333,7 @@ public final class SerfProtocol implements SwimDelegate {
   }
 
   @Override
-  public boolean hasNews() {
+  public boolean hasBroadcasts() {
     return !broadcasts.isEmpty();
   }
 

@@ -49,17 +49,17 @@ final class Dissemination {
   }
 
   /** Sends one message, with broadcasts beside it if an alive member has the address. */
-  void sendWithNews(long nowNanos, PeerAddress to, Message message) {
+  void sendWithBroadcasts(long nowNanos, PeerAddress to, Message message) {
     SwimMember member = core.table().at(to);
     if (member != null && member.state() == SwimState.ALIVE) {
-      sendWithNews(nowNanos, member, message);
+      sendWithBroadcasts(nowNanos, member, message);
     } else {
       core.out().packet(to, List.of(message), false);
     }
   }
 
   /** Sends one message to an alive member, with as many broadcasts as fit beside it. */
-  void sendWithNews(long nowNanos, SwimMember to, Message message) {
+  void sendWithBroadcasts(long nowNanos, SwimMember to, Message message) {
     PacketBuilder packet = new PacketBuilder(to, to.address(), core.sizer());
     packet.begin(message);
     fill(nowNanos, packet);
@@ -88,7 +88,7 @@ final class Dissemination {
    * known none is spent, since the first news to a seed that was found shall not have to wait.
    */
   void arm(long nowNanos) {
-    boolean waiting = !queue.isEmpty() || core.delegate().hasNews();
+    boolean waiting = !queue.isEmpty() || core.delegate().hasBroadcasts();
     if (waiting && (tick == null || !tick.isPending()) && core.table().size() > 1) {
       boolean silent = nextTickNanos - nowNanos <= 0;
       tick = core.timers().at(silent ? nowNanos : nextTickNanos, this::onTick);

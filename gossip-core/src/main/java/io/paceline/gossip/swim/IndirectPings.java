@@ -7,6 +7,7 @@ import io.paceline.gossip.message.Nack;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.service.Bytes;
+import io.paceline.service.internal.TokenBucket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,17 +30,18 @@ final class IndirectPings {
   private static final int NACK_PERCENT = 80;
 
   private final SwimCore core;
-  private final Dissemination news;
+  private final Dissemination gossip;
   private final SeqNos seqNos;
-  private final RateLimit strangers = new RateLimit(SwimLimits.STRANGERS_INDIRECT_PINGS_PER_SECOND);
+  private final TokenBucket strangers =
+      new TokenBucket(SwimLimits.STRANGERS_INDIRECT_PINGS_PER_SECOND);
   private final Map<Long, Task> running = new HashMap<>(); // looked up, never iterated
 
   private record Task(
       long seqNo, PeerAddress requester, boolean amongMembers, DeadlineQueue.Timer timer) {}
 
-  IndirectPings(SwimCore core, Dissemination news, SeqNos seqNos) {
+  IndirectPings(SwimCore core, Dissemination gossip, SeqNos seqNos) {
     this.core = core;
-    this.news = news;
+    this.gossip = gossip;
     this.seqNos = seqNos;
   }
 
@@ -77,7 +79,7 @@ final class IndirectPings {
 
   private void send(long nowNanos, PeerAddress to, Message message, boolean withNews) {
     if (withNews) {
-      news.sendWithNews(nowNanos, to, message);
+      gossip.sendWithBroadcasts(nowNanos, to, message);
     } else {
       core.out().packet(to, List.of(message), false);
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalMember {
   private final SwimCore core;
-  private final Dissemination news;
+  private final Dissemination gossip;
   private final PeerAddress firstAddress;
 
   private long startNanos;
@@ -22,9 +22,9 @@ final class LocalMember {
   /**
    * @param address the one to advertise first
    */
-  LocalMember(SwimCore core, Dissemination news, PeerAddress address) {
+  LocalMember(SwimCore core, Dissemination gossip, PeerAddress address) {
     this.core = core;
-    this.news = news;
+    this.gossip = gossip;
     this.firstAddress = address;
   }
 
@@ -100,7 +100,8 @@ final class LocalMember {
     }
     SwimMember left = member().withState(SwimState.LEFT, member().incarnation(), nowNanos);
     core.table().put(left);
-    farewell = news.broadcast(left.name(), new Dead(left.incarnation(), left.name(), left.name()));
+    farewell =
+        gossip.broadcast(left.name(), new Dead(left.incarnation(), left.name(), left.name()));
     core.delegate().onDown(nowNanos, left);
   }
 
@@ -170,7 +171,7 @@ final class LocalMember {
   }
 
   private void announce(SwimMember member) {
-    news.broadcast(
+    gossip.broadcast(
         member.name(),
         new Alive(
             member.incarnation(),

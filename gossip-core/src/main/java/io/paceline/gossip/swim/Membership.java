@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 final class Membership {
   private final SwimCore core;
   private final LocalMember local;
-  private final Dissemination news;
-  private final Newcomers newcomers;
+  private final Dissemination gossip;
+  private final UnverifiedMembers unverified;
   private final NameConflicts conflicts;
   private final EarlyProbes early;
-  private final Corrections corrections;
+  private final StaleSuspicionReplies staleSuspicions;
   private final Suspicions suspicions;
   private final LongConsumer joined;
 
@@ -31,7 +31,7 @@ final class Membership {
       SwimCore core,
       LocalMember local,
       LocalNameConflict localName,
-      Dissemination news,
+      Dissemination gossip,
       AddressChallenges challenges,
       Streams streams,
       EarlyProbes early,
@@ -39,18 +39,18 @@ final class Membership {
     this.core = core;
     this.joined = joined;
     this.local = local;
-    this.news = news;
-    this.newcomers = new Newcomers(core, streams);
+    this.gossip = gossip;
+    this.unverified = new UnverifiedMembers(core, streams);
     this.conflicts =
-        new NameConflicts(core, localName, challenges, newcomers, this::accept, this::onConfirmed);
+        new NameConflicts(core, localName, challenges, unverified, this::accept, this::onConfirmed);
     this.early = early;
-    this.corrections = new Corrections(core);
+    this.staleSuspicions = new StaleSuspicionReplies(core);
     this.suspicions = new Suspicions(core, this::onSuspicionExpired);
   }
 
   /** The names that are not members yet. */
-  Newcomers newcomers() {
-    return newcomers;
+  UnverifiedMembers unverified() {
+    return unverified;
   }
 
   // ---- alive ----
@@ -69,7 +69,7 @@ final class Membership {
   }
 
   /** A member that everybody knows. */
-  void acquaint(long nowNanos, SwimMember member) {
+  void preload(long nowNanos, SwimMember member) {
     if (core.table().get(member.name()) == null) {
       core.table().put(member);
       core.delegate().onJoined(nowNanos, member);
@@ -87,7 +87,7 @@ final class Membership {
       core.counters().increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
     } else if (core.isLocal(alive.node()) && !elsewhere) {
       onAliveAboutUs(nowNanos, alive);
-    } else if (core.doorkeeper().admits(alive)) {
+    } else if (core.admission().admits(alive)) {
       onAdmitted(nowNanos, known, alive, trusted);
     } else { // it can change nothing, not even cause a conflict
       core.counters().increment(SwimCounter.CLAIMS_REFUSED);
@@ -106,7 +106,7 @@ final class Membership {
     } else if (!known.address().equals(alive.address())) {
       conflicts.onAliveElsewhere(nowNanos, known, alive);
     } else if (known.state() == SwimState.DEAD) {
-      newcomers.ask(nowNanos, alive, this::onConfirmed);
+      unverified.ask(nowNanos, alive, this::onConfirmed);
     } else {
       accept(nowNanos, known, alive);
     }
@@ -139,7 +139,7 @@ final class Membership {
     } else if (trusted) {
       accept(nowNanos, null, alive);
     } else {
-      newcomers.ask(nowNanos, alive, this::onConfirmed);
+      unverified.ask(nowNanos, alive, this::onConfirmed);
     }
   }
 
@@ -182,7 +182,7 @@ final class Membership {
             SwimState.ALIVE,
             sinceNanos);
     core.table().put(member);
-    news.broadcast(alive.node(), alive);
+    gossip.broadcast(alive.node(), alive);
     noteAlive(nowNanos, known, alive);
     if (known == null || known.state().isDown()) {
       core.delegate().onJoined(nowNanos, member);
@@ -245,7 +245,7 @@ final class Membership {
   private void correct(long nowNanos, @Nullable PeerAddress sender, String node, long accused) {
     SwimMember known = core.table().get(node);
     if (known != null && known.state() == SwimState.ALIVE && accused < known.incarnation()) {
-      corrections.answer(nowNanos, sender, known);
+      staleSuspicions.answer(nowNanos, sender, known);
     }
   }
 
@@ -275,7 +275,7 @@ final class Membership {
     suspicions.drop(suspect.node());
     SwimMember member = known.withState(SwimState.SUSPECT, suspect.incarnation(), nowNanos);
     core.table().put(member);
-    news.broadcast(suspect.node(), suspect);
+    gossip.broadcast(suspect.node(), suspect);
     suspicions.begin(nowNanos, suspect);
     core.counters().increment(SwimCounter.SUSPICIONS_RAISED);
     note(
@@ -297,7 +297,7 @@ final class Membership {
     boolean counts = running.confirm(nowNanos, suspect.from());
     boolean seconds = running.isSecondedBy(suspect.from());
     if (counts || seconds) {
-      news.broadcast(node, suspect);
+      gossip.broadcast(node, suspect);
       String count = counts ? running.progress() : "";
       note(nowNanos, node, Accusation.Kind.CONFIRMED, suspect.incarnation(), suspect.from(), count);
     }
@@ -349,7 +349,7 @@ final class Membership {
     SwimState state = dead.left() ? SwimState.LEFT : SwimState.DEAD;
     SwimMember member = known.withState(state, dead.incarnation(), nowNanos);
     core.table().put(member);
-    news.broadcast(dead.node(), dead);
+    gossip.broadcast(dead.node(), dead);
     noteDown(nowNanos, dead);
     core.delegate().onDown(nowNanos, member);
   }

@@ -23,9 +23,9 @@ final class NameConflicts {
   private final SwimCore core;
   private final LocalNameConflict localName;
   private final AddressChallenges challenges;
-  private final Newcomers newcomers;
+  private final UnverifiedMembers unverified;
   private final Moved moved;
-  private final Newcomers.Confirmed confirmed;
+  private final UnverifiedMembers.Confirmed confirmed;
 
   /**
    * @param confirmed is told of a verified claim whose name is no longer known at the old address
@@ -34,13 +34,13 @@ final class NameConflicts {
       SwimCore core,
       LocalNameConflict localName,
       AddressChallenges challenges,
-      Newcomers newcomers,
+      UnverifiedMembers unverified,
       Moved moved,
-      Newcomers.Confirmed confirmed) {
+      UnverifiedMembers.Confirmed confirmed) {
     this.core = core;
     this.localName = localName;
     this.challenges = challenges;
-    this.newcomers = newcomers;
+    this.unverified = unverified;
     this.moved = moved;
     this.confirmed = confirmed;
   }
@@ -80,7 +80,7 @@ final class NameConflicts {
     } else if (core.config().admission().authenticated()) {
       onMoved(nowNanos, pinged, alive);
     } else { // verified like a new name
-      newcomers.ask(nowNanos, alive, (now, claim) -> onMoved(now, pinged, claim));
+      unverified.ask(nowNanos, alive, (now, claim) -> onMoved(now, pinged, claim));
     }
   }
 

@@ -23,7 +23,7 @@ final class ProbeCycle {
   private final SwimCore core;
   private final LocalMember local;
   private final Membership membership;
-  private final Dissemination news;
+  private final Dissemination gossip;
   private final Streams streams;
   private final SeqNos seqNos;
   private final EarlyProbes early;
@@ -39,7 +39,7 @@ final class ProbeCycle {
       SwimCore core,
       LocalMember local,
       Membership membership,
-      Dissemination news,
+      Dissemination gossip,
       Streams streams,
       SeqNos seqNos,
       EarlyProbes early,
@@ -47,7 +47,7 @@ final class ProbeCycle {
     this.core = core;
     this.local = local;
     this.membership = membership;
-    this.news = news;
+    this.gossip = gossip;
     this.streams = streams;
     this.seqNos = seqNos;
     this.early = early;
@@ -110,7 +110,7 @@ final class ProbeCycle {
     begun.timer = core.timers().at(nowNanos + timeoutNanos, now -> goIndirect(now, begun));
     Ping ping = ping(begun);
     if (target.state() == SwimState.ALIVE) {
-      news.sendWithNews(nowNanos, target, ping);
+      gossip.sendWithBroadcasts(nowNanos, target, ping);
     } else {
       sendWithAccusation(target, ping);
     }
@@ -136,7 +136,7 @@ final class ProbeCycle {
       boolean nack = helper.versions().protocolMax() >= Versions.NACK;
       of.nacksExpected += nack ? 1 : 0;
       of.helpers.add(helper.name());
-      news.sendWithNews(nowNanos, helper, indirectPing(of, nack));
+      gossip.sendWithBroadcasts(nowNanos, helper, indirectPing(of, nack));
     }
     if (core.config().probe().tcpFallback()
         && of.target.versions().protocolMax() >= Versions.TCP_PING) {

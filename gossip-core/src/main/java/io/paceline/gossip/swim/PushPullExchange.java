@@ -214,7 +214,7 @@ final class PushPullExchange {
   }
 
   private boolean isRefused(boolean join, PushPull state) {
-    boolean refused = join && !core.doorkeeper().admitsMerge(state.nodes());
+    boolean refused = join && !core.admission().admitsMerge(state.nodes());
     if (refused) {
       core.counters().increment(SwimCounter.MERGES_REFUSED);
     }

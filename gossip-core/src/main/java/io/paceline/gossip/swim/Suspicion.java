@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /**
  * One accused member's remaining time (Lifeguard's dynamic suspicion timeout). It starts long and
  * every independent accuser shortens it; the first accuser does not count. Towards its end it asks
- * for {@link LastCalls}.
+ * for {@link SuspicionReminders}.
  */
 final class Suspicion {
   private final long startNanos;
@@ -18,15 +18,15 @@ final class Suspicion {
 
   private final DeadlineQueue timers;
   private final DeadlineQueue.Action onExpired;
-  private final LastCalls lastCalls;
-  private final Consumer<String> onLastCall;
+  private final SuspicionReminders reminders;
+  private final Consumer<String> onReminder;
 
   private DeadlineQueue.Timer expiry;
   private DeadlineQueue.Timer call;
   private boolean seconded;
 
   /**
-   * @param onLastCall gets the first accuser
+   * @param onReminder gets the first accuser
    */
   Suspicion(
       String firstAccuser,
@@ -36,8 +36,8 @@ final class Suspicion {
       long nowNanos,
       DeadlineQueue timers,
       DeadlineQueue.Action onExpired,
-      LastCalls lastCalls,
-      Consumer<String> onLastCall) {
+      SuspicionReminders reminders,
+      Consumer<String> onReminder) {
     this.startNanos = nowNanos;
     this.confirmationsExpected = confirmationsExpected;
     this.minNanos = minNanos;
@@ -45,8 +45,8 @@ final class Suspicion {
     this.accusers.add(firstAccuser);
     this.timers = timers;
     this.onExpired = onExpired;
-    this.lastCalls = lastCalls;
-    this.onLastCall = onLastCall;
+    this.reminders = reminders;
+    this.onReminder = onReminder;
     this.expiry = timers.at(deadlineNanos(), onExpired);
     this.call = timers.at(firstCallNanos(), this::onCall);
   }
@@ -61,7 +61,7 @@ final class Suspicion {
     }
     accusers.add(accuser);
     cancel();
-    long earliestNanos = nowNanos + lastCalls.leastNanos();
+    long earliestNanos = nowNanos + reminders.leastNanos();
     long deadlineNanos = deadlineNanos();
     expiry =
         timers.at(deadlineNanos - earliestNanos < 0 ? earliestNanos : deadlineNanos, onExpired);
@@ -85,12 +85,12 @@ final class Suspicion {
   }
 
   private void onCall(long nowNanos) {
-    onLastCall.accept(accusers.get(0));
-    call = timers.at(nowNanos + lastCalls.intervalNanos(), this::onCall);
+    onReminder.accept(accusers.get(0));
+    call = timers.at(nowNanos + reminders.intervalNanos(), this::onCall);
   }
 
   private long firstCallNanos() {
-    return deadlineNanos() - lastCalls.spanNanos();
+    return deadlineNanos() - reminders.spanNanos();
   }
 
   private int confirmations() {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The running suspicions, at most one for each member. */
 final class Suspicions {
   private final SwimCore core;
-  private final LastCalls lastCalls;
+  private final SuspicionReminders reminders;
   private final ObjLongConsumer<String> onExpired;
   private final Map<String, Suspicion> running = new HashMap<>(); // looked up, never iterated
 
@@ -19,7 +19,7 @@ final class Suspicions {
    */
   Suspicions(SwimCore core, ObjLongConsumer<String> onExpired) {
     this.core = core;
-    this.lastCalls = new LastCalls(core);
+    this.reminders = new SuspicionReminders(core);
     this.onExpired = onExpired;
   }
 
@@ -43,15 +43,15 @@ final class Suspicions {
             nowNanos,
             core.timers(),
             now -> onExpired.accept(node, now),
-            lastCalls,
-            firstAccuser -> onLastCall(node, firstAccuser));
+            reminders,
+            firstAccuser -> onReminder(node, firstAccuser));
     running.put(node, suspicion);
   }
 
-  private void onLastCall(String node, String firstAccuser) {
+  private void onReminder(String node, String firstAccuser) {
     SwimMember member = core.table().get(node);
     if (member != null && member.state() == SwimState.SUSPECT) {
-      lastCalls.call(member, firstAccuser);
+      reminders.call(member, firstAccuser);
     }
   }
 

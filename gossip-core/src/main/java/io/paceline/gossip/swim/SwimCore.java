@@ -18,7 +18,7 @@ record SwimCore(
     MessageSizer sizer,
     SwimOutbox out,
     SwimDelegate delegate,
-    Doorkeeper doorkeeper,
+    AdmissionPolicy admission,
     DeadlineQueue timers,
     MemberTable table,
     LocalHealth health,

@@ -25,7 +25,7 @@ public interface SwimDelegate {
   void fill(long nowNanos, PacketBuilder packet);
 
   /** Whether {@link #fill} has something that should not wait for a probe to ride on. */
-  boolean hasNews();
+  boolean hasBroadcasts();
 
   /** What an ack to a direct ping should carry. */
   Bytes ackPayload();

@@ -16,13 +16,15 @@ final class SwimLimits {
   /** Own broadcasts that wait, per member that there may be; those sent most are dropped. */
   static final int BROADCASTS_PER_MEMBER_MAX = 2;
 
-  /** Names that are new to an unauthenticated node, in each second; see {@link Newcomers}. */
+  /**
+   * Names that are new to an unauthenticated node, in each second; see {@link UnverifiedMembers}.
+   */
   static final int NEWCOMERS_PER_SECOND = 200;
 
-  /** Newcomers that are being asked at the same time. */
+  /** Unverified members that are being asked at the same time. */
   static final int NEWCOMERS_MAX = 4_096;
 
-  /** Newcomers that are also asked by way of members and over TCP, in each second. */
+  /** Unverified members that are also asked by way of members and over TCP, in each second. */
   static final int NEWCOMER_DETOURS_PER_SECOND = 16;
 
   /** Indirect pings that we carry out for others at the same time. */

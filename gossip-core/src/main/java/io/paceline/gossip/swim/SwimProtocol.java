@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link PushPullExchange}: how whole states are exchanged;
  *   <li>{@link IndirectPings}: probing for others;
  *   <li>{@link PeerPaths}: whether UDP or TCP is blocked, {@link DetourOutbox}: what is done then;
- *   <li>{@link Newcomers}: who may come in, {@link NameConflicts}: names at two addresses;
+ *   <li>{@link UnverifiedMembers}: who may come in, {@link NameConflicts}: names at two addresses;
  *   <li>{@link UnheardMembers} and {@link MassJoins}: what to do when news passed us by.
  * </ul>
  *
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SwimProtocol {
   private final SwimCore core;
-  private final Dissemination news;
+  private final Dissemination gossip;
   private final LocalMember local;
   private final Membership membership;
   private final ProbeCycle probes;
@@ -70,7 +70,7 @@ public final class SwimProtocol {
       MessageSizer sizer,
       SwimOutbox out,
       SwimDelegate delegate,
-      Doorkeeper doorkeeper) {
+      AdmissionPolicy admission) {
     if (!SwimLimits.isName(localName)) {
       throw new IllegalArgumentException(
           "node names have 1 to 255 bytes and no control characters: \"" + localName + "\"");
@@ -87,26 +87,26 @@ public final class SwimProtocol {
             sizer,
             detour,
             delegate,
-            doorkeeper,
+            admission,
             new DeadlineQueue(),
             table,
             new LocalHealth(config.probe().healthMultiplierMax()),
             new SwimCounters(),
             new AccusationLog(table::isUp));
-    news = new Dissemination(core);
+    gossip = new Dissemination(core);
     SeqNos seqNos = new SeqNos();
     paths = new PeerPaths(core, streams, seqNos, detour);
     challenges = new AddressChallenges(core, seqNos, streams);
     formerMembers = new AddressChallenges(core, seqNos, streams);
-    local = new LocalMember(core, news, localAddress);
+    local = new LocalMember(core, gossip, localAddress);
     EarlyProbes early = new EarlyProbes(core);
     LocalNameConflict localNameConflict =
         new LocalNameConflict(core, local, challenges, this::inspect);
     membership =
         new Membership(
-            core, local, localNameConflict, news, challenges, streams, early, this::onJoined);
-    probes = new ProbeCycle(core, local, membership, news, streams, seqNos, early, paths);
-    indirectPings = new IndirectPings(core, news, seqNos);
+            core, local, localNameConflict, gossip, challenges, streams, early, this::onJoined);
+    probes = new ProbeCycle(core, local, membership, gossip, streams, seqNos, early, paths);
+    indirectPings = new IndirectPings(core, gossip, seqNos);
     pushPulls = new PushPullExchange(core, local, membership, streams, detour, paths);
     unheard = new UnheardMembers(core, pushPulls::openToRandom);
     massJoins = new MassJoins(core, pushPulls::openToRandom);
@@ -119,7 +119,7 @@ public final class SwimProtocol {
 
   /** After every input: sends what has come up, or arms the timer that does. */
   private void arm(long nowNanos) {
-    news.arm(nowNanos);
+    gossip.arm(nowNanos);
     pushPulls.arm(nowNanos);
   }
 
@@ -132,7 +132,7 @@ public final class SwimProtocol {
    */
   public void start(long nowNanos, Bytes meta) {
     requireMeta(meta);
-    news.start(nowNanos);
+    gossip.start(nowNanos);
     local.start(nowNanos, meta);
     probes.start(nowNanos);
     pushPulls.start(nowNanos);
@@ -143,8 +143,8 @@ public final class SwimProtocol {
    * Takes members for what everybody knows: without asking them, and without passing them on. A
    * large simulated cluster begins so; heard of one by one they would be n² facts to spread.
    */
-  public void acquaint(long nowNanos, List<SwimMember> members) {
-    members.forEach(member -> membership.acquaint(nowNanos, member));
+  public void preload(long nowNanos, List<SwimMember> members) {
+    members.forEach(member -> membership.preload(nowNanos, member));
   }
 
   /** One message of a packet; {@code from} is where the datagram came from. */
@@ -179,7 +179,7 @@ public final class SwimProtocol {
     Ack ack =
         new Ack(ping.seqNo(), payload, seenElsewhere(from, ping), uptimeMillis(nowNanos, ping));
     if (member != null && isItself && isSentBy(member, ping)) {
-      news.sendWithNews(nowNanos, member, ack);
+      gossip.sendWithBroadcasts(nowNanos, member, ack);
     } else {
       core.out().packet(to, List.of(ack), false);
     }
@@ -248,7 +248,7 @@ public final class SwimProtocol {
     } else if (!paths.onAck(nowNanos, ack)
         && !challenges.onAck(nowNanos, ack)
         && !formerMembers.onAck(nowNanos, ack)
-        && !membership.newcomers().onAck(nowNanos, ack)) {
+        && !membership.unverified().onAck(nowNanos, ack)) {
       indirectPings.onAck(nowNanos, ack);
     }
   }
@@ -284,7 +284,7 @@ public final class SwimProtocol {
         && !paths.onTcpAck(nowNanos, stream, ack)
         && !challenges.onTcpAck(nowNanos, stream, ack)
         && !formerMembers.onTcpAck(nowNanos, stream, ack)
-        && !membership.newcomers().onTcpAck(nowNanos, stream, ack)) {
+        && !membership.unverified().onTcpAck(nowNanos, stream, ack)) {
       streams.close(stream);
     }
   }
@@ -298,7 +298,7 @@ public final class SwimProtocol {
 
   private void onStreamFailed(long nowNanos, StreamId stream, String error) {
     streams.close(stream);
-    membership.newcomers().onStreamClosed(stream);
+    membership.unverified().onStreamClosed(stream);
     pushPulls.onFailed(nowNanos, stream, "peer says: " + error);
   }
 
@@ -309,7 +309,7 @@ public final class SwimProtocol {
     if (peer != null && reason.isConnectionFailure()) {
       paths.check(nowNanos, peer);
     }
-    membership.newcomers().onStreamClosed(stream);
+    membership.unverified().onStreamClosed(stream);
     pushPulls.onFailed(nowNanos, stream, reason.text());
     arm(nowNanos);
   }
@@ -395,7 +395,7 @@ public final class SwimProtocol {
   /** Advertises another address of the local member from now on. */
   public void moveTo(long nowNanos, PeerAddress address) {
     local.moveTo(nowNanos, address);
-    news.arm(nowNanos);
+    gossip.arm(nowNanos);
   }
 
   /** Tells everybody that the local member leaves; it goes on answering probes. Idempotent. */
@@ -455,14 +455,14 @@ public final class SwimProtocol {
     return core.table().size();
   }
 
-  /** How many names are being asked whether they exist; see {@link Newcomers}. */
-  public int newcomers() {
-    return membership.newcomers().size();
+  /** How many names are being asked whether they exist; see {@link UnverifiedMembers}. */
+  public int unverified() {
+    return membership.unverified().size();
   }
 
   /** How much news of members waits to be sent. */
   public int queued() {
-    return news.queued();
+    return gossip.queued();
   }
 
   /** Our own doubt in ourselves: 0 is healthy. */

@@ -2,6 +2,7 @@ package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
+import io.paceline.service.internal.TokenBucket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ final class UnheardMembers {
 
   private final SwimCore core;
   private final Exchange exchange;
-  private final RateLimit answers = new RateLimit(ANSWERS_PER_SECOND);
+  private final TokenBucket answers = new TokenBucket(ANSWERS_PER_SECOND);
   private final long graceNanos;
   private DeadlineQueue.@Nullable Timer timer;
   private int inVain;

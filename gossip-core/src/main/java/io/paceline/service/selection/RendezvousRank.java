@@ -1,5 +1,6 @@
 package io.paceline.service.selection;
 
+import io.paceline.service.internal.StableHash;
 import java.util.Collection;
 
 /**
@@ -24,6 +25,6 @@ public final class RendezvousRank {
   }
 
   private static long score(String subject, String candidate) {
-    return Rendezvous.hash(subject + '\0' + candidate);
+    return StableHash.of(subject + '\0' + candidate);
   }
 }

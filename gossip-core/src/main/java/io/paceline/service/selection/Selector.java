@@ -4,6 +4,7 @@ import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Suspicion;
+import io.paceline.service.internal.StableHash;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -103,7 +104,7 @@ public final class Selector {
     if (policy.subsetMax() == 0 || entries.size() <= policy.subsetMax()) {
       return entries;
     }
-    long caller = Rendezvous.hash(context.caller());
+    long caller = StableHash.of(context.caller());
     List<ServiceEntry> chosen =
         entries.stream()
             .sorted(

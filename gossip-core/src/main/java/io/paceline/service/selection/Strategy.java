@@ -1,5 +1,7 @@
 package io.paceline.service.selection;
 
+import io.paceline.service.internal.StableHash;
+
 /**
  * Picks one instance of a {@link Selection}. Those given here are safe for use by many threads and
  * allocate nothing; one object should serve one service, since round robin keeps its place.
@@ -35,6 +37,6 @@ public interface Strategy {
 
   /** The same key goes to the same instance as long as it lives, from every caller. */
   static Strategy rendezvousHash() {
-    return (selection, loads, key) -> selection.rendezvous(Rendezvous.hash(key));
+    return (selection, loads, key) -> selection.rendezvous(StableHash.of(key));
   }
 }

@@ -161,7 +161,7 @@ class CatalogBoundsTest {
         c.fanOut(),
         c.retransmits(),
         c.retransmitInterval(),
-        c.rumourBytesPerSecond(),
+        c.broadcastBytesPerSecond(),
         c.packetBytesMax(),
         c.epochHold(),
         c.tombstoneKeep(),

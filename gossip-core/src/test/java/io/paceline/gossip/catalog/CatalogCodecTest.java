@@ -157,10 +157,11 @@ class CatalogCodecTest {
     log.put("w0", RecordCodec.encode(web), web);
     log.remove("w0");
     log.put("w1", RecordCodec.encode(web), web);
-    Bytes rumour = CatalogCodec.encode(new Blocks(List.of(log.block(1, 3)), true));
-    assertThat(HexFormat.of().formatHex(rumour.toByteArray()))
-        .isEqualTo(WireDocument.example("rumour"));
-    assertThat(CatalogCodec.decode(rumour)).isEqualTo(new Blocks(List.of(log.block(1, 3)), true));
+    Bytes broadcast = CatalogCodec.encode(new Blocks(List.of(log.block(1, 3)), true));
+    assertThat(HexFormat.of().formatHex(broadcast.toByteArray()))
+        .isEqualTo(WireDocument.example("broadcast"));
+    assertThat(CatalogCodec.decode(broadcast))
+        .isEqualTo(new Blocks(List.of(log.block(1, 3)), true));
   }
 
   private static OwnerLog log() {

@@ -131,14 +131,14 @@ class CatalogEpochTest {
     Node n2 = cluster.node("n2");
     int before = cluster.node("n1").received.size();
     cluster.loss = 1;
-    cluster.inject(n2, cluster.node("n1").address, rumour(later.block(1, 2)));
+    cluster.inject(n2, cluster.node("n1").address, broadcast(later.block(1, 2)));
     assertThat(n2.shown()).containsExactly("web/n1/w1:80", "web/n1/w2:80");
     cluster.loss = 0;
-    cluster.inject(n2, cluster.node("n1").address, rumour(later.block(1, 2)));
+    cluster.inject(n2, cluster.node("n1").address, broadcast(later.block(1, 2)));
     cluster.runFor(Duration.ofMillis(3));
     assertThat(cluster.node("n1").received.subList(before, before + 1))
         .containsExactly(CatalogCodec.encode(new Request("n2", List.of(LogState.none("n1")))));
-    cluster.inject(n2, cluster.node("n1").address, rumour(later.wholeBlock()));
+    cluster.inject(n2, cluster.node("n1").address, broadcast(later.wholeBlock()));
     assertThat(n2.shown()).containsExactly("web/n1/w1:80", "web/n1/w3:80");
   }
 
@@ -155,10 +155,10 @@ class CatalogEpochTest {
   }
 
   private static Bytes claimOf(String owner, LogId life) {
-    return rumour(new OwnerLog(owner, life).wholeBlock());
+    return broadcast(new OwnerLog(owner, life).wholeBlock());
   }
 
-  private static Bytes rumour(LogBlock block) {
+  private static Bytes broadcast(LogBlock block) {
     return CatalogCodec.encode(new Blocks(List.of(block), true));
   }
 }

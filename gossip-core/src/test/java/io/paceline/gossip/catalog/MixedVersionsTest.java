@@ -152,7 +152,7 @@ class MixedVersionsTest {
     for (LogBlock block : blocks.blocks()) {
       marked.add(block.owner().equals(from.name) ? marked(block) : block);
     }
-    return CatalogCodec.encode(new Blocks(marked, blocks.rumour()));
+    return CatalogCodec.encode(new Blocks(marked, blocks.broadcast()));
   }
 
   private static LogBlock marked(LogBlock block) {

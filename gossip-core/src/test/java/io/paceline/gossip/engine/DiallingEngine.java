@@ -79,7 +79,7 @@ final class DiallingEngine implements Outbox {
     known.forEach(member -> up.put(member.address(), member.name()));
     engine =
         new LayeredEngine(
-            EngineConfig.of("a", address(1), Map.of(), SwimConfig.lan()).withAcquainted(known),
+            EngineConfig.of("a", address(1), Map.of(), SwimConfig.lan()).withPreloaded(known),
             new Sizer(),
             new SplittableRandom(seed),
             null,

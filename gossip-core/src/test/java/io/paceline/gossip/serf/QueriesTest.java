@@ -83,7 +83,7 @@ class QueriesTest {
     assertThat(a.events.queries).hasSize(1);
     assertThat(a.spread()).containsExactly(asked.message());
     a.receive(body);
-    assertThat(a.serf.hasNews()).isFalse();
+    assertThat(a.serf.hasBroadcasts()).isFalse();
   }
 
   @Test
@@ -101,7 +101,7 @@ class QueriesTest {
     asked.flags = QueryMessage.FLAG_NO_BROADCAST;
     a.receive(asked.message());
     assertThat(a.events.queries).hasSize(1);
-    assertThat(a.serf.hasNews()).isFalse();
+    assertThat(a.serf.hasBroadcasts()).isFalse();
   }
 
   @Test
@@ -291,7 +291,7 @@ class QueriesTest {
     QueryMessage query = ask(QueryRequest.toAll("load", QUESTION));
     a.receive(query);
     assertThat(a.events.queries).hasSize(1);
-    assertThat(a.serf.hasNews()).isFalse();
+    assertThat(a.serf.hasBroadcasts()).isFalse();
   }
 
   @Test
@@ -326,7 +326,7 @@ class QueriesTest {
       assertThatThrownBy(() -> a.serf.ask(a.nowNanos, 1, request))
           .isInstanceOf(IllegalArgumentException.class);
     }
-    assertThat(a.serf.hasNews()).isFalse();
+    assertThat(a.serf.hasBroadcasts()).isFalse();
     assertThat(a.events.queries).isEmpty();
     assertThat(a.localState().queryLTime()).isEqualTo(1);
   }

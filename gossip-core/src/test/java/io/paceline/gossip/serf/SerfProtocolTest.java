@@ -33,7 +33,7 @@ class SerfProtocolTest {
     a.knows("b");
     a.receive(new JoinIntent(3, "b"));
     int packets = 0;
-    while (a.serf.hasNews()) {
+    while (a.serf.hasBroadcasts()) {
       assertThat(a.nextPacket()).hasSize(1);
       packets++;
     }

@@ -131,7 +131,7 @@ final class TestSerf {
   /** Everything that is to be spread, each message once; afterwards nothing is. */
   List<SerfMessage> spread() {
     List<SerfMessage> all = new ArrayList<>();
-    while (serf.hasNews()) {
+    while (serf.hasBroadcasts()) {
       for (SerfMessage message : nextPacket()) {
         if (!all.contains(message)) {
           all.add(message);

@@ -41,7 +41,7 @@ class UserEventsTest {
     assertThat(a.events.userEventNames()).containsExactly("deploy");
     assertThat(a.spread()).containsExactly(event(9, "deploy"));
     a.receive(body);
-    assertThat(a.serf.hasNews()).isFalse();
+    assertThat(a.serf.hasBroadcasts()).isFalse();
     assertThat(a.localState().eventLTime()).isEqualTo(10);
   }
 
@@ -76,7 +76,7 @@ class UserEventsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 512");
     assertThat(a.events.userEvents).isEmpty();
-    assertThat(a.serf.hasNews()).isFalse();
+    assertThat(a.serf.hasBroadcasts()).isFalse();
     assertThat(a.localState().eventLTime()).isEqualTo(1);
   }
 
@@ -100,7 +100,7 @@ class UserEventsTest {
     a.receive(new UserEventMessage(3, "large", Bytes.wrap(new byte[8000]), false));
     a.receive(new UserEventMessage(4, "too large", Bytes.wrap(new byte[9300]), false));
     assertThat(a.events.userEventNames()).containsExactly("large");
-    assertThat(a.serf.hasNews()).isFalse();
+    assertThat(a.serf.hasBroadcasts()).isFalse();
   }
 
   // ---- push/pull ----
@@ -125,7 +125,7 @@ class UserEventsTest {
   void events_that_a_peer_remembers_are_delivered_but_not_passed_on() {
     a.merge(state(10, at(4, "first"), at(9, "second")), false);
     assertThat(a.events.userEventNames()).containsExactly("first", "second");
-    assertThat(a.serf.hasNews()).isFalse();
+    assertThat(a.serf.hasBroadcasts()).isFalse();
     assertThat(a.localState().eventLTime()).isEqualTo(10);
   }
 

@@ -32,7 +32,7 @@ final class RecordingDelegate implements SwimDelegate {
   public void fill(long nowNanos, PacketBuilder packet) {}
 
   @Override
-  public boolean hasNews() {
+  public boolean hasBroadcasts() {
     return false;
   }
 

@@ -34,7 +34,7 @@ final class TestEngine {
 
   final RecordingOutbox out = new RecordingOutbox();
   final RecordingDelegate delegate = new RecordingDelegate();
-  final FakeDoorkeeper doorkeeper = new FakeDoorkeeper();
+  final FakeAdmissionPolicy admission = new FakeAdmissionPolicy();
   final SwimProtocol swim;
   long nowNanos;
 
@@ -56,7 +56,7 @@ final class TestEngine {
             new TestSizer(),
             out,
             delegate,
-            doorkeeper);
+            admission);
     swim.start(nowNanos, Bytes.EMPTY);
   }
 

@@ -6,15 +6,18 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the durations of Consul's API: numbers with units, for instance {@code 1m30s}. */
-final class GoDuration {
+/**
+ * Reads the durations of Consul's API and of the command line: numbers with units, for instance
+ * {@code 1m30s}.
+ */
+public final class GoDuration {
   private static final int LENGTH_MAX = 32;
   private static final Pattern PART = Pattern.compile("\\G(\\d{1,9})(?:\\.(\\d{1,3}))?(ms|s|m|h)");
 
   private GoDuration() {}
 
   /** Absent if the text is none, or negative. */
-  static Optional<Duration> parse(String text) {
+  public static Optional<Duration> parse(String text) {
     if (text.equals("0")) {
       return Optional.of(Duration.ZERO);
     }

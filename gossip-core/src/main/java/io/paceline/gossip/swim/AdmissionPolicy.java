@@ -8,10 +8,10 @@ import java.util.List;
  * Decides who may be a member. Asked on the engine's thread before a transition starts: an answer
  * must be quick and must depend on nothing but the question.
  */
-public interface Doorkeeper {
+public interface AdmissionPolicy {
   /** Lets everybody in. */
-  Doorkeeper OPEN =
-      new Doorkeeper() {
+  AdmissionPolicy OPEN =
+      new AdmissionPolicy() {
         @Override
         public boolean admits(Alive claim) {
           return true;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Admits whom it is told to, and remembers whom it was asked about. */
-final class FakeDoorkeeper implements Doorkeeper {
+final class FakeAdmissionPolicy implements AdmissionPolicy {
   final List<Alive> askedAbout = new ArrayList<>();
   boolean admits = true;
   boolean admitsMerge = true;

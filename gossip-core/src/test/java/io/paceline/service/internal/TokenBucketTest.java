@@ -1,17 +1,17 @@
-package io.paceline.gossip.swim;
+package io.paceline.service.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class RateLimitTest {
+class TokenBucketTest {
   private static final long SECOND = 1_000_000_000;
 
   /** A clock of the JVM may be anywhere, and wrap around. */
   private static final long START = Long.MAX_VALUE - SECOND / 2;
 
-  private final RateLimit limit = new RateLimit(200);
+  private final TokenBucket limit = new TokenBucket(200);
 
   private long taken(long sinceStartNanos, int attempts) {
     long nowNanos = START + sinceStartNanos;
@@ -37,5 +37,24 @@ class RateLimitTest {
   void a_clock_that_steps_back_refills_nothing() {
     taken(0, 200);
     assertThat(taken(-SECOND, 5)).isZero();
+  }
+
+  @Test
+  void bucket_allows_its_burst_at_once_and_then_its_rate() {
+    TokenBucket bucket = new TokenBucket(1, 2);
+    assertThat(bucket.reserve(0)).isZero();
+    assertThat(bucket.reserve(0)).isZero();
+    assertThat(bucket.reserve(0)).isEqualTo(SECOND);
+    assertThat(bucket.reserve(SECOND)).isEqualTo(SECOND);
+    assertThat(bucket.reserve(10 * SECOND)).isZero();
+    assertThat(bucket.tryTake(10 * SECOND)).isTrue();
+    assertThat(bucket.tryTake(10 * SECOND)).isFalse();
+  }
+
+  @Test
+  void a_debt_is_repaid_within_a_tenth_of_a_second() {
+    limit.charge(START, 1_000_000);
+    assertThat(limit.hasCredit(START + SECOND / 10)).isFalse();
+    assertThat(limit.hasCredit(START + SECOND / 10 + 1)).isTrue();
   }
 }

@@ -14,7 +14,7 @@ import io.paceline.gossip.message.SwimState;
 import org.junit.jupiter.api.Test;
 
 /** That nobody is called dead only because rumours got lost. */
-class CorrectionsTest {
+class StaleSuspicionRepliesTest {
   private final TestEngine a = new TestEngine();
 
   @Test
@@ -72,7 +72,7 @@ class CorrectionsTest {
     a.passAcking(2_000);
     assertThat(a.out.messagesTo(B, Suspect.class))
         .filteredOn(new Suspect(1, "b", "a")::equals)
-        .hasSizeGreaterThanOrEqualTo(LastCalls.INTERVALS - 1);
+        .hasSizeGreaterThanOrEqualTo(SuspicionReminders.INTERVALS - 1);
     assertThat(a.out.messagesTo(address("e"), Suspect.class)).contains(new Suspect(1, "b", "c"));
     assertThat(a.out.messagesTo(A, Suspect.class)).isEmpty();
   }

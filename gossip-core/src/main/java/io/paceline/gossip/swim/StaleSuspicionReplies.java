@@ -2,6 +2,7 @@ package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.service.internal.TokenBucket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * rumours are sent a few times only and may all get lost, then calls a member dead that everybody
  * else knows to be alive: with 30 % loss that happens to six members about once a minute.
  */
-final class Corrections {
+final class StaleSuspicionReplies {
   /** Enough for every rumour that crosses a refutation; beyond it nobody is answered. */
   private static final int ANSWERS_PER_SECOND = 128;
 
   private final SwimCore core;
-  private final RateLimit answers = new RateLimit(ANSWERS_PER_SECOND);
+  private final TokenBucket answers = new TokenBucket(ANSWERS_PER_SECOND);
 
-  Corrections(SwimCore core) {
+  StaleSuspicionReplies(SwimCore core) {
     this.core = core;
   }
 

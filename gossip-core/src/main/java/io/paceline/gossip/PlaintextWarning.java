@@ -6,10 +6,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Says once, at the start and loudly, that others can listen in or join in. */
-final class OpenGossip {
-  private static final Logger LOG = LoggerFactory.getLogger(OpenGossip.class);
+final class PlaintextWarning {
+  private static final Logger LOG = LoggerFactory.getLogger(PlaintextWarning.class);
 
-  private OpenGossip() {}
+  private PlaintextWarning() {}
 
   static void warn(InetSocketAddress bound, GossipConfig.Security security, boolean hasKeys) {
     if (!bound.getAddress().isLoopbackAddress()) {

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Who becomes a member where nothing is encrypted. */
-class NewcomersTest {
+class UnverifiedMembersTest {
   private static final PeerAddress NOWHERE = address("z");
 
   private final TestEngine a = new TestEngine(SwimConfig.lan().withAuthenticated(false), 1);

@@ -7,13 +7,14 @@ import java.util.List;
  * Sends to capable members: by datagram what fits, the rest by stream, or in fragments where
  * streams are blocked. Counts what it sends.
  */
-final class Courier {
+final class CatalogTransmitter {
   private final CatalogConfig config;
   private final CatalogOutbox outbox;
   private final Counters counters;
   private final FragmentSender fragments;
 
-  Courier(CatalogConfig config, CatalogOutbox outbox, Counters counters, FragmentSender fragments) {
+  CatalogTransmitter(
+      CatalogConfig config, CatalogOutbox outbox, Counters counters, FragmentSender fragments) {
     this.config = config;
     this.outbox = outbox;
     this.counters = counters;
@@ -45,9 +46,9 @@ final class Courier {
    *
    * @return bytes sent
    */
-  long send(List<CatalogPeer> to, List<LogBlock> blocks, boolean rumour) {
+  long send(List<CatalogPeer> to, List<LogBlock> blocks, boolean broadcast) {
     long bytes = 0;
-    for (Bytes body : BlockPacker.pack(blocks, rumour, bodyBytes(blocks))) {
+    for (Bytes body : BlockPacker.pack(blocks, broadcast, bodyBytes(blocks))) {
       for (CatalogPeer peer : to) {
         send(peer, body);
         bytes += body.size();

@@ -6,7 +6,7 @@ import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.gossip.swim.Doorkeeper;
+import io.paceline.gossip.swim.AdmissionPolicy;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
@@ -17,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Puts the engine's questions about members to the user's rules, in the words of the API. */
-final class PolicyDoorkeeper implements Doorkeeper {
-  private static final Logger LOG = LoggerFactory.getLogger(PolicyDoorkeeper.class);
+final class JoinPolicyAdmission implements AdmissionPolicy {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinPolicyAdmission.class);
 
   private final JoinPolicy joinPolicy;
   private boolean warned;
 
-  PolicyDoorkeeper(JoinPolicy joinPolicy) {
+  JoinPolicyAdmission(JoinPolicy joinPolicy) {
     this.joinPolicy = joinPolicy;
   }
 
@@ -36,7 +36,7 @@ final class PolicyDoorkeeper implements Doorkeeper {
   @Override
   public boolean admitsMerge(List<PushPullNode> members) {
     return ask(
-        () -> joinPolicy.merge().test(members.stream().map(PolicyDoorkeeper::member).toList()));
+        () -> joinPolicy.merge().test(members.stream().map(JoinPolicyAdmission::member).toList()));
   }
 
   private boolean ask(BooleanSupplier rule) {

@@ -22,22 +22,22 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** What the hooks are shown, and what their answers mean. */
-final class PolicyDoorkeeperTest {
+final class JoinPolicyAdmissionTest {
   private static Alive claim(String ip, Bytes meta) throws UnknownHostException {
     PeerAddress address = new PeerAddress(InetAddress.getByName(ip), 7946);
     return new Alive(3, "b", address, meta, Versions.SERF);
   }
 
-  private static PolicyDoorkeeper rules(Predicate<Member> accept) {
-    return new PolicyDoorkeeper(new JoinPolicy(List.of(), accept, members -> true));
+  private static JoinPolicyAdmission rules(Predicate<Member> accept) {
+    return new JoinPolicyAdmission(new JoinPolicy(List.of(), accept, members -> true));
   }
 
   @Test
   void an_address_must_be_in_a_block_of_the_list_and_the_hook_is_asked_only_then()
       throws Exception {
     List<Member> asked = new ArrayList<>();
-    PolicyDoorkeeper rules =
-        new PolicyDoorkeeper(
+    JoinPolicyAdmission rules =
+        new JoinPolicyAdmission(
             new JoinPolicy(
                 List.of(Cidr.parse("10.0.0.0/8"), Cidr.parse("fd00::/8")),
                 asked::add,
@@ -70,8 +70,8 @@ final class PolicyDoorkeeperTest {
 
   @Test
   void a_hook_that_throws_has_refused() throws Exception {
-    PolicyDoorkeeper rules =
-        new PolicyDoorkeeper(
+    JoinPolicyAdmission rules =
+        new JoinPolicyAdmission(
             new JoinPolicy(
                 List.of(),
                 member -> {
@@ -88,8 +88,8 @@ final class PolicyDoorkeeperTest {
   @Test
   void the_merge_hook_sees_all_members_with_their_last_known_status() throws Exception {
     List<Member> asked = new ArrayList<>();
-    PolicyDoorkeeper rules =
-        new PolicyDoorkeeper(new JoinPolicy(List.of(), member -> true, asked::addAll));
+    JoinPolicyAdmission rules =
+        new JoinPolicyAdmission(new JoinPolicy(List.of(), member -> true, asked::addAll));
     assertThat(
             rules.admitsMerge(List.of(listed("a", SwimState.ALIVE), listed("b", SwimState.LEFT))))
         .isTrue();

@@ -7,6 +7,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.service.internal.TokenBucket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * and others than it sends. The numbers of these pings are random, so that only who gets the ping
  * can answer it.
  */
-final class Newcomers {
+final class UnverifiedMembers {
   private static final int ATTEMPTS_MAX = 3;
 
   /** Is told of a claim that its owner confirmed. */
@@ -55,13 +56,13 @@ final class Newcomers {
 
   private final SwimCore core;
   private final Streams streams;
-  private final RateLimit names = new RateLimit(SwimLimits.NEWCOMERS_PER_SECOND);
-  private final RateLimit detours = new RateLimit(SwimLimits.NEWCOMER_DETOURS_PER_SECOND);
+  private final TokenBucket names = new TokenBucket(SwimLimits.NEWCOMERS_PER_SECOND);
+  private final TokenBucket detours = new TokenBucket(SwimLimits.NEWCOMER_DETOURS_PER_SECOND);
   private final Map<Key, Newcomer> asked = new HashMap<>(); // looked up, never iterated
   private final Map<Long, Newcomer> bySeqNo = new HashMap<>(); // looked up, never iterated
   private final Map<StreamId, Newcomer> byStream = new HashMap<>(); // looked up, never iterated
 
-  Newcomers(SwimCore core, Streams streams) {
+  UnverifiedMembers(SwimCore core, Streams streams) {
     this.core = core;
     this.streams = streams;
   }

@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Who is asked about, when, and what follows from a no. */
-class DoorkeeperTest {
+class AdmissionPolicyTest {
   private static final PeerAddress ELSEWHERE = TestEngine.address("z");
   private static final StreamId INCOMING = new StreamId(false, 1);
 
@@ -29,7 +29,7 @@ class DoorkeeperTest {
   @Test
   void a_refused_member_is_neither_taken_up_nor_passed_on() {
     a.knows("c");
-    a.doorkeeper.admits = false;
+    a.admission.admits = false;
     a.receive(C, alive(1, "b"));
     a.pass(1_000);
     assertThat(a.swim.member("b")).isNull();
@@ -40,7 +40,7 @@ class DoorkeeperTest {
   @Test
   void a_refused_change_leaves_a_member_as_it_was() {
     a.knows("b");
-    a.doorkeeper.admits = false;
+    a.admission.admits = false;
     a.receive(B, new Alive(2, "b", B, Bytes.utf8("new"), Versions.SERF));
     assertThat(a.member("b").meta()).isEqualTo(Bytes.EMPTY);
     assertThat(a.member("b").incarnation()).isEqualTo(1);
@@ -49,7 +49,7 @@ class DoorkeeperTest {
   @Test
   void a_refused_address_causes_neither_a_challenge_nor_a_conflict() {
     a.knows("b");
-    a.doorkeeper.admits = false;
+    a.admission.admits = false;
     a.receive(C, new Alive(9, "b", ELSEWHERE, Bytes.EMPTY, Versions.SERF));
     a.receive(C, new Dead(1, "b", "b"));
     a.receive(C, new Alive(9, "b", ELSEWHERE, Bytes.EMPTY, Versions.SERF));
@@ -60,16 +60,16 @@ class DoorkeeperTest {
   @Test
   void nobody_is_asked_about_old_news_or_about_ourselves() {
     a.knows("b");
-    a.doorkeeper.askedAbout.clear();
+    a.admission.askedAbout.clear();
     a.receive(B, alive(1, "b"));
     a.receive(B, new Alive(1, "a", A, Bytes.utf8("other"), Versions.SERF));
-    assertThat(a.doorkeeper.askedAbout).isEmpty();
+    assertThat(a.admission.askedAbout).isEmpty();
     assertThat(a.swim.local().incarnation()).isEqualTo(2);
   }
 
   @Test
   void a_refused_join_sees_no_state_hears_why_and_changes_nothing() {
-    a.doorkeeper.admitsMerge = false;
+    a.admission.admitsMerge = false;
     a.swim.onStream(a.nowNanos, INCOMING, join());
     assertThat(a.out.replies).hasSize(1);
     assertThat(a.out.replies.get(0).message()).isInstanceOf(ErrorMessage.class);
@@ -80,7 +80,7 @@ class DoorkeeperTest {
 
   @Test
   void a_join_of_ours_that_we_refuse_ourselves_fails() {
-    a.doorkeeper.admitsMerge = false;
+    a.admission.admitsMerge = false;
     a.swim.pushPull(a.nowNanos, B, true);
     a.swim.onStream(a.nowNanos, a.out.opened.get(0).stream(), join());
     assertThat(a.swim.member("b")).isNull();
@@ -89,7 +89,7 @@ class DoorkeeperTest {
 
   @Test
   void the_merge_hook_is_not_asked_about_anti_entropy() {
-    a.doorkeeper.admitsMerge = false;
+    a.admission.admitsMerge = false;
     a.swim.onStream(a.nowNanos, INCOMING, new PushPull(false, join().nodes(), Bytes.EMPTY));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }

@@ -2,6 +2,7 @@ package io.paceline.gossip.catalog;
 
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.service.Bytes;
+import io.paceline.service.internal.TokenBucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;
@@ -9,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Spreads changes. Each member that hears of a change for the first time sends it at once to a few
- * others by chance [1]: a wave that passes through 60 members in four hops and reaches 94 % of them
+ * others at random [1]: a wave that passes through 60 members in four hops and reaches 94 % of them
  * with a fan-out of 3. The same few go out again at intervals and on packets that leave anyway, as
  * long as the rate allows, so that at quiet times nobody is left to the digest. Under load the wave
  * alone runs, and the digest repairs the rest.
  *
- * <p>A rumour is kept as a range of versions, not as bytes: what is sent again is what the log
+ * <p>A broadcast is kept as a range of versions, not as bytes: what is sent again is what the log
  * holds then, so that an overtaken record does not travel.
  *
  * <p>[1] P. Eugster et al., "Epidemic information dissemination in distributed systems", IEEE
  * Computer 37(5), 2004: infect and die.
  */
-final class Rumours {
+final class CatalogBroadcasts {
   /** A range of a log that others may not know yet. */
-  private static final class Rumour {
+  private static final class Broadcast {
     final String owner;
     final LogId life;
     final long from;
@@ -30,7 +31,7 @@ final class Rumours {
     final boolean whole;
     int copies;
 
-    Rumour(LogBlock block) {
+    Broadcast(LogBlock block) {
       this.owner = block.owner();
       this.life = block.life();
       this.from = block.from();
@@ -46,22 +47,26 @@ final class Rumours {
   private final DeadlineQueue timers;
   private final Replicas replicas;
   private final Peers peers;
-  private final Courier courier;
-  private final RateBudget budget;
+  private final CatalogTransmitter transmitter;
+  private final TokenBucket budget;
 
   /** Oldest first. */
-  private final List<Rumour> waiting = new ArrayList<>();
+  private final List<Broadcast> waiting = new ArrayList<>();
 
   private boolean isTicking;
 
-  Rumours(
-      CatalogConfig config, DeadlineQueue timers, Replicas replicas, Peers peers, Courier courier) {
+  CatalogBroadcasts(
+      CatalogConfig config,
+      DeadlineQueue timers,
+      Replicas replicas,
+      Peers peers,
+      CatalogTransmitter transmitter) {
     this.config = config;
     this.timers = timers;
     this.replicas = replicas;
     this.peers = peers;
-    this.courier = courier;
-    this.budget = new RateBudget(config.rumourBytesPerSecond());
+    this.transmitter = transmitter;
+    this.budget = new TokenBucket(config.broadcastBytesPerSecond());
   }
 
   /**
@@ -73,16 +78,16 @@ final class Rumours {
   void spread(long nowNanos, List<LogBlock> news, List<String> except) {
     List<LogBlock> blocks = new ArrayList<>();
     for (LogBlock learnt : news) {
-      Rumour rumour = new Rumour(learnt);
-      LogBlock block = current(rumour);
+      Broadcast broadcast = new Broadcast(learnt);
+      LogBlock block = current(broadcast);
       if (block != null) {
         blocks.add(block);
-        remember(rumour);
+        remember(broadcast);
       }
     }
     if (!blocks.isEmpty()) {
-      long bytes = courier.send(peers.random(config.fanOut(), except), blocks, true);
-      budget.take(nowNanos, bytes);
+      long bytes = transmitter.send(peers.random(config.fanOut(), except), blocks, true);
+      budget.charge(nowNanos, bytes);
     }
     scheduleTick(nowNanos);
   }
@@ -100,24 +105,26 @@ final class Rumours {
     scheduleTick(nowNanos);
   }
 
-  private void remember(Rumour rumour) {
+  private void remember(Broadcast broadcast) {
     if (config.retransmits() > 0) {
-      waiting.add(rumour);
+      waiting.add(broadcast);
     }
-    if (waiting.size() > CatalogLimits.RUMOURS) {
+    if (waiting.size() > CatalogLimits.BROADCASTS) {
       waiting.remove(0);
     }
   }
 
-  /** One more round: the newest rumours, a few datagrams full, to a few members each by chance. */
+  /**
+   * One more round: the newest broadcasts, a few datagrams full, to a few members each at random.
+   */
   private void retransmit(long nowNanos) {
-    for (int i = 0; i < CatalogLimits.PACKETS_PER_ROUND && budget.isLeft(nowNanos); i++) {
+    for (int i = 0; i < CatalogLimits.PACKETS_PER_ROUND && budget.hasCredit(nowNanos); i++) {
       List<LogBlock> blocks = take(config.packetBytesMax(), config.fanOut());
       if (blocks.isEmpty()) {
         return;
       }
       List<CatalogPeer> to = peers.random(config.fanOut(), List.of());
-      budget.take(nowNanos, courier.send(to, blocks, true));
+      budget.charge(nowNanos, transmitter.send(to, blocks, true));
     }
   }
 
@@ -128,7 +135,7 @@ final class Rumours {
 
   /** A body for a packet that goes to a capable member anyway; empty if there is nothing to say. */
   Bytes piggyback(long nowNanos, int bytesMax) {
-    if (waiting.isEmpty() || !budget.isLeft(nowNanos)) {
+    if (waiting.isEmpty() || !budget.hasCredit(nowNanos)) {
       return Bytes.EMPTY;
     }
     int bytes = Math.min(bytesMax, CatalogLimits.PIGGYBACK_BYTES);
@@ -136,18 +143,18 @@ final class Rumours {
     if (bodies.size() != 1 || bodies.get(0).size() > bytesMax) {
       return Bytes.EMPTY;
     }
-    budget.take(nowNanos, bodies.get(0).size());
+    budget.charge(nowNanos, bodies.get(0).size());
     return bodies.get(0);
   }
 
-  /** The newest rumours that fit; each leaves the queue when it was taken often enough. */
+  /** The newest broadcasts that fit; each leaves the queue when it was taken often enough. */
   private List<LogBlock> take(int bytesMax, int copies) {
     List<LogBlock> blocks = new ArrayList<>();
     long left = bytesMax - HEAD_BYTES;
-    ListIterator<Rumour> newestFirst = waiting.listIterator(waiting.size());
+    ListIterator<Broadcast> newestFirst = waiting.listIterator(waiting.size());
     while (newestFirst.hasPrevious()) {
-      Rumour rumour = newestFirst.previous();
-      LogBlock block = current(rumour);
+      Broadcast broadcast = newestFirst.previous();
+      LogBlock block = current(broadcast);
       long bytes = block == null ? 0 : BlockPacker.bytes(block);
       if (block == null || bytes > config.packetBytesMax() - HEAD_BYTES) {
         newestFirst.remove(); // outdated, or only a stream would hold it
@@ -156,8 +163,8 @@ final class Rumours {
       } else {
         blocks.add(block);
         left -= bytes;
-        rumour.copies += copies;
-        if (rumour.copies >= config.retransmits() * config.fanOut()) {
+        broadcast.copies += copies;
+        if (broadcast.copies >= config.retransmits() * config.fanOut()) {
           newestFirst.remove();
         }
       }
@@ -165,14 +172,14 @@ final class Rumours {
     return blocks;
   }
 
-  private @Nullable LogBlock current(Rumour rumour) {
-    OwnerLog log = replicas.log(rumour.owner);
-    if (log == null || !log.life().equals(rumour.life)) {
+  private @Nullable LogBlock current(Broadcast broadcast) {
+    OwnerLog log = replicas.log(broadcast.owner);
+    if (log == null || !log.life().equals(broadcast.life)) {
       return null;
     }
-    if (rumour.whole) {
+    if (broadcast.whole) {
       return log.isBehindFloor() ? null : log.wholeBlock();
     }
-    return log.block(rumour.from, rumour.to);
+    return log.block(broadcast.from, broadcast.to);
   }
 }

@@ -7,20 +7,20 @@ import java.util.List;
 /**
  * Before a suspicion expires, it is shown around: to the suspect and to a few random members, at
  * every gossip interval of the last {@value #INTERVALS}. A suspect that is alive refutes, and
- * whoever has heard its refutation already says so ({@link Corrections}). So nobody is called dead
- * only because rumours got lost; one that is really dead is no later for it.
+ * whoever has heard its refutation already says so ({@link StaleSuspicionReplies}). So nobody is
+ * called dead only because rumours got lost; one that is really dead is no later for it.
  *
  * <p>It costs each member a few packets per death, evenly spread: to ask the suspect alone would
  * set the whole cluster upon it.
  */
-final class LastCalls {
+final class SuspicionReminders {
   static final int INTERVALS = 10;
 
   private static final int INTERVALS_LEAST = 5;
 
   private final SwimCore core;
 
-  LastCalls(SwimCore core) {
+  SuspicionReminders(SwimCore core) {
     this.core = core;
   }
 
