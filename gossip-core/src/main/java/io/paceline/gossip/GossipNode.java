@@ -295,9 +295,9 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Says of a failed member that it left, so that nobody tries to reach it any more. One that is
-   * alive after all refutes it. The future is done when it is shown as left here; it fails with
-   * {@link IllegalArgumentException} if no member of that name is known, or it is alive.
+   * Marks a failed member as left, so that peers stop reconnecting to it. An alive member is shown
+   * as leaving until it refutes that. The future is done when the new status is shown here; it
+   * fails with {@link IllegalArgumentException} if no member has that name.
    *
    * @param prune whether everybody should also forget it at once, instead of after a day; this can
    *     be said again of a member that is forgotten here, where others have missed it

@@ -267,14 +267,15 @@ final class NodeOperationsTest {
   // ---- members ----
 
   @Test
-  void a_failed_member_is_forced_out_or_forgotten_and_a_living_one_is_not() throws IOException {
+  void a_failed_member_is_forced_out_or_forgotten_and_an_alive_one_refutes_it() throws IOException {
     GossipNode a = start("a");
     GossipNode b = start("b", a);
     GossipNode c = start("c", a);
     awaitMembers(3, a, b, c);
-    assertThatThrownBy(() -> a.forceLeave("b", false).join())
-        .hasCauseInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("alive");
+    a.forceLeave("b", false).join();
+    await()
+        .atMost(PATIENCE)
+        .until(() -> a.member("b").orElseThrow().status() == MemberStatus.ALIVE);
     assertThatThrownBy(() -> a.forceLeave("nobody", false).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("nobody");

@@ -206,16 +206,15 @@ final class Intents {
    * Says of a member that it is gone for good. To prune one that is unknown here is to say it again
    * to others: nothing repairs it if that word did not reach them.
    *
-   * @throws IllegalArgumentException if it is unknown, or not gone; nothing has changed then
+   * @throws IllegalArgumentException if it is unknown; nothing has changed then
    */
   void forceLeave(long nowNanos, String name, boolean prune) {
     MemberEntry entry = directory.get(name);
     if (entry == null && !(prune && MemberNames.isValid(name))) {
       throw new IllegalArgumentException("no member is called \"" + name + "\"");
     }
-    if (entry != null && entry.status() == MemberStatus.ALIVE) {
-      throw new IllegalArgumentException(
-          "member \"" + name + "\" is alive: only one that failed can be forced out");
+    if (name.equals(localName)) {
+      return; // the local member would refute its own intent at once
     }
     LeaveIntent intent = new LeaveIntent(clock.tick(), name, prune);
     if (entry == null) {

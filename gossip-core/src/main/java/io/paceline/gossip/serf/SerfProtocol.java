@@ -197,7 +197,7 @@ public final class SerfProtocol implements SwimDelegate {
    * Says of a failed member that it left.
    *
    * @param prune whether everybody should forget it altogether
-   * @throws IllegalArgumentException if it is unknown or alive; nothing has changed then
+   * @throws IllegalArgumentException if it is unknown; nothing has changed then
    */
   public void forceLeave(long nowNanos, String name, boolean prune) {
     intents.forceLeave(nowNanos, name, prune);

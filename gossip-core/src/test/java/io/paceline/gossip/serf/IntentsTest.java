@@ -277,14 +277,18 @@ class IntentsTest {
   }
 
   @Test
-  void only_members_that_are_gone_can_be_forced_out() {
+  void an_alive_member_that_is_forced_out_is_leaving_until_it_refutes() {
     a.knows("b");
-    assertThatThrownBy(() -> a.serf.forceLeave(a.nowNanos, "b", false))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("alive");
-    assertThatThrownBy(() -> a.serf.forceLeave(a.nowNanos, "b", true))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("alive");
+    a.serf.forceLeave(a.nowNanos, "b", true);
+    assertThat(a.status("b")).isEqualTo(MemberStatus.LEAVING);
+    assertThat(a.spread()).containsExactly(new LeaveIntent(1, "b", true));
+    a.receive(new JoinIntent(2, "b"));
+    assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
+  }
+
+  @Test
+  void forcing_out_the_local_member_or_an_unknown_one_changes_nothing() {
+    a.serf.forceLeave(a.nowNanos, "a", true);
     assertThatThrownBy(() -> a.serf.forceLeave(a.nowNanos, "\n", true))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("no member");

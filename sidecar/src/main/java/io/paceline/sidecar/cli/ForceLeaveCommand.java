@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "force-leave",
-    description = "Mark a failed member as left.",
+    description = "Mark a failed member as left; an alive member refutes it.",
     mixinStandardHelpOptions = true)
 final class ForceLeaveCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
@@ -29,7 +29,7 @@ final class ForceLeaveCommand implements Callable<Integer> {
       done.addProperty("Left", name);
       System.out.println(done);
     } else {
-      System.out.println(name + (prune ? " was removed" : " has left"));
+      System.out.println("marked " + name + " as left" + (prune ? " and to be pruned" : ""));
     }
     return ExitCode.OK.status();
   }
