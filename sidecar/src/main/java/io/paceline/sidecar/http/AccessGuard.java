@@ -39,7 +39,8 @@ final class AccessGuard {
       return Optional.of(Rejection.FOREIGN_PAGE);
     }
     if (token.isEmpty()) {
-      boolean ours = !hosts.isEmpty() && host.admits(hosts.get(0));
+      // A browser always sends Host, so an HTTP/1.0 probe without one is no rebound page.
+      boolean ours = hosts.isEmpty() || host.admits(hosts.get(0));
       return ours ? Optional.empty() : Optional.of(Rejection.FOREIGN_HOST);
     }
     return isOpen(request.uri()) || token.get().isShownBy(request.headers(), request.uri())

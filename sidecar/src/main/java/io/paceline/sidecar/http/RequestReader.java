@@ -70,6 +70,7 @@ final class RequestReader {
 
   private Optional<Rejection> begin(HttpRequest head) {
     try {
+      RequestTarget.normalize(head);
       QueryStringDecoder uri =
           new QueryStringDecoder(
               head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX);

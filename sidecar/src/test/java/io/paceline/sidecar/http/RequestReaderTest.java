@@ -17,6 +17,8 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestReaderTest {
   private static final int BUDGET = 100;
@@ -100,5 +102,28 @@ class RequestReaderTest {
     assertThat(isFree(BUDGET)).isTrue();
     first.release(received.call());
     assertThat(isFree(BUDGET + 1)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"//v1/a//b?c", "http://localhost:8500/v1/a//b?c", "HTTPS://[::1]//v1/a//b?c"})
+  void absolute_targets_and_leading_slashes_name_the_same_path(String target) {
+    first.read(head("localhost").setUri(target));
+    HttpCall call = received(first, LastHttpContent.EMPTY_LAST_CONTENT).call();
+    assertThat(call.path()).isEqualTo("/v1/a//b");
+    assertThat(call.has("c")).isTrue();
+  }
+
+  @Test
+  void authority_of_an_absolute_target_replaces_the_host_header() {
+    assertThat(received(first, head("localhost").setUri("http://evil.example/x")).rejection())
+        .contains(Rejection.FOREIGN_HOST);
+  }
+
+  @Test
+  void http_1_0_needs_no_host_header() {
+    assertThat(first.read(new DefaultHttpRequest(HttpVersion.HTTP_1_0, HttpMethod.GET, "/healthz")))
+        .isNull();
+    assertThat(received(first, LastHttpContent.EMPTY_LAST_CONTENT).rejection()).isEmpty();
   }
 }
