@@ -1,7 +1,5 @@
 package io.paceline.gossip.serf;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import io.paceline.gossip.message.QueryFilter;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
@@ -11,16 +9,10 @@ import java.util.Map;
 
 /**
  * Whether a query is meant for a member. All filters must pass; one that cannot be read, or is of
- * an unknown type, passes nobody.
- *
- * <p>Expressions come from strangers. They are matched by RE2's algorithm, in time linear to the
- * text, and those that would take much memory once compiled count as unreadable.
+ * an unknown type, passes no member.
  */
 final class QueryFilters {
   static final int FILTERS_MAX = 32;
-
-  /** About as far as Go's own library goes, whose limit is a thousand repetitions. */
-  static final int EXPRESSION_COST_MAX = 4096;
 
   private QueryFilters() {}
 
@@ -44,13 +36,6 @@ final class QueryFilters {
   }
 
   private static boolean isFound(String expression, String text) {
-    if (ExpressionCost.of(expression) > EXPRESSION_COST_MAX) {
-      return false;
-    }
-    try {
-      return Pattern.compile(expression).matcher(text).find();
-    } catch (PatternSyntaxException e) {
-      return false;
-    }
+    return BoundedPattern.compile(expression).filter(pattern -> pattern.test(text)).isPresent();
   }
 }

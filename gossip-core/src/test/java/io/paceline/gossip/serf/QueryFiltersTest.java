@@ -91,7 +91,7 @@ class QueryFiltersTest {
         "[)]*(w{999}){999}"
       })
   void an_expression_that_would_take_much_memory_passes_nobody(String expression) {
-    assertThat(ExpressionCost.of(expression)).isGreaterThan(QueryFilters.EXPRESSION_COST_MAX);
+    assertThat(ExpressionCost.of(expression)).isGreaterThan(BoundedPattern.COST_MAX);
     assertThat(passes(new Tag("role", expression))).isFalse();
   }
 

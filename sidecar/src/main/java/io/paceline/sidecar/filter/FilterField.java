@@ -1,7 +1,6 @@
 package io.paceline.sidecar.filter;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
+import io.paceline.gossip.serf.BoundedPattern;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -99,14 +98,11 @@ interface FilterField<T> {
     return signed(match, test);
   }
 
-  /** RE2 takes time in proportion to the text, whatever the expression: a stranger writes it. */
   private static Predicate<String> pattern(String expression) throws FilterException {
-    try {
-      Pattern pattern = Pattern.compile(expression);
-      return text -> pattern.matcher(text).find();
-    } catch (PatternSyntaxException e) {
-      throw new FilterException("Failed to compile regular expression \"" + expression + '"');
-    }
+    return BoundedPattern.compile(expression)
+        .orElseThrow(
+            () ->
+                new FilterException("Failed to compile regular expression \"" + expression + '"'));
   }
 
   private static <T> Predicate<T> ofCollection(
