@@ -1,5 +1,6 @@
 package io.paceline.service;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -10,16 +11,30 @@ import java.util.Map;
  * @param datacenter the {@code dc} tag of a member
  * @param meta key and value for programs; a member's tags
  * @param taggedAddresses Consul's tagged addresses, for instance {@code wan}
+ * @param checks of an external node, from its {@link NodeRecord}; the checks of other nodes are
+ *     only in their instances
  */
 public record NodeEntry(
     String name,
     String address,
     String datacenter,
     Map<String, String> meta,
-    Map<String, String> taggedAddresses) {
+    Map<String, String> taggedAddresses,
+    List<Check> checks) {
 
   public NodeEntry {
     meta = OrderedMap.copyOf(meta);
     taggedAddresses = OrderedMap.copyOf(taggedAddresses);
+    checks = List.copyOf(checks);
+  }
+
+  /** A node without checks. */
+  public NodeEntry(
+      String name,
+      String address,
+      String datacenter,
+      Map<String, String> meta,
+      Map<String, String> taggedAddresses) {
+    this(name, address, datacenter, meta, taggedAddresses, List.of());
   }
 }

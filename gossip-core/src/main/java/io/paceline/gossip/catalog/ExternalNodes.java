@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.service.NodeRecord;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.SnapshotBuilder;
@@ -13,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes without a member, and the services that members register there. A node is shown while
- * it has one. Should several members speak for the same service of the same node, the first of them
- * by name is believed: so all show the same, whoever was heard last. Of a node that has a member's
- * name nothing is shown: nobody else speaks for a member.
+ * it has a service or a {@link NodeRecord}. Should several members speak for the same service of
+ * the same node, the first of them by name is believed: so all show the same, whoever was heard
+ * last. Of a node that has a member's name nothing is shown: nobody else speaks for a member.
  */
 final class ExternalNodes {
   private record Claim(String id, String owner) {
@@ -87,7 +88,7 @@ final class ExternalNodes {
       ServiceInstance gone = before.instance();
       builder.remove(gone.service(), gone.node(), gone.id());
     }
-    if (after != null && !isMember.test(after.node().name())) {
+    if (after != null && !NodeRecord.is(after.instance()) && !isMember.test(after.node().name())) {
       builder.put(after);
     }
   }
@@ -96,7 +97,10 @@ final class ExternalNodes {
     if (isMember.test(name)) {
       return;
     }
-    if (claims.isEmpty()) {
+    ServiceEntry own = believed(claims, NodeRecord.id(name));
+    if (own != null && NodeRecord.is(own.instance())) {
+      builder.putNode(NodeRecord.node(own.instance()));
+    } else if (claims.isEmpty()) {
       builder.removeNode(name);
     } else {
       builder.putNode(claims.firstEntry().getValue().node());

@@ -3,7 +3,10 @@ package io.paceline.gossip.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.catalog.VirtualCatalogs.Node;
+import io.paceline.service.Check;
+import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
+import io.paceline.service.NodeRecord;
 import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.Map;
@@ -98,5 +101,19 @@ class ExternalNodesTest {
     cluster.tellUp(node("n2"), node("n3"), false);
     assertThat(node("n2").shown()).isEmpty();
     assertThat(node("n2").snapshot().node("n3")).isEqualTo(member);
+  }
+
+  @Test
+  void a_node_record_shows_the_node_with_its_checks_and_no_service() {
+    Check ping = new Check("ping", "ping", HealthStatus.WARNING, "", "", "");
+    node("n1").register(NodeRecord.of(db("rds", "db", 1).externalNode().orElseThrow()).with(ping));
+    cluster.runFor(SETTLED);
+    for (Node each : cluster.running()) {
+      assertThat(each.shown()).isEmpty();
+      assertThat(each.snapshot().node("rds").orElseThrow().checks()).containsExactly(ping);
+    }
+    node("n1").deregister(NodeRecord.id("rds"));
+    cluster.runFor(SETTLED);
+    cluster.running().forEach(n -> assertThat(n.snapshot().node("rds")).isEmpty());
   }
 }

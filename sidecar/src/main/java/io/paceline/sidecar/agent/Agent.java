@@ -52,6 +52,7 @@ public final class Agent implements AutoCloseable {
   // Set once, before the agent is handed out.
   private @Nullable ConsulSide consul;
   private @Nullable ServiceCatalog catalog;
+  private @Nullable DefinedServices defined;
   private @Nullable DnsServer dns;
   private @Nullable HttpServer http;
 
@@ -162,9 +163,11 @@ public final class Agent implements AutoCloseable {
             node,
             catalog(),
             config.datacenter(),
+            config.http().bind().getAddress(),
             AgentVersion.text(),
             node.services()::roundTrips,
             () -> otherFigures(side),
+            this::reload,
             this::leave);
     HttpApi api = new HttpApi(agent, config.http().checkTargets(), config.http().diagnostics());
     http = parts.add(HttpServer.start(config.http().bind(), api, security, httpFaults));
@@ -188,9 +191,12 @@ public final class Agent implements AutoCloseable {
   }
 
   private void startDefined(ServiceDirectory files, AgentConfig config) {
-    DefinedServices defined =
-        parts.add(DefinedServices.start(files, node.services(), config.dataDirectory()));
+    defined = parts.add(DefinedServices.start(files, node.services(), config.dataDirectory()));
     HangupSignal.handle(defined::reload);
+  }
+
+  private CompletableFuture<List<String>> reload() {
+    return defined == null ? CompletableFuture.completedFuture(List.of()) : defined.reload();
   }
 
   private void startMdns(AgentConfig config) {

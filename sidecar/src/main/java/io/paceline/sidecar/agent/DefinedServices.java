@@ -72,25 +72,33 @@ final class DefinedServices implements AutoCloseable {
     return services;
   }
 
-  /** Reads the files now, whether they seem to have changed or not. */
-  void reload() {
+  /**
+   * Reads the files now, whether they seem to have changed or not; done with a message for each
+   * error.
+   */
+  CompletableFuture<List<String>> reload() {
     log.info("reading the service files again");
-    thread.execute(() -> look(true));
+    return CompletableFuture.supplyAsync(() -> look(true), thread);
   }
 
-  private void look(boolean anyway) {
+  private List<String> look(boolean anyway) {
+    List<String> mistakes = new ArrayList<>();
     try {
       String now = directory.fingerprint();
       if (anyway || !now.equals(seen)) {
         seen = now;
-        List<String> mistakes = new ArrayList<>();
         Map<String, Registration> defined = directory.reread(mistakes);
         mistakes.forEach(mistake -> log.error("{}; its earlier definitions stay", mistake));
         apply(defined);
+        if (failed) {
+          mistakes.add("could not apply all service files; see the agent's log");
+        }
       }
     } catch (RuntimeException e) {
       log.error("service files are left as they were: {}", e.getMessage());
+      mistakes.add(String.valueOf(e.getMessage()));
     }
+    return mistakes;
   }
 
   private void apply(Map<String, Registration> defined) {

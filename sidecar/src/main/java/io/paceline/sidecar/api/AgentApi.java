@@ -1,17 +1,13 @@
 package io.paceline.sidecar.api;
 
-import com.google.gson.stream.JsonWriter;
 import io.paceline.gossip.Member;
-import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
-import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,8 +29,6 @@ final class AgentApi {
 
   void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/self", call -> done(self(call)))
-        .get("/v1/agent/version", call -> done(version(call)))
         .get("/v1/agent/members", call -> done(members(call)))
         .get("/v1/agent/services", call -> done(services(call)))
         .get("/v1/agent/service/", this::watchService)
@@ -42,55 +36,6 @@ final class AgentApi {
         .put("/v1/agent/service/deregister/", this::deregister)
         .put("/v1/agent/join/", this::join)
         .put("/v1/agent/leave", this::leave);
-  }
-
-  HttpReply self(HttpCall call) {
-    Member self = agent.localMember();
-    return json(
-        call,
-        out -> {
-          out.beginObject();
-          out.name("Config");
-          config(out, self);
-          out.name("DebugConfig").beginObject().endObject();
-          out.name("Coord").nullValue();
-          out.name("Member");
-          ConsulJson.member(out, self);
-          out.name("Stats").beginObject().endObject();
-          Json.strings(out, "Meta", meta(self));
-          out.endObject();
-        });
-  }
-
-  private Map<String, String> meta(Member self) {
-    return agent.catalog().node(self.name()).map(NodeEntry::meta).orElse(self.tags());
-  }
-
-  private void config(JsonWriter out, Member self) throws IOException {
-    out.beginObject();
-    out.name("Datacenter").value(agent.datacenter());
-    out.name("PrimaryDatacenter").value(agent.datacenter());
-    out.name("NodeName").value(self.name());
-    out.name("NodeID").value("");
-    out.name("Revision").value("");
-    out.name("Server").value(false);
-    out.name("Version").value(agent.version());
-    out.name("BuildDate").value("1970-01-01T00:00:01Z");
-    out.name("BindAddr").value(self.address().ip().getHostAddress());
-    out.endObject();
-  }
-
-  HttpReply version(HttpCall call) {
-    return json(
-        call,
-        out -> {
-          out.beginObject();
-          out.name("SHA").value("");
-          out.name("BuildDate").value("1970-01-01T00:00:01Z");
-          out.name("HumanVersion").value(agent.version());
-          out.name("FIPS").value("");
-          out.endObject();
-        });
   }
 
   /** There is one pool, which is Consul's LAN pool: {@code ?wan} shows none. */
@@ -179,6 +124,9 @@ final class AgentApi {
   CompletionStage<HttpReply> join(HttpCall call) {
     if (call.rest().isEmpty()) {
       throw new HttpProblem(400, "Missing address");
+    }
+    if (call.has("wan")) {
+      throw new HttpProblem(501, NotServedApi.WAN);
     }
     return agent
         .node()

@@ -38,6 +38,9 @@ final class CatalogApi {
     get(routes, "/v1/catalog/services", this::services);
     get(routes, "/v1/catalog/node/", this::node);
     get(routes, "/v1/catalog/node-services/", this::nodeServices);
+    for (String mesh : List.of("catalog/connect/", "health/connect/", "health/ingress/")) {
+      get(routes, "/v1/" + mesh, this::meshInstances);
+    }
   }
 
   /** A read that may show any part of the catalog. */
@@ -60,6 +63,11 @@ final class CatalogApi {
               }
               out.endArray();
             }));
+  }
+
+  /** None: the registration of a proxy or a gateway is rejected. */
+  private HttpReply meshInstances(HttpCall call) {
+    return new CatalogRead(call, agent).reply(out -> out.beginArray().endArray());
   }
 
   HttpReply nodes(HttpCall call) {

@@ -6,7 +6,6 @@ import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceFilter;
 import io.paceline.service.selection.RoundTrips;
 import io.paceline.sidecar.http.HttpCall;
-import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -30,14 +29,7 @@ final class CatalogRead {
     this.call = call;
     this.agent = agent;
     this.catalog = agent.catalog();
-    this.datacenter = call.parameter("dc").filter(dc -> !dc.isEmpty()).orElse(agent.datacenter());
-    if (!datacenter.equalsIgnoreCase(agent.datacenter()) && !isKnown(datacenter)) {
-      throw new HttpProblem(500, "No path to datacenter");
-    }
-  }
-
-  private boolean isKnown(String name) {
-    return catalog.nodes().stream().anyMatch(node -> node.datacenter().equalsIgnoreCase(name));
+    this.datacenter = Datacenters.requireKnown(call, agent);
   }
 
   CatalogSnapshot catalog() {
@@ -45,7 +37,9 @@ final class CatalogRead {
   }
 
   boolean admits(NodeEntry node) {
-    if (!node.datacenter().equalsIgnoreCase(datacenter)) {
+    // ?peer= asks for the nodes of a peered Consul cluster, and there is none.
+    if (!node.datacenter().equalsIgnoreCase(datacenter)
+        || !call.parameter("peer").orElse("").isEmpty()) {
       return false;
     }
     return call.parameters("node-meta").stream().allMatch(wanted -> hasMeta(node, wanted));

@@ -5,6 +5,10 @@ import com.google.gson.JsonObject;
 import io.paceline.service.Bytes;
 import io.paceline.service.Check;
 import io.paceline.service.HealthStatus;
+import io.paceline.service.NodeEntry;
+import io.paceline.service.ServiceInstance;
+import io.paceline.service.checks.RegistryDraft;
+import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpProblem;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +22,26 @@ import java.util.Optional;
  */
 final class CatalogRegistration {
   /**
-   * The last result of a check that somebody else runs.
+   * The last result of a check that runs elsewhere.
    *
    * @param serviceId empty for a check of the node
    */
-  record Result(String serviceId, Check check) {}
+  record Result(String serviceId, Check check) {
+    boolean isOfNode() {
+      return serviceId.isEmpty();
+    }
+
+    /** Adds the check to the record of its service, which must be on this node. */
+    void writeTo(RegistryDraft draft, String recordId, String node) {
+      if (draft
+          .service(recordId)
+          .filter(service -> service.instance().node().equals(node))
+          .isEmpty()) {
+        throw new HttpProblem(500, "failed inserting check: Missing service registration");
+      }
+      draft.update(recordId, old -> old.with(check));
+    }
+  }
 
   private String node = "";
   private String address = "";
@@ -30,7 +49,7 @@ final class CatalogRegistration {
   private Map<String, String> taggedAddresses = Map.of();
   private Map<String, String> nodeMeta = Map.of();
   private boolean skipNodeUpdate;
-  private Optional<JsonObject> service = Optional.empty();
+  private Optional<ServiceInstance> service = Optional.empty();
   private final List<Result> results = new ArrayList<>();
 
   private CatalogRegistration() {}
@@ -59,20 +78,40 @@ final class CatalogRegistration {
           JsonInput.array(field, value)
               .forEach(check -> results.add(result(JsonInput.object(field, check))));
       case "id" -> {} // a node has a name, and no other identity
-      case "namespace", "partition", "peername", "locality" ->
-          RegistrationJson.requireEmpty(field, value);
+      case "locality" -> {} // only the mesh reads it
+      case "writerequest", "token" -> {} // there are no ACLs
+      case "namespace", "partition", "peername" -> RegistrationJson.requireEmpty(field, value);
       default -> throw JsonInput.unknownField(field);
     }
   }
 
-  /** What the agent's own API calls Name is Service here. */
-  private static JsonObject service(JsonObject json) {
-    JsonObject service = json.deepCopy();
-    JsonElement name = service.remove("Service");
-    if (name != null) {
-      service.add("Name", name);
+  /** Translates a service as the catalog shows it into one as the agent registers it. */
+  private static ServiceInstance service(JsonObject json) {
+    JsonObject service = new JsonObject();
+    for (Map.Entry<String, JsonElement> field : json.entrySet()) {
+      String key = field.getKey();
+      JsonElement value = field.getValue();
+      switch (value.isJsonNull() ? "" : key.toLowerCase(Locale.ROOT)) {
+        case "service" -> service.add("Name", value);
+        case "weights", "proxy", "connect" -> {
+          if (!isZero(value)) {
+            service.add(key, value);
+          }
+        }
+        case "peername" -> RegistrationJson.requireEmpty(key, value);
+        case "check", "checks" -> throw JsonInput.unknownField(key);
+        case "", "createindex", "modifyindex", "contenthash", "datacenter" -> {} // read-only
+        default -> service.add(key, value);
+      }
     }
-    return service;
+    return RegistrationJson.read(service, CheckTargets.THIS_HOST).instance();
+  }
+
+  /** Go writes a struct that was never set with the zero value of each field. */
+  private static boolean isZero(JsonElement value) {
+    return value instanceof JsonObject struct
+        ? struct.asMap().values().stream().allMatch(CatalogRegistration::isZero)
+        : List.of("null", "0", "false", "\"\"", "[]").contains(value.toString());
   }
 
   private static Result result(JsonObject json) {
@@ -81,7 +120,7 @@ final class CatalogRegistration {
     String notes = "";
     String output = "";
     String serviceId = "";
-    HealthStatus status = HealthStatus.CRITICAL;
+    String status = "";
     for (Map.Entry<String, JsonElement> field : json.entrySet()) {
       String key = field.getKey();
       JsonElement value = field.getValue();
@@ -91,18 +130,20 @@ final class CatalogRegistration {
         case "notes" -> notes = JsonInput.string(key, value);
         case "output" -> output = JsonInput.string(key, value);
         case "serviceid" -> serviceId = JsonInput.string(key, value);
-        case "status" -> status = CheckJson.status(JsonInput.string(key, value));
-        case "definition", "namespace", "partition" -> RegistrationJson.requireEmpty(key, value);
-        // said by the node and the service already, or of no use to who does not run the check
-        case "", "node", "servicename", "servicetags", "type", "interval", "timeout" -> {}
+        case "status" -> status = JsonInput.string(key, value);
+        case "namespace", "partition", "peername" -> RegistrationJson.requireEmpty(key, value);
+        case "", "node", "servicename", "servicetags", "createindex", "modifyindex" -> {} // derived
+        // As in Consul, no agent runs a check that is registered in the catalog.
+        case "definition", "type", "interval", "timeout", "exposedport" -> {}
         default -> throw JsonInput.unknownField(key);
       }
     }
     if (id.isEmpty() && name.isEmpty()) {
       throw new HttpProblem(400, "Missing check name");
     }
+    HealthStatus health = status.isEmpty() ? HealthStatus.CRITICAL : CheckJson.status(status);
     return new Result(
-        serviceId, new Check(id.isEmpty() ? name : id, name, status, "", notes, output));
+        serviceId, new Check(id.isEmpty() ? name : id, name, health, "", notes, output));
   }
 
   /** Empty if it names none. */
@@ -110,22 +151,17 @@ final class CatalogRegistration {
     return node;
   }
 
-  /** Empty if it says nothing of that. */
-  String address() {
-    return address;
-  }
-
   /** Empty for the agent's own. */
   String datacenter() {
     return datacenter;
   }
 
-  Map<String, String> taggedAddresses() {
-    return taggedAddresses;
-  }
-
-  Map<String, String> nodeMeta() {
-    return nodeMeta;
+  /** The node as it is described here, under the catalog's spelling of its name. */
+  NodeEntry nodeEntry(String name, String ownDatacenter) {
+    if (address.isEmpty()) {
+      throw new HttpProblem(500, "Must provide address if SkipNodeUpdate is not set");
+    }
+    return new NodeEntry(name, address, ownDatacenter, nodeMeta, taggedAddresses);
   }
 
   /** Whether a node that is known stays as it is. */
@@ -133,8 +169,7 @@ final class CatalogRegistration {
     return skipNodeUpdate;
   }
 
-  /** In the form of {@code PUT /v1/agent/service/register}. */
-  Optional<JsonObject> service() {
+  Optional<ServiceInstance> service() {
     return service;
   }
 

@@ -1,35 +1,35 @@
 package io.paceline.sidecar.api;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.sidecar.checks.CheckTargets;
+import io.paceline.service.Bytes;
+import io.paceline.service.Check;
+import io.paceline.service.NodeEntry;
+import io.paceline.service.ServiceInstance;
+import io.paceline.service.checks.RegisteredService;
+import io.paceline.service.checks.RegistryDraft;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * {@code /v1/catalog/register} and {@code deregister}. Every record of the cluster has one owner,
- * who alone may write it: here those of this agent's own node, and of nodes without an agent that
- * were registered here. What names another node is refused with the owner's name.
+ * {@code /v1/catalog/register} and {@code deregister}. Only its owner writes a record: this agent
+ * writes those of its own node, and of the external nodes that were registered here.
  */
 final class CatalogWriteApi {
   private static final int CONFLICT = 409;
 
   private final LocalAgent agent;
-  private final CheckTargets targets;
   private final ExternalRegistrations externals;
 
-  CatalogWriteApi(LocalAgent agent, CheckTargets targets) {
+  CatalogWriteApi(LocalAgent agent) {
     this.agent = agent;
-    this.targets = targets;
-    this.externals = new ExternalRegistrations(agent, targets);
+    this.externals = new ExternalRegistrations(agent);
   }
 
   void addTo(Router.Builder routes) {
@@ -38,87 +38,102 @@ final class CatalogWriteApi {
         .put("/v1/catalog/deregister", this::deregister);
   }
 
-  CompletionStage<HttpReply> register(HttpCall call) {
-    CatalogRegistration said = CatalogRegistration.read(call.body());
-    requireWritable(said.node());
-    if (!List.of("", agent.datacenter()).contains(said.datacenter())) {
-      throw new HttpProblem(500, "No path to datacenter");
-    }
-    if (!said.node().equals(self())) {
-      return externals.register(said).thenApply(ok -> done());
-    }
-    if (said.service().isEmpty()) {
-      throw new HttpProblem(501, "a node is what its agent says it is: only services are written");
-    }
-    if (!said.results().isEmpty()) {
-      throw new HttpProblem(501, "checks are run here: use /v1/agent/check/register");
-    }
-    Registration registration = RegistrationJson.read(said.service().get(), targets);
-    return agent
-        .registry()
-        .change(
-            draft -> {
-              registration.applyTo(draft, false);
-              return done();
-            });
+  private CompletionStage<HttpReply> register(HttpCall call) {
+    CatalogRegistration request = CatalogRegistration.read(call.body());
+    String node = writableNode(call, request.datacenter(), request.node());
+    return node.equals(self())
+        ? change(draft -> registerLocally(draft, request))
+        : change(draft -> externals.register(draft, node, request));
   }
 
-  CompletionStage<HttpReply> deregister(HttpCall call) {
+  /** The node's address and meta stay the member's, as a Consul agent would restore them. */
+  private void registerLocally(RegistryDraft draft, CatalogRegistration request) {
+    if (request.service().isPresent()) {
+      ServiceInstance service = request.service().get();
+      Optional<RegisteredService> old = draft.service(service.id());
+      List<Check> results = old.map(known -> known.instance().checks()).orElse(List.of());
+      draft.register(
+          service.toBuilder().checks(results).build(),
+          old.map(RegisteredService::checks).orElse(List.of()));
+    }
+    for (CatalogRegistration.Result result : request.results()) {
+      if (result.isOfNode()) {
+        draft.update(RegisteredService.NODE, node -> withNodeCheck(node, result.check()));
+      } else {
+        result.writeTo(draft, result.serviceId(), self());
+      }
+    }
+  }
+
+  private static ServiceInstance withNodeCheck(ServiceInstance node, Check check) {
+    int max = RegisteredService.NODE_CHECKS_MAX;
+    if (node.check(check.id()).isEmpty() && node.checks().size() >= max) {
+      throw new HttpProblem(400, "the node may have at most " + max + " checks");
+    }
+    return node.with(check);
+  }
+
+  private CompletionStage<HttpReply> deregister(HttpCall call) {
     JsonObject json = JsonInput.object(call.body());
-    String node = text(json, "node");
-    requireWritable(node);
-    String service = text(json, "serviceid");
-    String check = text(json, "checkid");
+    String node =
+        writableNode(call, JsonInput.text(json, "Datacenter"), JsonInput.text(json, "Node"));
+    String service = JsonInput.text(json, "ServiceID");
+    String check = JsonInput.text(json, "CheckID");
     if (!node.equals(self())) {
-      return externals.deregister(node, service, check).thenApply(ok -> done());
+      return change(draft -> externals.deregister(draft, node, service, check));
     }
     if (service.isEmpty() && check.isEmpty()) {
       throw new HttpProblem(
           CONFLICT, "node \"" + self() + "\" is this agent itself: make it leave instead");
     }
-    CompletableFuture<Boolean> removed =
-        service.isEmpty()
-            ? ChecksApi.remove(agent.registry(), check)
-            : agent.registry().deregister(service);
-    return removed.thenApply(found -> done()); // what is not there is deregistered
+    return service.isEmpty()
+        ? change(draft -> removeLocalCheck(draft, check))
+        : change(draft -> draft.deregister(service));
   }
 
-  private void requireWritable(String node) {
-    if (node.isEmpty()) {
-      throw new HttpProblem(500, "Must provide node"); // Consul's status and words
+  private static void removeLocalCheck(RegistryDraft draft, String id) {
+    List<RegisteredService> owners = new ArrayList<>(draft.services());
+    draft.service(RegisteredService.NODE).ifPresent(owners::add);
+    for (RegisteredService owner : owners) {
+      if (owner.instance().externalNode().isEmpty() && owner.instance().check(id).isPresent()) {
+        draft.removeCheck(owner.key(), id);
+        draft.update(owner.key(), old -> old.withoutCheck(id));
+      }
     }
-    if (node.equals(self())) {
-      return;
+  }
+
+  /** The name of a node that this agent may write, as the catalog spells it. */
+  private String writableNode(HttpCall call, String datacenter, String name) {
+    Datacenters.requireLocal(call, agent);
+    Datacenters.requireLocal(datacenter, agent);
+    if (name.isEmpty()) {
+      throw new HttpProblem(500, "Must provide node"); // Consul's status and message
     }
-    if (agent.members().stream().anyMatch(m -> m.name().equals(node))) {
+    if (name.equalsIgnoreCase(self())) {
+      return self();
+    }
+    if (agent.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(name))) {
       throw new HttpProblem(
-          CONFLICT, "node \"" + node + "\" and its services are written by its own agent only");
+          CONFLICT, "node \"" + name + "\" and its services are written by its own agent only");
     }
-    if (agent.gossipCatalog().node(node).isPresent() && !externals.has(node)) {
-      throw new HttpProblem(CONFLICT, "node \"" + node + "\" was not registered by this agent");
+    Optional<String> known = agent.gossipCatalog().node(name).map(NodeEntry::name);
+    if (known.isPresent() && !externals.has(known.get())) {
+      throw new HttpProblem(CONFLICT, "node \"" + name + "\" was not registered by this agent");
     }
+    return known.orElse(name);
   }
 
   private String self() {
     return agent.localMember().name();
   }
 
-  private static HttpReply done() {
-    return HttpReply.json(Json.bytes(false, out -> out.value(true)));
-  }
-
-  private static String text(JsonObject json, String name) {
-    JsonElement value = field(json, name);
-    return value == null || value.isJsonNull() ? "" : JsonInput.string(name, value);
-  }
-
-  /** In any letter case, as Go reads it. */
-  private static @Nullable JsonElement field(JsonObject json, String name) {
-    for (Map.Entry<String, JsonElement> field : json.entrySet()) {
-      if (field.getKey().toLowerCase(Locale.ROOT).equals(name)) {
-        return field.getValue();
-      }
-    }
-    return null;
+  private CompletionStage<HttpReply> change(Consumer<RegistryDraft> change) {
+    return agent
+        .registry()
+        .change(
+            draft -> {
+              change.accept(draft);
+              return HttpReply.json(Bytes.utf8("true"));
+            });
   }
 }

@@ -1,5 +1,6 @@
 package io.paceline.sidecar.api;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.stream.JsonWriter;
@@ -7,7 +8,6 @@ import io.paceline.gossip.Evidence;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.QueryRequest;
-import io.paceline.gossip.message.Coordinate;
 import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
@@ -37,7 +37,6 @@ final class ClusterApi {
 
   void addTo(Router.Builder routes) {
     routes
-        .get("/v1/coordinate/nodes", this::coordinates)
         .put("/v1/agent/force-leave/", this::forceLeave)
         .get("/v1/paceline/why/", this::why)
         .get("/v1/paceline/rtt/", this::rtt)
@@ -45,41 +44,10 @@ final class ClusterApi {
         .put("/v1/paceline/tags", this::setTags);
   }
 
-  private CompletionStage<HttpReply> coordinates(HttpCall call) {
-    return node.coordinates()
-        .thenApply(
-            all ->
-                json(
-                    call,
-                    out -> {
-                      out.beginArray();
-                      for (Map.Entry<String, Coordinate> one : all.entrySet()) {
-                        coordinate(out, one.getKey(), one.getValue());
-                      }
-                      out.endArray();
-                    }));
-  }
-
-  private static void coordinate(JsonWriter out, String name, Coordinate at) throws IOException {
-    out.beginObject();
-    out.name("Node").value(name);
-    out.name("Segment").value("");
-    out.name("Partition").value("default");
-    out.name("Coord").beginObject();
-    out.name("Vec").beginArray();
-    for (double part : at.vector().toArray()) {
-      out.value(part);
-    }
-    out.endArray();
-    out.name("Error").value(at.error());
-    out.name("Adjustment").value(at.adjustment());
-    out.name("Height").value(at.height());
-    out.endObject();
-    out.endObject();
-  }
-
   private CompletionStage<HttpReply> forceLeave(HttpCall call) {
-    requireMember(call.rest());
+    if (node.member(call.rest()).isEmpty()) { // Consul's status and message
+      throw new HttpProblem(500, "agent: No node found with name '" + call.rest() + "'");
+    }
     return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
   }
 
@@ -181,16 +149,11 @@ final class ClusterApi {
   private CompletionStage<HttpReply> setTags(HttpCall call) {
     JsonObject body = JsonInput.object(call.body());
     Map<String, String> set = new LinkedHashMap<>();
-    if (body.has("Set")) {
-      for (Map.Entry<String, JsonElement> tag :
-          JsonInput.object("Set", body.get("Set")).entrySet()) {
-        set.put(tag.getKey(), JsonInput.string("Set." + tag.getKey(), tag.getValue()));
-      }
-    }
     List<String> deleted = new ArrayList<>();
-    if (body.has("Delete")) {
-      JsonInput.array("Delete", body.get("Delete"))
-          .forEach(tag -> deleted.add(JsonInput.string("Delete", tag)));
+    JsonInput.field(body, "Set").ifPresent(tags -> set.putAll(JsonInput.strings("Set", tags)));
+    for (JsonElement tag :
+        JsonInput.array("Delete", JsonInput.field(body, "Delete").orElseGet(JsonArray::new))) {
+      deleted.add(JsonInput.string("Delete", tag));
     }
     if (deleted.contains("dc") || set.containsKey("dc")) {
       throw new HttpProblem(400, "the tag dc is the agent's datacenter (" + datacenter + ")");

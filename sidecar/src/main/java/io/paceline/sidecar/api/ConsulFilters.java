@@ -19,7 +19,7 @@ final class ConsulFilters {
           .text("Node", NodeEntry::name)
           .text("Address", NodeEntry::address)
           .text("Datacenter", NodeEntry::datacenter)
-          .map("TaggedAddresses", NodeEntry::taggedAddresses)
+          .map("TaggedAddresses", ConsulJson::nodeAddresses)
           .map("Meta", NodeEntry::meta)
           .build();
 

@@ -3,6 +3,7 @@ package io.paceline.sidecar.api;
 import com.google.gson.stream.JsonWriter;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.message.Versions;
 import io.paceline.service.Bytes;
 import io.paceline.service.Check;
@@ -13,7 +14,9 @@ import io.paceline.service.TxtAttributes;
 import io.paceline.service.Weights;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Consul's JSON forms, as a Consul 1.22 agent writes them. Fields that Consul lacks ({@code
@@ -70,7 +73,20 @@ final class ConsulJson {
     out.name("Node").value(node.name());
     out.name("Address").value(node.address());
     out.name("Datacenter").value(node.datacenter());
-    Json.stringsOrNull(out, "TaggedAddresses", node.taggedAddresses());
+    Json.stringsOrNull(out, "TaggedAddresses", nodeAddresses(node));
+  }
+
+  /** As with a Consul agent, the address of a Paceline member is its LAN and WAN address. */
+  static Map<String, String> nodeAddresses(NodeEntry node) {
+    if (!node.taggedAddresses().isEmpty() || !node.meta().containsKey(CatalogProtocol.TAG)) {
+      return node.taggedAddresses();
+    }
+    String family = AddressFamily.of(node.address());
+    Map<String, String> addresses = new LinkedHashMap<>();
+    for (String tag : List.of("lan", "lan_" + family, "wan", "wan_" + family)) {
+      addresses.put(tag, node.address());
+    }
+    return addresses;
   }
 
   /** The form of {@code /v1/agent/service/ID}: the agent's own view of a registration. */

@@ -1,10 +1,8 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
-import io.paceline.gossip.GossipNode;
 import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpCall;
-import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.io.IOException;
@@ -14,40 +12,37 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 
-/**
- * {@code /v1/event/}: Serf's user events in Consul's form. They reach all members: Consul's
- * filters, which each receiver applies, are refused.
- */
+/** {@code /v1/event/}: Serf's user events in Consul's form. */
 final class EventApi {
-  private final GossipNode node;
-  private final EventLog log = new EventLog();
+  /** A listener that falls far behind loses events, so the wait for the own event has a limit. */
+  private static final long DELIVERY_SECONDS_MAX = 10;
+
+  private final LocalAgent agent;
+  private final EventLog log;
 
   EventApi(LocalAgent agent) {
-    this.node = agent.node();
-    node.listen(log, ForkJoinPool.commonPool());
+    this.agent = agent;
+    this.log = new EventLog(topic -> topic.isFor(agent));
+    agent.node().listen(log, ForkJoinPool.commonPool());
   }
 
   void addTo(Router.Builder routes) {
     routes.put("/v1/event/fire/", this::fire).get("/v1/event/list", this::list);
   }
 
+  /** The id depends on the Lamport time, which is known when the event is delivered here. */
   private CompletionStage<HttpReply> fire(HttpCall call) {
-    if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing name");
-    }
-    for (String filter : List.of("node", "service", "tag")) {
-      if (call.has(filter)) {
-        throw new HttpProblem(501, "events reach all members here: ?" + filter + " is not served");
-      }
-    }
-    byte[] payload = call.body().toByteArray();
-    return node.fireEvent(call.rest(), payload, false)
-        .thenApply(
-            fired ->
-                HttpReply.json(
-                    Json.bytes(
-                        call.has("pretty"), out -> event(out, "", call.rest(), call.body(), 0))));
+    Datacenters.requireLocal(call, agent);
+    String name = EventTopic.of(call).serfName();
+    CompletableFuture<EventLog.Entry> delivered = log.expect(name, call.body());
+    return agent
+        .node()
+        .fireEvent(name, call.body().toByteArray(), false)
+        .thenCompose(fired -> delivered.orTimeout(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS))
+        .whenComplete((entry, failure) -> delivered.cancel(false))
+        .thenApply(entry -> Json.reply(call, out -> event(out, entry)));
   }
 
   /** Held with {@code ?index=} of the latest event seen, until there is another one. */
@@ -83,34 +78,30 @@ final class EventApi {
                 out -> {
                   out.beginArray();
                   for (EventLog.Entry entry : entries) {
-                    event(
-                        out,
-                        entry.id().toString(),
-                        entry.event().name(),
-                        entry.event().payload(),
-                        entry.event().lTime());
+                    event(out, entry);
                   }
                   out.endArray();
                 }))
         .withHeader("X-Consul-Index", Long.toUnsignedString(index(entries)));
   }
 
-  private static void event(JsonWriter out, String id, String name, Bytes payload, long lTime)
-      throws IOException {
+  private static void event(JsonWriter out, EventLog.Entry entry) throws IOException {
+    EventTopic topic = entry.topic();
+    Bytes payload = entry.event().payload();
     out.beginObject();
-    out.name("ID").value(id);
-    out.name("Name").value(name);
+    out.name("ID").value(entry.id().toString());
+    out.name("Name").value(topic.name());
     out.name("Payload");
     if (payload.isEmpty()) {
       out.nullValue();
     } else {
       out.value(Base64.getEncoder().encodeToString(payload.toByteArray()));
     }
-    out.name("NodeFilter").value("");
-    out.name("ServiceFilter").value("");
-    out.name("TagFilter").value("");
+    out.name("NodeFilter").value(topic.node());
+    out.name("ServiceFilter").value(topic.service());
+    out.name("TagFilter").value(topic.tag());
     out.name("Version").value(1);
-    out.name("LTime").value(lTime);
+    out.name("LTime").value(entry.event().lTime());
     out.endObject();
   }
 }

@@ -3,6 +3,7 @@ package io.paceline.sidecar.api;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.UserEvent;
+import io.paceline.service.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -14,7 +15,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** The last {@value #EVENTS_MAX} user events, oldest first. Safe for use by many threads. */
 final class EventLog implements MembershipListener {
@@ -22,6 +25,16 @@ final class EventLog implements MembershipListener {
 
   private final Deque<Entry> entries = new ArrayDeque<>(); // guarded by this
   private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
+
+  private final List<Expected> expected = new CopyOnWriteArrayList<>();
+  private final Predicate<EventTopic> listed;
+
+  private record Expected(String name, Bytes payload, CompletableFuture<Entry> entry) {}
+
+  /** Lists only the events whose topic passes the test on arrival. */
+  EventLog(Predicate<EventTopic> listed) {
+    this.listed = listed;
+  }
 
   /** An event, under an id that is the same at each member. */
   record Entry(UUID id, UserEvent event) {
@@ -32,6 +45,10 @@ final class EventLog implements MembershipListener {
           ByteBuffer.allocate(Long.BYTES + Integer.BYTES + name.length + payload.length);
       all.putLong(event.lTime()).putInt(name.length).put(name).put(payload);
       return new Entry(UUID.nameUUIDFromBytes(all.array()), event);
+    }
+
+    EventTopic topic() {
+      return EventTopic.ofSerfName(event.name());
     }
 
     /** As Consul makes an index of an id: the two halves, mixed. */
@@ -45,11 +62,33 @@ final class EventLog implements MembershipListener {
 
   @Override
   public void onUserEvent(UserEvent event) {
+    Entry entry = Entry.of(event);
+    if (listed.test(entry.topic())) {
+      add(entry);
+    }
+    for (Expected fired : expected) {
+      if (fired.name.equals(event.name())
+          && fired.payload.equals(event.payload())
+          && fired.entry.complete(entry)) {
+        return;
+      }
+    }
+  }
+
+  /** Done with the next such event, listed or not. Cancel it if the event will not come. */
+  CompletableFuture<Entry> expect(String serfName, Bytes payload) {
+    Expected fired = new Expected(serfName, payload, new CompletableFuture<>());
+    expected.add(fired);
+    fired.entry.whenComplete((entry, failure) -> expected.remove(fired));
+    return fired.entry;
+  }
+
+  private void add(Entry entry) {
     synchronized (this) {
       if (entries.size() == EVENTS_MAX) {
         entries.removeFirst();
       }
-      entries.addLast(Entry.of(event));
+      entries.addLast(entry);
     }
     waiting.forEach(waiter -> waiter.complete(null)); // not locked: who waits answers a request
   }
@@ -58,7 +97,7 @@ final class EventLog implements MembershipListener {
   synchronized List<Entry> list(String name) {
     List<Entry> listed = new ArrayList<>();
     for (Entry entry : entries) {
-      if (name.isEmpty() || entry.event().name().equals(name)) {
+      if (name.isEmpty() || entry.topic().name().equals(name)) {
         listed.add(entry);
       }
     }

@@ -2,15 +2,13 @@ package io.paceline.sidecar.api;
 
 import io.paceline.service.Check;
 import io.paceline.service.NodeEntry;
+import io.paceline.service.NodeRecord;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.RegisteredService;
 import io.paceline.service.checks.RegistryDraft;
 import io.paceline.sidecar.api.CatalogRegistration.Result;
-import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpProblem;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Nodes without an agent that this one speaks for: a managed database, a device. Their services are
@@ -23,11 +21,9 @@ final class ExternalRegistrations {
   private static final String SEPARATOR = "/";
 
   private final LocalAgent agent;
-  private final CheckTargets targets;
 
-  ExternalRegistrations(LocalAgent agent, CheckTargets targets) {
+  ExternalRegistrations(LocalAgent agent) {
     this.agent = agent;
-    this.targets = targets;
   }
 
   /** A service's id at its node. */
@@ -49,7 +45,7 @@ final class ExternalRegistrations {
     return service.externalNode().isPresent() && service.node().equals(node);
   }
 
-  /** The services of a node that were registered here. */
+  /** The records of a node that were registered here: its own, and those of its services. */
   private static List<ServiceInstance> on(String node, RegistryDraft draft) {
     return draft.services().stream()
         .map(RegisteredService::instance)
@@ -58,90 +54,63 @@ final class ExternalRegistrations {
   }
 
   /** Registers or changes a node with at most one of its services. */
-  CompletableFuture<Void> register(CatalogRegistration said) {
-    Optional<Registration> added =
-        said.service().map(service -> RegistrationJson.read(service, targets));
-    if (added.isPresent() && !added.get().checks().isEmpty()) {
-      throw new HttpProblem(501, "checks are run here: use /v1/agent/check/register");
+  void register(RegistryDraft draft, String name, CatalogRegistration request) {
+    List<ServiceInstance> known = on(name, draft);
+    NodeEntry node =
+        request.skipsNodeUpdate() && !known.isEmpty()
+            ? known.get(0).externalNode().orElseThrow()
+            : request.nodeEntry(name, agent.datacenter());
+    for (ServiceInstance record : known) {
+      draft.update(record.id(), old -> old.toBuilder().externalNode(node).build());
     }
-    return agent
-        .registry()
-        .change(
-            draft -> {
-              List<ServiceInstance> known = on(said.node(), draft);
-              if (known.isEmpty() && added.isEmpty()) {
-                throw new HttpProblem(
-                    501,
-                    "a node without an agent is known by its services: register it with one of"
-                        + " them");
-              }
-              NodeEntry node = node(said, known);
-              for (ServiceInstance service : known) {
-                draft.update(service.id(), old -> described(old, node, said.results()));
-              }
-              added.ifPresent(
-                  service ->
-                      draft.register(service(service.instance(), node, known, said), List.of()));
-              return null;
-            });
+    if (known.stream().noneMatch(NodeRecord::is)) {
+      add(draft, NodeRecord.of(node), known);
+    }
+    if (request.service().isPresent()) {
+      ServiceInstance service = request.service().get();
+      add(
+          draft,
+          service.toBuilder().id(name + SEPARATOR + service.id()).externalNode(node).build(),
+          known);
+    }
+    for (Result result : request.results()) {
+      if (result.isOfNode()) {
+        on(name, draft)
+            .forEach(record -> draft.update(record.id(), old -> old.with(result.check().ofNode())));
+      } else {
+        result.writeTo(draft, name + SEPARATOR + result.serviceId(), name);
+      }
+    }
   }
 
-  private NodeEntry node(CatalogRegistration said, List<ServiceInstance> known) {
-    if (said.skipsNodeUpdate() && !known.isEmpty()) {
-      return known.get(0).externalNode().orElseThrow();
+  /** The record gets the checks of its node, and those of the record that it replaces. */
+  private static void add(
+      RegistryDraft draft, ServiceInstance record, List<ServiceInstance> known) {
+    if (draft
+        .service(record.id())
+        .filter(old -> !isOn(record.node(), old.instance()))
+        .isPresent()) {
+      throw new HttpProblem(409, "the ID \"" + record.id() + "\" is already used on another node");
     }
-    if (said.address().isEmpty()) {
-      throw new HttpProblem(500, "Must provide address if SkipNodeUpdate is not set");
-    }
-    return new NodeEntry(
-        said.node(), said.address(), agent.datacenter(), said.nodeMeta(), said.taggedAddresses());
-  }
-
-  /** In the place of the one with its id, whose results go on. */
-  private static ServiceInstance service(
-      ServiceInstance instance,
-      NodeEntry node,
-      List<ServiceInstance> known,
-      CatalogRegistration said) {
-    String id = node.name() + SEPARATOR + instance.id();
-    ServiceInstance service = instance.toBuilder().id(id).build();
+    ServiceInstance checked = record;
     for (ServiceInstance other : known) {
       for (Check check : other.checks()) {
-        if (other.id().equals(id) || check.isOfNode()) {
-          service = service.with(check);
+        if (other.id().equals(record.id()) || check.isOfNode()) {
+          checked = checked.with(check);
         }
       }
     }
-    return described(service, node, said.results());
-  }
-
-  private static ServiceInstance described(
-      ServiceInstance service, NodeEntry node, List<Result> results) {
-    ServiceInstance described = service.toBuilder().externalNode(node).build();
-    for (Result result : results) {
-      if (result.serviceId().isEmpty()) {
-        described = described.with(result.check().ofNode());
-      } else if (result.serviceId().equals(idAtNode(described))) {
-        described = described.with(result.check());
-      }
-    }
-    return described;
+    draft.register(checked, List.of());
   }
 
   /** Removes a check, a service, or the node with all of them: the first that is named. */
-  CompletableFuture<Void> deregister(String node, String serviceId, String checkId) {
-    return agent
-        .registry()
-        .change(
-            draft -> {
-              for (ServiceInstance service : on(node, draft)) {
-                if (serviceId.isEmpty() && !checkId.isEmpty()) {
-                  draft.update(service.id(), old -> old.withoutCheck(checkId));
-                } else if (serviceId.isEmpty() || serviceId.equals(idAtNode(service))) {
-                  draft.deregister(service.id());
-                }
-              }
-              return null;
-            });
+  void deregister(RegistryDraft draft, String node, String serviceId, String checkId) {
+    for (ServiceInstance service : on(node, draft)) {
+      if (serviceId.isEmpty() && !checkId.isEmpty()) {
+        draft.update(service.id(), old -> old.withoutCheck(checkId));
+      } else if (serviceId.isEmpty() || serviceId.equals(idAtNode(service))) {
+        draft.deregister(service.id());
+      }
+    }
   }
 }

@@ -26,16 +26,19 @@ public final class HttpApi implements HttpHandler {
     agent.watch(blocking::onChange, executor);
     Router.Builder routes = Router.builder();
     new AgentApi(agent, targets, blocking).addTo(routes);
+
+    new AgentProcessApi(agent).addTo(routes);
     new AgentHealthApi(agent).addTo(routes);
     new ChecksApi(agent, targets).addTo(routes);
     new CatalogApi(agent, blocking).addTo(routes);
-    new CatalogWriteApi(agent, targets).addTo(routes);
+    new CatalogWriteApi(agent).addTo(routes);
     new HealthApi(agent, blocking).addTo(routes);
     new StatusApi(agent).addTo(routes);
     new PacelineApi(agent, blocking).addTo(routes);
     new ChoiceApi(agent).addTo(routes);
     new PrometheusTargetsApi(agent).addTo(routes);
     new EventApi(agent).addTo(routes);
+    new CoordinateApi(agent, blocking).addTo(routes);
     new ClusterApi(agent).addTo(routes);
     new KeyringApi(agent).addTo(routes);
     new MetricsApi(agent).addTo(routes);

@@ -3,6 +3,8 @@ package io.paceline.sidecar.api;
 import com.google.gson.FormattingStyle;
 import com.google.gson.stream.JsonWriter;
 import io.paceline.service.Bytes;
+import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpReply;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -17,6 +19,11 @@ final class Json {
   @FunctionalInterface
   interface Body {
     void writeTo(JsonWriter out) throws IOException;
+  }
+
+  /** A response with status 200, indented if the request has {@code ?pretty}. */
+  static HttpReply reply(HttpCall call, Body body) {
+    return HttpReply.json(bytes(call.has("pretty"), body));
   }
 
   static Bytes bytes(boolean pretty, Body body) {

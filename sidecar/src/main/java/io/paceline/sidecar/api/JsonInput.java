@@ -17,6 +17,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reads JSON from a stranger: strict grammar, bounded nesting, exactly one value, and every fault
@@ -52,6 +53,29 @@ final class JsonInput {
       return object;
     }
     throw bad(field + " must be an object");
+  }
+
+  /** A field in any letter case, as Go matches it; empty if it is absent or null. */
+  static Optional<JsonElement> field(JsonObject object, String name) {
+    return object.entrySet().stream()
+        .filter(field -> field.getKey().equalsIgnoreCase(name))
+        .map(Map.Entry::getValue)
+        .filter(value -> !value.isJsonNull())
+        .findFirst();
+  }
+
+  /** A string {@link #field}; "" if it is absent. */
+  static String text(JsonObject object, String name) {
+    return field(object, name).map(value -> string(name, value)).orElse("");
+  }
+
+  static double number(String field, JsonElement value) {
+    if (value.isJsonPrimitive()
+        && value.getAsJsonPrimitive().isNumber()
+        && Double.isFinite(value.getAsDouble())) {
+      return value.getAsDouble();
+    }
+    throw bad(field + " must be a finite number");
   }
 
   static JsonArray array(String field, JsonElement value) {

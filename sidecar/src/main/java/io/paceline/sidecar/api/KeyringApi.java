@@ -49,11 +49,12 @@ final class KeyringApi {
 
   private static byte[] key(HttpCall call) {
     JsonObject body = JsonInput.object(call.body());
-    if (!body.has("Key")) {
+    String key = JsonInput.text(body, "Key");
+    if (key.isEmpty()) {
       throw new HttpProblem(400, "Missing Key");
     }
     try {
-      return Base64.getDecoder().decode(JsonInput.string("Key", body.get("Key")));
+      return Base64.getDecoder().decode(key);
     } catch (IllegalArgumentException e) {
       throw new HttpProblem(400, "Key must be base64 of 16, 24 or 32 bytes");
     }

@@ -8,6 +8,7 @@ import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.ServiceRegistry;
 import io.paceline.service.selection.RoundTrips;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,18 +21,22 @@ import java.util.function.Supplier;
  * @param node membership, events, coordinates and keys; services are not read from it
  * @param services the catalog that the agent answers from, the same as for DNS
  * @param datacenter the agent's own
+ * @param httpAddress where this API listens
  * @param version of the program
  * @param roundTripsFrom the distance of nodes from the member with a given name
  * @param metrics those of the agent's other parts, shown beside the node's
+ * @param onReload applies the service files again; done with a message for each error
  * @param onLeave leaves the cluster and then ends the agent; done when peers have been told
  */
 public record LocalAgent(
     GossipNode node,
     ServiceCatalog services,
     String datacenter,
+    InetAddress httpAddress,
     String version,
     Function<String, RoundTrips> roundTripsFrom,
     Supplier<List<Figure>> metrics,
+    Supplier<CompletableFuture<List<String>>> onReload,
     Supplier<CompletableFuture<Void>> onLeave) {
 
   Member localMember() {

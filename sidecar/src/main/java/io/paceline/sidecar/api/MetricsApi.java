@@ -1,15 +1,18 @@
 package io.paceline.sidecar.api;
 
+import com.google.gson.stream.JsonWriter;
 import io.paceline.gossip.Figure;
 import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * How the agent is doing: {@code /metrics} in Prometheus' text format, {@code /healthz} and {@code
@@ -26,7 +29,8 @@ final class MetricsApi {
 
   void addTo(Router.Builder routes) {
     routes
-        .get("/metrics", this::metrics)
+        .get("/metrics", call -> all().thenApply(this::text))
+        .get("/v1/agent/metrics", this::consulMetrics)
         .get("/healthz", call -> done(HttpReply.text(200, "ok\n")))
         .get("/readyz", call -> done(readiness()));
   }
@@ -37,13 +41,37 @@ final class MetricsApi {
         : HttpReply.text(503, "no seed has answered yet\n");
   }
 
-  private CompletionStage<HttpReply> metrics(HttpCall call) {
-    return agent.node().figures().thenApply(this::text);
+  private CompletionStage<List<Figure>> all() {
+    return agent
+        .node()
+        .figures()
+        .thenApply(own -> Stream.concat(own.stream(), agent.metrics().get().stream()).toList());
   }
 
-  private HttpReply text(List<Figure> figures) {
-    List<Figure> all = new ArrayList<>(figures);
-    all.addAll(agent.metrics().get());
+  private CompletionStage<HttpReply> consulMetrics(HttpCall call) {
+    return call.parameters("format").contains("prometheus")
+        ? all().thenApply(this::text)
+        : all().thenApply(all -> Json.reply(call, out -> summary(out, all)));
+  }
+
+  /** Consul's counters cover the last 10 s; a total since the start is a gauge in its terms. */
+  private static void summary(JsonWriter out, List<Figure> all) throws IOException {
+    out.beginObject();
+    out.name("Timestamp").value(Instant.now().toString());
+    out.name("Gauges").beginArray();
+    for (Figure metric : all) {
+      out.beginObject().name("Name").value(metric.name()).name("Value").value(metric.value());
+      Json.strings(out, "Labels", metric.tags());
+      out.endObject();
+    }
+    out.endArray();
+    for (String unused : List.of("Points", "Counters", "Samples")) {
+      out.name(unused).beginArray().endArray();
+    }
+    out.endObject();
+  }
+
+  private HttpReply text(List<Figure> all) {
     String text = PrometheusText.of(agent.node().name(), all);
     return new HttpReply(200, Map.of("Content-Type", CONTENT_TYPE), Bytes.utf8(text));
   }

@@ -10,24 +10,28 @@ import java.util.concurrent.CompletionStage;
  * sentence, so that nobody takes an empty answer, or a path that is not known, for a fact.
  */
 final class NotServedApi {
+  static final String WAN = "Paceline has no WAN pool: all datacenters share one pool";
+
   private NotServedApi() {}
 
   static void addTo(Router.Builder routes) {
     routes.any("/v1/kv/", call -> missing(call.method().equals("GET") ? 404 : 501, STORE));
     routes.any("/v1/txn", call -> missing(501, STORE));
     routes.any("/v1/session/", call -> missing(501, STORE));
-    routes.any("/v1/snapshot", call -> missing(501, STORE));
-    routes.any("/v1/acl/", call -> missing(501, "there are no ACLs here"));
-    routes.any("/v1/operator/", call -> missing(501, "there are no servers here to operate"));
+
+    refuse(routes, "Paceline has no ACLs", "acl/", "agent/token/");
+    refuse(routes, "Paceline has no servers to administer", "operator/", "snapshot");
     routes.any("/v1/query", call -> missing(501, "there are no prepared queries here"));
     routes.any("/v1/query/", call -> missing(501, "there are no prepared queries here"));
-    routes.any("/v1/coordinate/datacenters", call -> missing(501, "there is one pool here"));
-    for (String path : new String[] {"connect/", "config", "config/", "discovery-chain/"}) {
-      routes.any("/v1/" + path, call -> missing(501, MESH));
+    refuse(routes, WAN, "coordinate/datacenters");
+    refuse(routes, MESH, "connect/", "agent/connect/", "config", "config/", "discovery-chain/");
+    refuse(routes, MESH, "catalog/gateway-services/", "peering/", "peerings", "exported-services");
+  }
+
+  private static void refuse(Router.Builder routes, String reason, String... paths) {
+    for (String path : paths) {
+      routes.any("/v1/" + path, call -> missing(501, reason));
     }
-    routes.any("/v1/agent/connect/", call -> missing(501, MESH));
-    routes.any("/v1/health/connect/", call -> missing(501, MESH));
-    routes.any("/v1/catalog/connect/", call -> missing(501, MESH));
   }
 
   private static final String STORE =

@@ -3,6 +3,7 @@ package io.paceline.sidecar.api;
 import io.paceline.gossip.Member;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.Check;
+import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.RegisteredCheck;
@@ -59,6 +60,9 @@ final class ShownChecks {
     Map<List<String>, ShownCheck> checks = new LinkedHashMap<>();
     if (members.contains(node)) {
       put(checks, ShownCheck.serfHealth(node));
+    }
+    for (Check check : catalog.node(node).map(NodeEntry::checks).orElse(List.of())) {
+      put(checks, ShownCheck.ofNode(node, check));
     }
     if (node.equals(self)) {
       registry.nodeChecks().forEach(check -> put(checks, timed(ShownCheck.ofNode(node, check))));

@@ -25,11 +25,13 @@ final class StatusApi {
   }
 
   HttpReply leader(HttpCall call) {
+    Datacenters.requireKnown(call, agent);
     String address = agent.localMember().address().toString();
     return HttpReply.json(Json.bytes(call.has("pretty"), out -> out.value(address)));
   }
 
   HttpReply peers(HttpCall call) {
+    Datacenters.requireKnown(call, agent);
     List<Member> up = agent.members().stream().filter(m -> m.status().isUp()).toList();
     return HttpReply.json(
         Json.bytes(

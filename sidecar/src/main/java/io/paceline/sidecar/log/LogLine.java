@@ -17,11 +17,11 @@ import org.slf4j.event.Level;
 public record LogLine(Instant at, Level level, String logger, String message, String trace) {
 
   /**
-   * {@code 2026-01-31T12:00:00.000Z INFO Class message}, ended by a line feed. The lines of a trace
-   * begin with a tab, so that the message of an exception cannot forge a line of the log.
+   * {@code 2026-01-31T12:00:00.000Z [INFO] Class message}, ended by a line feed. The lines of a
+   * trace begin with a tab, so that the message of an exception cannot forge a line of the log.
    */
   public String text() {
-    String line = at + " " + level + " " + logger + " " + DisplayText.line(message) + "\n";
+    String line = at + " [" + level + "] " + logger + " " + DisplayText.line(message) + "\n";
     return trace.isEmpty()
         ? line
         : line + "\t" + DisplayText.lines(trace).strip().replace("\n", "\n\t") + "\n";

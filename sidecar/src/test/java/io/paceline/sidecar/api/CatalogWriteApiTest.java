@@ -87,7 +87,7 @@ class CatalogWriteApiTest {
   }
 
   @Test
-  void it_is_gone_with_its_last_service_or_as_a_whole() {
+  void services_are_deregistered_singly_or_with_their_node() {
     register(NODE + ", 'Service': {'Service': 'db'}");
     register(NODE + ", 'Service': {'Service': 'log'}");
     assertThat(deregister("'Node': 'rds', 'ServiceID': 'db'")).isEqualTo(200);
@@ -112,13 +112,60 @@ class CatalogWriteApiTest {
 
   @Test
   void what_cannot_be_shown_is_refused() {
-    assertThat(register(NODE)).as("no service").isEqualTo(501);
+    assertThat(register(NODE + ", 'Check': {'Name': 'c', 'ServiceID': 'unknown'}")).isEqualTo(500);
+    assertThat(deregister("'Node': 'rds', 'Datacenter': 'dc9'")).isEqualTo(500);
+    assertThat(register(NODE + ", 'Service': {'Service': 'db', 'Connect': {'Native': true}}"))
+        .isEqualTo(501);
     assertThat(register("'Node': 'rds', 'Service': {'Service': 'db'}")).isEqualTo(500);
     assertThat(register(NODE + ", 'Datacenter': 'dc9', 'Service': {'Service': 'db'}"))
         .isEqualTo(500);
     assertThat(register(NODE + ", 'Service': {'Service': 'db'}, 'Zork': 1")).isEqualTo(400);
     assertThat(register(NODE + ", 'Service': {'Service': 'db', 'Check': {'TTL': '1s'}}"))
-        .isEqualTo(501);
+        .isEqualTo(400);
     assertThat(agent.registry().registrations()).isEmpty();
+  }
+
+  @Test
+  void a_node_and_its_checks_exist_before_its_first_service_and_after_its_last() {
+    assertThat(register(NODE + ", 'Check': {'Name': 'ping', 'Status': ''}")).isEqualTo(200);
+    assertThat(get("/v1/health/state/critical")).hasSize(1);
+    register("'node': 'RDS', 'skipnodeupdate': true, 'service': {'service': 'db'}");
+    assertThat(shown("db")).containsExactly("rds/db");
+    assertThat(get("/v1/health/service/db?passing")).isEmpty();
+    deregister("'node': 'rds', 'serviceid': 'db'");
+    assertThat(get("/v1/health/node/rds")).hasSize(1);
+    deregister("'Node': 'rds'");
+    assertThat(get("/v1/catalog/nodes")).hasSize(1);
+  }
+
+  @Test
+  void accepts_a_service_and_its_checks_in_the_form_in_which_they_are_read() {
+    register(
+        NODE
+            + ", 'Service': {'Service': 'db', 'Weights': {'Passing': 0, 'Warning': 0}}, 'Check': {'Name': 'ping'}");
+    JsonObject read = get("/v1/health/service/db").get(0).getAsJsonObject();
+    assertThat(
+            register(
+                NODE + ", 'Service': " + read.get("Service") + ", 'Checks': " + read.get("Checks")))
+        .isEqualTo(200);
+    assertThat(get("/v1/health/service/db")).containsExactly(read);
+  }
+
+  @Test
+  void the_local_node_takes_results_for_itself_and_its_services() {
+    register(
+        "'Node': 'a', 'Service': {'Service': 'db'}, 'Check': {'Name': 'sql', 'ServiceID': 'db'}");
+    register("'Node': 'a', 'Service': {'Service': 'db'}, 'Check': {'Name': 'disk'}");
+    assertThat(get("/v1/health/state/critical")).hasSize(2);
+    deregister("'Node': 'a', 'CheckID': 'sql'");
+    deregister("'Node': 'a', 'CheckID': 'disk'");
+    assertThat(get("/v1/health/service/db?passing")).hasSize(1);
+  }
+
+  @Test
+  void a_slash_in_a_name_cannot_replace_the_record_of_another_node() {
+    register(NODE + ", 'Service': {'Service': 'db', 'ID': 'x/db'}");
+    assertThat(register("'Node': 'rds/x', 'Address': '::1', 'Service': {'Service': 'db'}"))
+        .isEqualTo(409);
   }
 }

@@ -46,9 +46,11 @@ final class TestAgent implements AutoCloseable {
             node,
             catalog.apply(node),
             "dc1",
+            anyPort.getAddress(),
             "test",
             member -> roundTrips.apply(member),
             List::of,
+            () -> CompletableFuture.completedFuture(List.of()),
             node::leave);
     api = new HttpApi(local, CheckTargets.THIS_HOST, false);
   }

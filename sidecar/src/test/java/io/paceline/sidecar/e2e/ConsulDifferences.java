@@ -28,9 +28,8 @@ final class ConsulDifferences {
   private static final String NO_ID = "a member has a name, and no other identity";
   private static final String OWN = "what it is";
   private static final String TAGS = "a member's tags";
-  private static final String ONE_ADDRESS = "a member has one address";
+
   private static final String WORDS = "the words of who runs the check, once it has run";
-  private static final String AT_ONCE = "answered at once: nobody may wait for a change of it";
 
   static final List<Difference> ALL =
       List.of(
@@ -61,20 +60,13 @@ final class ConsulDifferences {
           difference(".*/agent/self", "$.Meta", TAGS),
           difference(".*/catalog/nodes.*", "$[srv1].Meta", TAGS),
           difference(".*/health/service/api", "$[].Node.Meta", TAGS),
-          difference(".*/catalog/nodes.*", "$[srv1].TaggedAddresses", ONE_ADDRESS),
-          difference(".*/health/service/api", "$[].Node.TaggedAddresses", ONE_ADDRESS),
           sometimes(".*/agent/checks", "$.hc.Output", WORDS),
           sometimes(".*/agent/checks", "$.service:api-2:2.Output", WORDS),
           sometimes(".*/health/state/.*", "$[srv1].Output", WORDS),
           sometimes(".*/health/service/.*", "$[].Checks[srv1].Output", WORDS),
-          difference(".*/coordinate/nodes", "header X-Consul-Index", AT_ONCE),
-          difference(".*/coordinate/nodes", "header X-Consul-Knownleader", AT_ONCE),
-          difference(".*/coordinate/nodes", "header X-Consul-Lastcontact", AT_ONCE),
-          difference(".*/coordinate/nodes", "header X-Consul-Query-Backend", AT_ONCE),
           difference(".*/coordinate/nodes", "$ size", "a member knows its own at once"),
-          difference(".*/event/fire/deploy", "$.ID", "it is that of the list, which comes later"),
+          difference(".*/event/fire/deploy", "$.LTime", "as in the list; Consul responds with 0"),
           difference(".*/event/list.*", "$[].LTime", "Consul's own events count too"),
-          difference(".*/agent/self", "$.Config.Server", "a peer is no server"),
           difference(".*/agent/self", "$.DebugConfig", "Consul's own settings"),
           difference(".*/agent/self", "$.Stats", "Consul's own figures"),
           difference(".*/agent/self", "$.xDS", "there is no service mesh"),
@@ -134,7 +126,6 @@ final class ConsulDifferences {
               "a port, a name that no record can carry are refused"),
           difference(".*/agent/services", "$." + "x".repeat(600), "longer than 255 bytes: refused"),
           difference(".*/catalog/services", "$." + "x".repeat(600), "longer than 255 bytes"),
-          difference("PUT /v1/agent/force-leave/nope", "status", "404: there is no such member"),
           difference("GET /v1/coordinate/datacenters", "status", "501: there is one pool"),
           difference("GET /v1/(session|operator)/.*", "status", "501: there is no raft here"),
           difference("GET /v1/kv/nope", "header Content-Type", "there is no key/value store"),

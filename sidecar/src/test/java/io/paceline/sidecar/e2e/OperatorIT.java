@@ -98,7 +98,7 @@ class OperatorIT {
           () -> {
             String tag = "times=" + times.incrementAndGet();
             succeed(CommandHere.run(b, "tags", "--set", tag));
-            return people.out().contains(" INFO MemberLog member-update: b ")
+            return people.out().contains(" [INFO] MemberLog member-update: b ")
                 && programs.out().contains("\"@message\":\"member-update: b ");
           });
       assertThat(programs.out().lines())
@@ -198,7 +198,7 @@ class OperatorIT {
     assertThat(succeed(CommandHere.run(a, "why", "c")))
         .containsPattern("TIME +WHAT +INCARNATION +BY +DETAIL\n")
         .contains("suspected", "declared dead");
-    assertThat(succeed(CommandHere.run(a, "force-leave", "c"))).isEqualTo("c has left\n");
+    assertThat(succeed(CommandHere.run(a, "force-leave", "c"))).isEqualTo("marked c as left\n");
     eventually(() -> CommandHere.run(b, "members").out().matches("(?s).*\nc +\\S+ +left.*"));
     succeed(CommandHere.run(a, "force-leave", "--prune", "c"));
     eventually(() -> !CommandHere.run(b, "members").out().contains("\nc "));

@@ -34,7 +34,8 @@ class StderrLoggerTest {
   void line_has_time_level_class_and_message() {
     logger(Level.INFO).info("joined {} of {}", 1, 2);
     assertThat(text())
-        .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d{3})?Z INFO B joined 1 of 2\n");
+        .matches(
+            "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d{3})?Z \\[INFO] B joined 1 of 2\n");
   }
 
   @Test
@@ -43,7 +44,7 @@ class StderrLoggerTest {
     logger(Level.INFO).debug("no");
     assertThat(text()).isEmpty();
     logger(Level.DEBUG).debug("yes");
-    assertThat(text()).endsWith("DEBUG B yes\n");
+    assertThat(text()).endsWith("[DEBUG] B yes\n");
   }
 
   @Test
@@ -74,7 +75,7 @@ class StderrLoggerTest {
   @Test
   void failure_comes_with_its_trace() {
     logger(Level.INFO).error("broken", new IllegalStateException("why"));
-    assertThat(text()).contains("ERROR B broken\n").contains("IllegalStateException: why");
+    assertThat(text()).contains("[ERROR] B broken\n").contains("IllegalStateException: why");
   }
 
   @Test

@@ -1,0 +1,154 @@
+package io.paceline.sidecar.api;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.stream.JsonWriter;
+import io.paceline.gossip.message.Coordinate;
+import io.paceline.gossip.message.Vector;
+import io.paceline.service.Bytes;
+import io.paceline.service.CatalogSnapshot;
+import io.paceline.service.NodeEntry;
+import io.paceline.service.NodeRecord;
+import io.paceline.service.ServiceInstance;
+import io.paceline.service.checks.RegisteredService;
+import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpProblem;
+import io.paceline.sidecar.http.HttpReply;
+import io.paceline.sidecar.http.Router;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * {@code /v1/coordinate/}: the network coordinates that this agent knows. Members measure their
+ * own. That of an external node is set by a client, and kept in the meta of its {@link NodeRecord}.
+ */
+final class CoordinateApi {
+  private static final String META_KEY = "coordinate";
+  private static final int DIMENSIONS = 8;
+
+  private final LocalAgent agent;
+  private final BlockingQueries blocking;
+
+  CoordinateApi(LocalAgent agent, BlockingQueries blocking) {
+    this.agent = agent;
+    this.blocking = blocking;
+  }
+
+  void addTo(Router.Builder routes) {
+    routes
+        .get("/v1/coordinate/nodes", this::read)
+        .get("/v1/coordinate/node/", this::read)
+        .put("/v1/coordinate/update", this::update);
+  }
+
+  /** Coordinates change with each probe, so a blocking query waits only for a change of nodes. */
+  private CompletionStage<HttpReply> read(HttpCall call) {
+    return blocking
+        .answer(call, this::nodeNames, CatalogSnapshot::nodes)
+        .thenCompose(
+            indexed ->
+                agent
+                    .node()
+                    .coordinates()
+                    .thenApply(members -> reply(call, members).withHeaders(indexed.headers())));
+  }
+
+  private HttpReply nodeNames(HttpCall call) {
+    CatalogRead read = new CatalogRead(call, agent);
+    return read.reply(
+        out -> out.value(read.nodes().stream().map(NodeEntry::name).toList().toString()));
+  }
+
+  private HttpReply reply(HttpCall call, Map<String, Coordinate> members) {
+    CatalogRead read = new CatalogRead(call, agent);
+    Map<String, Coordinate> shown = external();
+    shown.putAll(members);
+    shown.keySet().removeIf(name -> read.catalog().node(name).filter(read::admits).isEmpty());
+    if (!call.rest().isEmpty()) {
+      shown.keySet().removeIf(name -> !name.equalsIgnoreCase(call.rest()));
+      if (shown.isEmpty()) {
+        throw new HttpProblem(404, "no coordinate is known for node \"" + call.rest() + '"');
+      }
+    }
+    return Json.reply(
+        call,
+        out -> {
+          out.beginArray();
+          for (Map.Entry<String, Coordinate> node : shown.entrySet()) {
+            out.beginObject().name("Node").value(node.getKey()).name("Segment").value("");
+            write(out.name("Coord"), node.getValue());
+            out.endObject();
+          }
+          out.endArray();
+        });
+  }
+
+  private Map<String, Coordinate> external() {
+    Map<String, Coordinate> coordinates = new TreeMap<>();
+    for (ServiceInstance record : agent.registry().registrations()) {
+      String stored = record.meta().get(META_KEY);
+      if (stored != null && NodeRecord.is(record)) {
+        coordinates.put(record.node(), parse(JsonInput.object(Bytes.utf8(stored))));
+      }
+    }
+    return coordinates;
+  }
+
+  private CompletionStage<HttpReply> update(HttpCall call) {
+    Datacenters.requireLocal(call, agent);
+    JsonObject json = JsonInput.object(call.body());
+    String node = JsonInput.text(json, "Node");
+    Coordinate coordinate =
+        parse(JsonInput.object("Coord", JsonInput.field(json, "Coord").orElseGet(JsonObject::new)));
+    Map<String, String> meta =
+        Map.of(META_KEY, Json.bytes(false, out -> write(out, coordinate)).utf8());
+    String id = NodeRecord.id(node);
+    return agent
+        .registry()
+        .change(
+            draft -> {
+              if (draft
+                  .service(id)
+                  .map(RegisteredService::instance)
+                  .filter(NodeRecord::is)
+                  .isEmpty()) {
+                throw new HttpProblem(
+                    409, "node \"" + node + "\" is not an external node of this agent");
+              }
+              draft.update(id, record -> record.toBuilder().meta(meta).build());
+              return HttpReply.empty();
+            });
+  }
+
+  private static Coordinate parse(JsonObject json) {
+    JsonArray vector =
+        JsonInput.array("Vec", JsonInput.field(json, "Vec").orElseGet(JsonArray::new));
+    if (vector.size() != DIMENSIONS) {
+      throw new HttpProblem(400, "Vec must have " + DIMENSIONS + " numbers, has " + vector.size());
+    }
+    return new Coordinate(
+        Vector.of(
+            vector.asList().stream().mapToDouble(part -> JsonInput.number("Vec", part)).toArray()),
+        number(json, "Error"),
+        number(json, "Adjustment"),
+        number(json, "Height"));
+  }
+
+  private static double number(JsonObject json, String name) {
+    return JsonInput.field(json, name).map(value -> JsonInput.number(name, value)).orElse(0.0);
+  }
+
+  private static void write(JsonWriter out, Coordinate coordinate) throws IOException {
+    out.beginObject().name("Vec").beginArray();
+    for (double part : coordinate.vector().toArray()) {
+      out.value(part);
+    }
+    out.endArray();
+    out.name("Error").value(coordinate.error());
+    out.name("Adjustment").value(coordinate.adjustment());
+    out.name("Height").value(coordinate.height());
+    out.endObject();
+  }
+}
