@@ -66,6 +66,9 @@ final class ConsulDifferences {
           sometimes(".*/health/service/.*", "$[].Checks[srv1].Output", WORDS),
           difference(".*/coordinate/nodes", "$ size", "a member knows its own at once"),
           difference(".*/event/fire/deploy", "$.LTime", "as in the list; Consul responds with 0"),
+          difference(".*/event/fire/deploy", "$.ID", "Consul's is random"),
+          difference(
+              ".*/coordinate/nodes", "header X-Consul-Effective-Consistency", "as for all reads"),
           difference(".*/event/list.*", "$[].LTime", "Consul's own events count too"),
           difference(".*/agent/self", "$.DebugConfig", "Consul's own settings"),
           difference(".*/agent/self", "$.Stats", "Consul's own figures"),
