@@ -6,7 +6,7 @@ import java.io.IOException;
 final class BodyTooLargeException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  BodyTooLargeException(int bytesMax) {
+  BodyTooLargeException(long bytesMax) {
     super("the answer has more than " + bytesMax + " bytes");
   }
 }

@@ -3,6 +3,9 @@ package io.paceline.consul;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -23,13 +26,25 @@ import org.apache.http.ssl.SSLContexts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two pools of connections: blocking queries, which hold theirs for a minute, cannot starve what
- * has to be quick. Neither repeats a request, follows a redirect, keeps a cookie, or obeys the
- * JVM's proxy settings. Their connections are not those that httpclient makes by itself: where a
- * log shows debug messages, these write every header into it, the token's too.
+ * A pool of connections for each kind of request, so that no kind starves another. None repeats a
+ * request, follows a redirect, keeps a cookie, or obeys the JVM's proxy settings. Their connections
+ * are not those that httpclient makes by itself: where a log shows debug messages, these write
+ * every header into it, the token's too.
  */
 final class ConnectionPools implements AutoCloseable {
-  private static final int CONTROL_PER_SERVER = 8;
+  /** Together they stay below Consul's default {@code http_max_conns_per_client} of 200. */
+  enum Pool {
+    CONTROL(8),
+    WATCHES(ConsulConfig.WATCHES_PER_SERVER_MAX),
+    FORWARDED(ConsulProxy.BLOCKING_MAX + ConsulProxy.RUNNING_MAX);
+
+    private final int perServer;
+
+    Pool(int perServer) {
+      this.perServer = perServer;
+    }
+  }
+
   private static final int TOTAL_FACTOR = 3;
 
   /** Shorter than the 120 s after which a server closes an idle connection. */
@@ -38,20 +53,16 @@ final class ConnectionPools implements AutoCloseable {
   private static final int BUFFER_BYTES = 8 * 1024;
   private static final Duration VALIDATE_AFTER = Duration.ofMillis(500);
 
-  private final CloseableHttpClient control;
-  private final CloseableHttpClient blocking;
+  private final Map<Pool, CloseableHttpClient> clients = new EnumMap<>(Pool.class);
 
   ConnectionPools(ConsulConfig config) {
-    control = HttpClients.createMinimal(pool(config, CONTROL_PER_SERVER));
-    blocking = HttpClients.createMinimal(pool(config, ConsulConfig.WATCHES_PER_SERVER_MAX));
+    for (Pool pool : Pool.values()) {
+      clients.put(pool, HttpClients.createMinimal(pool(config, pool.perServer)));
+    }
   }
 
-  CloseableHttpClient control() {
-    return control;
-  }
-
-  CloseableHttpClient blocking() {
-    return blocking;
+  CloseableHttpClient client(Pool pool) {
+    return Objects.requireNonNull(clients.get(pool));
   }
 
   private static PoolingHttpClientConnectionManager pool(ConsulConfig config, int perServer) {
@@ -126,7 +137,7 @@ final class ConnectionPools implements AutoCloseable {
 
   @Override
   public void close() {
-    for (CloseableHttpClient client : new CloseableHttpClient[] {control, blocking}) {
+    for (CloseableHttpClient client : clients.values()) {
       try {
         client.close();
       } catch (IOException e) {

@@ -1,5 +1,7 @@
 package io.paceline.consul;
 
+import io.paceline.consul.ConnectionPools.Pool;
+import io.paceline.service.Bytes;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -8,6 +10,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -71,8 +74,14 @@ record ConsulRequest(
     return "/v1" + path + (parameters.isEmpty() ? "" : "?" + String.join("&", parameters));
   }
 
+  WireRequest toWire() {
+    Pool pool = isBlocking() ? Pool.WATCHES : Pool.CONTROL;
+    return new WireRequest(
+        method.name(), target(), Map.of(), Optional.empty(), Bytes.utf8(body), deadline, pool);
+  }
+
   /** URLEncoder is for forms; only its plus sign differs from what RFC 3986 wants. */
-  private static String escape(String text) {
+  static String escape(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 

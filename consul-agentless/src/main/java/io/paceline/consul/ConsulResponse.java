@@ -1,5 +1,7 @@
 package io.paceline.consul;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
@@ -58,6 +60,14 @@ record ConsulResponse(int status, String body, Headers headers) {
         return OptionalLong.empty();
       }
     }
+  }
+
+  /** Buffers a response. The limit counts decompressed bytes. */
+  static ResponseReader<ConsulResponse> reader(int bytesMax) {
+    return (status, headers, body) -> {
+      byte[] bytes = new BoundedInput(body, bytesMax).readAllBytes();
+      return new ConsulResponse(status, new String(bytes, UTF_8), Headers.parse(headers::get));
+    };
   }
 
   boolean isSuccess() {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -119,7 +120,34 @@ public final class ConsulServers implements AutoCloseable {
     }
   }
 
-  private static ConsulException refusal(
+  /** Sends to this server only. The reader gets the response, whatever its status. */
+  <T> T stream(
+      ConsulAddress server,
+      WireRequest request,
+      Cancellation cancellation,
+      ResponseReader<T> reader)
+      throws ConsulException {
+    requests.increment();
+    AtomicBoolean responded = new AtomicBoolean();
+    try {
+      return transport.stream(
+          server,
+          request,
+          cancellation,
+          (status, headers, body) -> {
+            responded.set(true);
+            onSuccess(server);
+            return reader.read(status, headers, body);
+          });
+    } catch (ConsulException e) {
+      if (!responded.get() && e.kind().isServersFault()) { // a later failure may be the reader's
+        onFailure(server, e);
+      }
+      throw e;
+    }
+  }
+
+  static ConsulException refusal(
       ConsulAddress server, ConsulRequest request, ConsulResponse response) {
     String text = server + " answers " + response.status() + " to " + request;
     boolean denied = response.body().contains("Permission denied"); // in a transaction it is a 409
@@ -133,7 +161,7 @@ public final class ConsulServers implements AutoCloseable {
   }
 
   /** Those that may be asked, in random order; if that is none, the one whose turn is next. */
-  private synchronized List<ConsulAddress> order(@Nullable ConsulAddress last) {
+  synchronized List<ConsulAddress> order(@Nullable ConsulAddress last) {
     long now = nanoTime.getAsLong();
     List<ConsulAddress> usable = new ArrayList<>();
     breakers.forEach(
@@ -178,10 +206,13 @@ public final class ConsulServers implements AutoCloseable {
       return;
     }
     long now = nanoTime.getAsLong();
-    if (breaker.allows(now)) {
-      log.warn("Consul server {} is left alone for a while: {}", server, e.getMessage());
-    }
+    boolean wasInUse = breaker.allows(now);
     breaker.onFailure(now);
+    if (wasInUse) {
+      long seconds = Duration.ofNanos(breaker.remaining(now)).toSeconds();
+      log.warn(
+          "Consul server {} failed; not using it for {} s: {}", server, seconds, e.getMessage());
+    }
   }
 
   /** Adds servers that were learnt, forgets learnt ones that are gone, keeps the configured. */

@@ -5,7 +5,10 @@ package io.paceline.consul;
  * in a URL, which proxies and servers log, and not in a text of ours.
  */
 public final class ConsulToken {
-  /** No token: Consul's anonymous one. */
+  /** Consul's anonymous token. Without any token, a server would apply its own default token. */
+  static final ConsulToken ANONYMOUS = new ConsulToken("anonymous");
+
+  /** No token. */
   public static final ConsulToken NONE = new ConsulToken("");
 
   private final String secret;

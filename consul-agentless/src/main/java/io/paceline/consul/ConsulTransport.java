@@ -15,6 +15,14 @@ interface ConsulTransport extends AutoCloseable {
   ConsulResponse execute(ConsulAddress server, ConsulRequest request, Cancellation cancellation)
       throws ConsulException;
 
+  /** As {@link #execute}, but the reader gets the body while it arrives. */
+  <T> T stream(
+      ConsulAddress server,
+      WireRequest request,
+      Cancellation cancellation,
+      ResponseReader<T> reader)
+      throws ConsulException;
+
   /** Ends what is under way and gives all connections back. */
   @Override
   void close();

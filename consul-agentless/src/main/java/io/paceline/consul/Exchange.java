@@ -2,18 +2,18 @@ package io.paceline.consul;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import org.apache.http.Header;
 import org.apache.http.HttpEntity;
 import org.apache.http.HttpHeaders;
 import org.apache.http.client.config.RequestConfig;
 import org.apache.http.client.methods.CloseableHttpResponse;
-import org.apache.http.client.methods.HttpGet;
-import org.apache.http.client.methods.HttpPut;
-import org.apache.http.client.methods.HttpRequestBase;
+import org.apache.http.client.methods.HttpUriRequest;
+import org.apache.http.client.methods.RequestBuilder;
 import org.apache.http.entity.ByteArrayEntity;
 import org.apache.http.entity.ContentType;
 import org.apache.http.impl.client.CloseableHttpClient;
@@ -28,35 +28,38 @@ final class Exchange {
   private static final String GZIP = "gzip";
   private static final ContentType JSON = ContentType.create("application/json");
 
-  private final HttpRequestBase request;
-  private final int bodyBytesMax;
+  private static final List<String> HOP_HEADERS =
+      List.of(
+          "Connection", "Keep-Alive", "Transfer-Encoding", "Content-Length", "Content-Encoding");
+
+  private final HttpUriRequest request;
+  private final long lengthMax;
   private volatile boolean expired;
 
-  Exchange(ConsulAddress server, ConsulRequest wanted, ConsulConfig config) {
-    bodyBytesMax = config.bodyBytesMax();
-    request = request(URI.create(server + wanted.target()), wanted);
-    request.setHeader(HttpHeaders.USER_AGENT, "paceline");
-    request.setHeader(HttpHeaders.ACCEPT_ENCODING, GZIP);
-    request.setConfig(timeouts(config.timeouts().connect(), wanted.deadline()));
-    if (config.token().isPresent()) {
-      request.setHeader(TOKEN, config.token().secret());
+  Exchange(ConsulAddress server, WireRequest wanted, ConsulConfig config) {
+    lengthMax =
+        wanted.pool() == ConnectionPools.Pool.FORWARDED ? Long.MAX_VALUE : config.bodyBytesMax();
+    RequestBuilder builder =
+        RequestBuilder.create(wanted.method())
+            .setUri(server + wanted.target())
+            .setHeader(HttpHeaders.USER_AGENT, "paceline")
+            .setHeader(HttpHeaders.ACCEPT_ENCODING, GZIP)
+            .setConfig(timeouts(config.timeouts().connect(), wanted.deadline()));
+    wanted.headers().forEach(builder::setHeader);
+    ConsulToken token = wanted.token().orElse(config.token());
+    if (token.isPresent()) {
+      builder.setHeader(TOKEN, token.secret());
     }
-  }
-
-  private static HttpRequestBase request(URI uri, ConsulRequest wanted) {
-    return switch (wanted.method()) {
-      case GET -> new HttpGet(uri);
-      case PUT -> {
-        HttpPut put = new HttpPut(uri);
-        put.setEntity(new ByteArrayEntity(wanted.body().getBytes(StandardCharsets.UTF_8), JSON));
-        yield put;
-      }
-    };
+    if (!wanted.method().equals("GET")) {
+      builder.setEntity(new ByteArrayEntity(wanted.body().toByteArray(), JSON));
+    }
+    request = builder.build();
   }
 
   private static RequestConfig timeouts(Duration connect, Duration deadline) {
     int connectMillis = Math.toIntExact(connect.toMillis());
     return RequestConfig.custom()
+        .setNormalizeUri(false)
         .setConnectTimeout(connectMillis)
         .setConnectionRequestTimeout(connectMillis)
         .setSocketTimeout(Math.toIntExact(deadline.toMillis()))
@@ -77,47 +80,35 @@ final class Exchange {
   }
 
   /**
-   * Waits for the whole answer.
-   *
-   * @throws BodyTooLargeException if it is longer than the configuration allows
+   * Blocks until the reader returns. The connection is used again if the body was read to its end.
    */
-  ConsulResponse run(CloseableHttpClient pool) throws IOException {
+  <T> T run(CloseableHttpClient pool, ResponseReader<T> reader) throws IOException {
     try (CloseableHttpResponse response = pool.execute(request)) {
-      return new ConsulResponse(
-          response.getStatusLine().getStatusCode(),
-          body(response.getEntity()),
-          ConsulResponse.Headers.parse(name -> value(response.getFirstHeader(name))));
-    }
-  }
-
-  private static @Nullable String value(@Nullable Header header) {
-    return header == null ? null : header.getValue();
-  }
-
-  /** Counts what comes out of decompression: a small answer may unfold to a large one. */
-  private String body(@Nullable HttpEntity entity) throws IOException {
-    if (entity == null) {
-      return "";
-    }
-    if (entity.getContentLength() > bodyBytesMax) {
-      throw tooLarge();
-    }
-    try (InputStream content = content(entity)) {
-      byte[] body = content.readNBytes(bodyBytesMax);
-      if (content.read() >= 0) {
-        throw tooLarge();
+      InputStream body = content(response.getEntity());
+      T result = reader.read(response.getStatusLine().getStatusCode(), headers(response), body);
+      if (body.read() < 0) {
+        body.close(); // before the end this would read the rest, however long it is
       }
-      return new String(body, StandardCharsets.UTF_8);
+      return result;
     }
   }
 
-  /** Ends the connection: to close the stream would read the rest, to use the connection again. */
-  private BodyTooLargeException tooLarge() {
-    abort();
-    return new BodyTooLargeException(bodyBytesMax);
+  private static Map<String, String> headers(CloseableHttpResponse response) {
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    for (Header header : response.getAllHeaders()) {
+      headers.putIfAbsent(header.getName(), header.getValue());
+    }
+    HOP_HEADERS.forEach(headers::remove);
+    return headers;
   }
 
-  private static InputStream content(HttpEntity entity) throws IOException {
+  private InputStream content(@Nullable HttpEntity entity) throws IOException {
+    if (entity == null) {
+      return InputStream.nullInputStream();
+    }
+    if (entity.getContentLength() > lengthMax) {
+      throw new BodyTooLargeException(lengthMax);
+    }
     Header encoding = entity.getContentEncoding();
     InputStream content = entity.getContent();
     return encoding != null && encoding.getValue().equalsIgnoreCase(GZIP)

@@ -2,43 +2,65 @@ package io.paceline.consul;
 
 import io.paceline.consul.ConsulException.Kind;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
-import java.util.concurrent.Executors;
+import java.net.UnknownHostException;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLHandshakeException;
+import org.apache.http.conn.ConnectTimeoutException;
 import org.apache.http.conn.ConnectionPoolTimeoutException;
-import org.apache.http.impl.client.CloseableHttpClient;
 
-/** Talks through Apache's HTTP client: an {@link Exchange} for each request, in two pools. */
+/** Talks through Apache's HTTP client: an {@link Exchange} for each request. */
 final class HttpTransport implements ConsulTransport {
   private final ConnectionPools pools;
   private final ConsulConfig config;
-  private final ScheduledExecutorService deadlines;
+  private final ScheduledThreadPoolExecutor deadlines;
   private volatile boolean closed;
 
   HttpTransport(ConsulConfig config) {
     this.config = config;
     this.pools = new ConnectionPools(config);
     this.deadlines =
-        Executors.newSingleThreadScheduledExecutor(Threads.daemons("paceline-consul-deadlines"));
+        new ScheduledThreadPoolExecutor(1, Threads.daemons("paceline-consul-deadlines"));
+    deadlines.setRemoveOnCancelPolicy(true);
   }
 
   @Override
   public ConsulResponse execute(
       ConsulAddress server, ConsulRequest request, Cancellation cancellation)
       throws ConsulException {
+    return stream(
+        server, request.toWire(), cancellation, ConsulResponse.reader(config.bodyBytesMax()));
+  }
+
+  @Override
+  public <T> T stream(
+      ConsulAddress server,
+      WireRequest request,
+      Cancellation cancellation,
+      ResponseReader<T> reader)
+      throws ConsulException {
     if (closed) {
       throw new ConsulException(Kind.CANCELLED, "closed");
     }
-    CloseableHttpClient http = request.isBlocking() ? pools.blocking() : pools.control();
+
     Exchange exchange = new Exchange(server, request, config);
-    // A socket's time-out starts anew with each byte: only this one ends a server that drips.
+    // A socket's time-out starts again with each byte: only this one ends a server that drips.
     Future<?> deadline =
         deadlines.schedule(exchange::expire, request.deadline().toMillis(), TimeUnit.MILLISECONDS);
     cancellation.onCancel(exchange::abort);
     try {
-      return exchange.run(http);
+      return exchange.run(
+          pools.client(request.pool()),
+          (status, headers, body) -> {
+            if (request.pool() == ConnectionPools.Pool.FORWARDED) {
+              deadline.cancel(false); // from here on the client sets the pace
+            }
+            return reader.read(status, headers, body);
+          });
     } catch (IOException e) {
       throw explain(e, server, request, exchange, cancellation);
     } catch (RuntimeException e) {
@@ -46,7 +68,7 @@ final class HttpTransport implements ConsulTransport {
         throw new ConsulException(Kind.CANCELLED, "closed", e);
       }
       // httpclient answers some kinds of nonsense this way
-      throw new ConsulException(Kind.BAD_ANSWER, server + " made no sense: " + e, e);
+      throw new ConsulException(Kind.BAD_ANSWER, server + " sent an invalid response: " + e, e);
     } finally {
       deadline.cancel(false);
       cancellation.onCancel(() -> {});
@@ -56,7 +78,7 @@ final class HttpTransport implements ConsulTransport {
   private ConsulException explain(
       IOException e,
       ConsulAddress server,
-      ConsulRequest request,
+      WireRequest request,
       Exchange exchange,
       Cancellation cancellation) {
     if (closed || cancellation.isCancelled()) {
@@ -71,6 +93,18 @@ final class HttpTransport implements ConsulTransport {
     boolean late = exchange.hasExpired() || e instanceof SocketTimeoutException;
     String what = late ? "no answer within " + request.deadline() : text(e);
     return new ConsulException(Kind.UNREACHABLE, server + ": " + what, e);
+  }
+
+  /**
+   * Whether the failure came before any of the request was sent, so that a write can be retried.
+   */
+  static boolean wasNotSent(ConsulException e) {
+    Throwable cause = e.getCause();
+    return cause instanceof ConnectException
+        || cause instanceof ConnectTimeoutException
+        || cause instanceof NoRouteToHostException
+        || cause instanceof UnknownHostException
+        || cause instanceof SSLHandshakeException;
   }
 
   private static String text(IOException e) {

@@ -29,7 +29,7 @@ final class AgentlessRegistrationTest {
           servers, RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build());
 
   /** Says nothing until the deadline where it hangs. */
-  private final class Hanging implements ConsulTransport {
+  private final class Hanging implements BufferedTransport {
     @Override
     public ConsulResponse execute(
         ConsulAddress server, ConsulRequest request, Cancellation cancellation)

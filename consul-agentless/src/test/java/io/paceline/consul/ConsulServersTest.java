@@ -25,7 +25,7 @@ final class ConsulServersTest {
 
   /** Each host answers with its status; 0 stands for no answer at all. */
   private final ConsulTransport transport =
-      new ConsulTransport() {
+      new BufferedTransport() {
         @Override
         public ConsulResponse execute(
             ConsulAddress server, ConsulRequest request, Cancellation cancellation)

@@ -37,7 +37,7 @@ final class FailoverInteropTest {
         ConsulConfig.of(cluster.stream().map(ConsulProcess::http).toArray(String[]::new));
     HttpTransport real = new HttpTransport(config);
     ConsulTransport counting =
-        new ConsulTransport() {
+        new BufferedTransport() {
           @Override
           public ConsulResponse execute(
               ConsulAddress server, ConsulRequest request, Cancellation cancellation)

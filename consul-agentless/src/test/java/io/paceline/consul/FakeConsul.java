@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * services, checks, sessions of twice their TTL, session-backed checks, compare-and-set. The same
  * calls are made to a real server in {@code ConsulInteropTest}.
  */
-final class FakeConsul implements ConsulTransport {
+final class FakeConsul implements BufferedTransport {
   /** A session, and when the server last heard of it. */
   private record Held(JsonObject session, long ttlNanos, long heardAt) {}
 

@@ -169,7 +169,12 @@ public final class Agent implements AutoCloseable {
             () -> otherFigures(side),
             this::reload,
             this::leave);
-    HttpApi api = new HttpApi(agent, config.http().checkTargets(), config.http().diagnostics());
+    HttpApi api =
+        new HttpApi(
+            agent,
+            config.http().checkTargets(),
+            config.http().diagnostics(),
+            Optional.ofNullable(consul).map(ConsulSide::passThrough));
     http = parts.add(HttpServer.start(config.http().bind(), api, security, httpFaults));
   }
 

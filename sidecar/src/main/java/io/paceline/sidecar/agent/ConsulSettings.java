@@ -2,6 +2,7 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.consul.CatalogConfig;
 import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.ConsulToken;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.SharedServices;
 
@@ -9,6 +10,7 @@ import io.paceline.consul.SharedServices;
  * What an agent has to do with Consul's servers.
  *
  * @param servers which, and how to talk to them
+ * @param defaultToken for requests that are passed through without a token of their own
  * @param reads how fresh what it reads has to be; it follows every service
  * @param source where DNS and HTTP answers come from
  * @param shared the services that gossip and Consul share; every other one that Consul knows is
@@ -19,6 +21,7 @@ import io.paceline.consul.SharedServices;
  */
 public record ConsulSettings(
     ConsulConfig servers,
+    ConsulToken defaultToken,
     CatalogConfig reads,
     AnswerSource source,
     SharedServices shared,

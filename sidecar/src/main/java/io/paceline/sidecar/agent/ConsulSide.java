@@ -3,6 +3,7 @@ package io.paceline.sidecar.agent;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.CatalogMirror;
 import io.paceline.consul.ConsulCatalog;
+import io.paceline.consul.ConsulProxy;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.MergedCatalog;
@@ -15,6 +16,7 @@ import io.paceline.consul.SharedServices;
 import io.paceline.gossip.Figure;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceCatalog;
+import io.paceline.sidecar.api.PassThrough;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +38,7 @@ final class ConsulSide implements AutoCloseable {
   private final AgentConfig config;
   private final ConsulSettings settings;
   private final ConsulServers servers;
+  private final ConsulProxy proxy;
 
   private final Parts parts = new Parts();
 
@@ -50,6 +53,7 @@ final class ConsulSide implements AutoCloseable {
     this.config = config;
     this.settings = settings;
     this.servers = parts.add(ConsulServers.of(settings.servers()));
+    this.proxy = parts.add(ConsulProxy.to(servers));
     this.shown = node.services();
   }
 
@@ -132,6 +136,12 @@ final class ConsulSide implements AutoCloseable {
   /** The one catalog that DNS and HTTP answer from. */
   ServiceCatalog catalog() {
     return shown;
+  }
+
+  /** Catalog writes go to Consul only if this agent shows their result. */
+  PassThrough passThrough() {
+    return new PassThrough(
+        proxy, settings.defaultToken(), settings.source() != ConsulSettings.AnswerSource.GOSSIP);
   }
 
   /** How it stands with Consul, for {@code /metrics}; {@code docs/metrics.md} lists them. */

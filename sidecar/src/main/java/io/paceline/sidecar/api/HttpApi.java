@@ -5,12 +5,15 @@ import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpHandler;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 
 /** The whole HTTP API of an agent. Safe for use by many threads. */
 public final class HttpApi implements HttpHandler {
+  private static final String ACL_POLICY = "X-Consul-Default-Acl-Policy";
+
   private final Router router;
 
   /**
@@ -18,8 +21,10 @@ public final class HttpApi implements HttpHandler {
    *
    * @param targets where checks that come by the API may connect to
    * @param diagnostics whether {@code /debug/} is served
+   * @param consul absent in an agent without Consul's servers
    */
-  public HttpApi(LocalAgent agent, CheckTargets targets, boolean diagnostics) {
+  public HttpApi(
+      LocalAgent agent, CheckTargets targets, boolean diagnostics, Optional<PassThrough> consul) {
     // Not the pool itself: on two cores CompletableFuture replaces it with a thread for each task.
     Executor executor = task -> ForkJoinPool.commonPool().execute(task);
     BlockingQueries blocking = new BlockingQueries(agent.services(), executor);
@@ -31,7 +36,11 @@ public final class HttpApi implements HttpHandler {
     new AgentHealthApi(agent).addTo(routes);
     new ChecksApi(agent, targets).addTo(routes);
     new CatalogApi(agent, blocking).addTo(routes);
-    new CatalogWriteApi(agent).addTo(routes);
+    consul.ifPresentOrElse(
+        servers -> servers.addTo(routes), () -> new MissingStoreApi().addTo(routes));
+    if (consul.filter(PassThrough::takesCatalogWrites).isEmpty()) {
+      new CatalogWriteApi(agent).addTo(routes);
+    }
     new HealthApi(agent, blocking).addTo(routes);
     new StatusApi(agent).addTo(routes);
     new PacelineApi(agent, blocking).addTo(routes);
@@ -52,11 +61,18 @@ public final class HttpApi implements HttpHandler {
     router = routes.build();
   }
 
-  /** There are no ACLs, which in Consul's words is a default policy of "allow". */
+  /**
+   * The agent has no ACLs, which Consul calls a default policy of "allow". A forwarded response
+   * keeps its own.
+   */
   @Override
   public CompletionStage<HttpReply> handle(HttpCall call) {
     return router
         .handle(call)
-        .thenApply(reply -> reply.withHeader("X-Consul-Default-Acl-Policy", "allow"));
+        .thenApply(
+            reply ->
+                reply.headers().containsKey(ACL_POLICY)
+                    ? reply
+                    : reply.withHeader(ACL_POLICY, "allow"));
   }
 }

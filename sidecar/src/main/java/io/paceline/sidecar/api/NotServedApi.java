@@ -15,14 +15,9 @@ final class NotServedApi {
   private NotServedApi() {}
 
   static void addTo(Router.Builder routes) {
-    routes.any("/v1/kv/", call -> missing(call.method().equals("GET") ? 404 : 501, STORE));
-    routes.any("/v1/txn", call -> missing(501, STORE));
-    routes.any("/v1/session/", call -> missing(501, STORE));
 
     refuse(routes, "Paceline has no ACLs", "acl/", "agent/token/");
     refuse(routes, "Paceline has no servers to administer", "operator/", "snapshot");
-    routes.any("/v1/query", call -> missing(501, "there are no prepared queries here"));
-    routes.any("/v1/query/", call -> missing(501, "there are no prepared queries here"));
     refuse(routes, WAN, "coordinate/datacenters");
     refuse(routes, MESH, "connect/", "agent/connect/", "config", "config/", "discovery-chain/");
     refuse(routes, MESH, "catalog/gateway-services/", "peering/", "peerings", "exported-services");
@@ -30,15 +25,13 @@ final class NotServedApi {
 
   private static void refuse(Router.Builder routes, String reason, String... paths) {
     for (String path : paths) {
-      routes.any("/v1/" + path, call -> missing(501, reason));
+      routes.any("/v1/" + path, call -> missing(reason));
     }
   }
 
-  private static final String STORE =
-      "there is no key/value store here, nor sessions that would guard it";
   private static final String MESH = "there is no service mesh here";
 
-  private static CompletionStage<HttpReply> missing(int status, String sentence) {
-    throw new HttpProblem(status, sentence);
+  private static CompletionStage<HttpReply> missing(String sentence) {
+    throw new HttpProblem(501, sentence);
   }
 }

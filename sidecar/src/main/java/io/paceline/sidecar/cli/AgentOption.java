@@ -91,6 +91,10 @@ enum AgentOption {
       Section.CONSUL,
       "--consul-token-file FILE",
       "ACL token (default: $CONSUL_HTTP_TOKEN_FILE or $CONSUL_HTTP_TOKEN)"),
+  CONSUL_DEFAULT_TOKEN_FILE(
+      Section.CONSUL,
+      "--consul-default-token-file FILE",
+      "ACL token for forwarded requests without one (default: anonymous)"),
   CONSUL_CA_FILE(Section.CONSUL, "--consul-ca-file FILE", "CA of the servers, PEM"),
   CONSUL_CERT_FILE(Section.CONSUL, "--consul-cert-file FILE", "client certificate, PEM"),
   CONSUL_KEY_FILE(Section.CONSUL, "--consul-key-file FILE", "key of that certificate, PEM"),

@@ -67,6 +67,7 @@ final class ConsulArguments {
     return Optional.of(
         new ConsulSettings(
             servers(servers),
+            defaultToken(),
             reads(),
             AnswerSource.parse(arguments.value(AgentOption.CONSUL_DNS).orElse("both")),
             shared(),
@@ -138,6 +139,13 @@ final class ConsulArguments {
     }
     String token = environment.apply(TOKEN_VARIABLE);
     return token == null || token.isEmpty() ? ConsulToken.NONE : ConsulToken.of(token);
+  }
+
+  private ConsulToken defaultToken() {
+    return arguments
+        .value(AgentOption.CONSUL_DEFAULT_TOKEN_FILE)
+        .map(file -> ConsulToken.of(read(Path.of(file))))
+        .orElse(ConsulToken.NONE);
   }
 
   private static String read(Path file) {

@@ -48,6 +48,10 @@ final class AccessGuard {
         : Optional.of(Rejection.NO_TOKEN);
   }
 
+  HttpCaller caller(HttpRequest request) {
+    return new HttpCaller(request.headers(), token);
+  }
+
   /** A page of any origin may send a POST without asking first, unlike PUT and DELETE. */
   private static boolean isFromPage(HttpRequest request) {
     return request.method().equals(HttpMethod.POST)

@@ -48,6 +48,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean closing; // after the reply that is being made
   private boolean over; // the last reply was written
   private @Nullable StreamWriter streaming;
+  private @Nullable HttpCaller waiting;
 
   HttpConnection(
       HttpHandler handler,
@@ -124,6 +125,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         next.rejection().isPresent()
             ? CompletableFuture.completedStage(next.rejection().get().reply())
             : handler.handle(next.call());
+    if (next.call().caller().awaitsDisconnect()) {
+      waiting = next.call().caller();
+      if (queue.isEmpty()) {
+        ctx.read(); // NIO notices a closed connection only while it reads
+      }
+    }
     reply.whenComplete((made, failure) -> answered(ctx, made, failure, next));
   }
 
@@ -141,6 +148,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void finish(ChannelHandlerContext ctx, HttpReply reply, Received asked) {
+    waiting = null;
     reader.release(asked.call());
     if (reply.stream().isPresent()) {
       stream(ctx, reply, reply.stream().get());
@@ -218,6 +226,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     reader.close();
+    if (waiting != null) {
+      waiting.disconnected();
+    }
     if (streaming != null) {
       streaming.onGone();
       streams.decrementAndGet();

@@ -1,8 +1,10 @@
 package io.paceline.sidecar.http;
 
 import io.paceline.service.Bytes;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +21,13 @@ public final class HttpStream {
   private int waiting;
   private boolean ended;
   private boolean closed;
+  private boolean finite;
+  private boolean aborted;
   private @Nullable Runnable onOffered;
   private @Nullable Runnable onDrained;
 
   /**
-   * A body that nobody reads yet.
+   * A body without a reader yet.
    *
    * @param onClosed told once when no part is taken any more; it may be called by any thread
    */
@@ -45,6 +49,42 @@ public final class HttpStream {
     }
     run(tell);
     return true;
+  }
+
+  /**
+   * As {@link #offer}, but blocks until there is room. For a finite body, written by a single
+   * thread.
+   *
+   * @throws IOException if the client has disconnected, or reads nothing for {@link
+   *     HttpLimits#READ_DEADLINE}
+   */
+  public void put(Bytes part) throws IOException {
+    awaitRoom(part.size());
+    if (!offer(part)) {
+      throw new IOException("the client does not read the response");
+    }
+  }
+
+  private synchronized void awaitRoom(int bytes) {
+    finite = true;
+    long left = HttpLimits.READ_DEADLINE.toNanos();
+    long deadline = System.nanoTime() + left;
+    try {
+      while (!closed && waiting + bytes > HttpLimits.STREAM_BYTES_MAX && left > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+        left = deadline - System.nanoTime();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Closes the connection without the last chunk, so that the client sees an incomplete body. */
+  public void abort() {
+    synchronized (this) {
+      aborted = true;
+    }
+    end();
   }
 
   /** Whether all that was offered was taken. */
@@ -98,6 +138,7 @@ public final class HttpStream {
     synchronized (this) {
       part = parts.poll();
       waiting -= part == null ? 0 : part.size();
+      notifyAll();
       if (parts.isEmpty()) {
         drained = onDrained;
         onDrained = null;
@@ -107,11 +148,16 @@ public final class HttpStream {
     return part;
   }
 
+  /** Whether ending the body now would pass a part of it off as the whole. */
+  synchronized boolean isIncomplete() {
+    return aborted || (finite && !isOver());
+  }
+
   synchronized boolean isOver() {
     return ended && parts.isEmpty();
   }
 
-  /** Nobody reads any more. Idempotent. */
+  /** The connection takes no more parts. Idempotent. */
   void close() {
     synchronized (this) {
       if (closed) {
@@ -119,6 +165,7 @@ public final class HttpStream {
       }
       closed = true;
       parts.clear();
+      notifyAll();
       onOffered = null;
       onDrained = null;
     }

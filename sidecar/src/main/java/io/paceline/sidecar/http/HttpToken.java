@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The secret that a request has to show: in {@code X-Consul-Token}, as {@code Authorization:
@@ -41,9 +42,9 @@ public final class HttpToken {
     if (header != null) {
       return matches(header);
     }
-    String authorization = headers.get("Authorization");
-    if (authorization != null && authorization.startsWith(BEARER)) {
-      return matches(authorization.substring(BEARER.length()));
+    Optional<String> bearer = bearer(headers);
+    if (bearer.isPresent()) {
+      return matches(bearer.get());
     }
     List<String> query =
         new QueryStringDecoder(uri, StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX)
@@ -52,7 +53,13 @@ public final class HttpToken {
     return query.size() == 1 && matches(query.get(0));
   }
 
-  private boolean matches(String guess) {
+  static Optional<String> bearer(HttpHeaders headers) {
+    return Optional.ofNullable(headers.get("Authorization"))
+        .filter(value -> value.regionMatches(true, 0, BEARER, 0, BEARER.length()))
+        .map(value -> value.substring(BEARER.length()));
+  }
+
+  boolean matches(String guess) {
     return MessageDigest.isEqual(digest, digest(guess.strip()));
   }
 

@@ -75,7 +75,8 @@ final class RequestReader {
           new QueryStringDecoder(
               head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX);
       String method = head.method().name();
-      call = new HttpCall(method, uri.path(), "", uri.parameters(), Bytes.EMPTY);
+      call =
+          new HttpCall(method, uri.path(), "", uri.parameters(), Bytes.EMPTY, guard.caller(head));
     } catch (IllegalArgumentException e) {
       return Optional.of(Rejection.MALFORMED_URL);
     }

@@ -74,6 +74,11 @@ final class StreamWriter {
 
   /** Ends the body properly, so that the client can tell this from a lost connection. */
   void end() {
+    if (stream.isIncomplete()) {
+      onGone();
+      ctx.close();
+      return;
+    }
     over = true;
     stream.close();
     ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +53,7 @@ final class TestAgent implements AutoCloseable {
             List::of,
             () -> CompletableFuture.completedFuture(List.of()),
             node::leave);
-    api = new HttpApi(local, CheckTargets.THIS_HOST, false);
+    api = new HttpApi(local, CheckTargets.THIS_HOST, false, Optional.empty());
   }
 
   ServiceRegistry registry() {

@@ -43,7 +43,7 @@ class AgentConsulInteropTest {
   }
 
   /** Started as by the command line, on free ports. */
-  private static Agent agent(String name, String options) throws Exception {
+  static Agent agent(String name, String options) throws Exception {
     String line =
         "--node "
             + name

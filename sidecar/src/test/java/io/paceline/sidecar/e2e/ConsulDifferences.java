@@ -131,12 +131,7 @@ final class ConsulDifferences {
           difference(".*/catalog/services", "$." + "x".repeat(600), "longer than 255 bytes"),
           difference("GET /v1/coordinate/datacenters", "status", "501: there is one pool"),
           difference("GET /v1/(session|operator)/.*", "status", "501: there is no raft here"),
-          difference("GET /v1/kv/nope", "header Content-Type", "there is no key/value store"),
-          difference("GET /v1/kv/nope", "header X-Consul-Index", "there is no key/value store"),
-          difference("GET /v1/kv/nope", "header X-Consul-Knownleader", "no key/value store"),
-          difference("GET /v1/kv/nope", "header X-Consul-Lastcontact", "no key/value store"),
-          difference("GET /v1/kv/nope", "header X-Consul-Query-Backend", "no key/value store"),
-          difference("GET /v1/kv/nope", "$", "no key/value store"));
+          difference("GET /v1/kv/nope", "status", "501: key/value needs --consul"));
 
   private static final String NEWER = "a field of newer versions";
 

@@ -1,0 +1,24 @@
+package io.paceline.consul;
+
+import io.paceline.consul.ConnectionPools.Pool;
+import io.paceline.service.Bytes;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A request as the transport sends it: one of this process, or a forwarded one.
+ *
+ * @param target path and query, escaped
+ * @param token absent for this process's own token
+ * @param deadline for the whole exchange; in {@link Pool#FORWARDED} for the response's headers and
+ *     for each read of its body
+ */
+record WireRequest(
+    String method,
+    String target,
+    Map<String, String> headers,
+    Optional<ConsulToken> token,
+    Bytes body,
+    Duration deadline,
+    Pool pool) {}

@@ -1,0 +1,13 @@
+package io.paceline.consul;
+
+/** A transport for tests of code that streams no response. */
+interface BufferedTransport extends ConsulTransport {
+  @Override
+  default <T> T stream(
+      ConsulAddress server,
+      WireRequest request,
+      Cancellation cancellation,
+      ResponseReader<T> reader) {
+    throw new AssertionError("unexpected streamed request: " + request.target());
+  }
+}

@@ -1,0 +1,60 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpReply;
+import io.paceline.sidecar.http.Router;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers key/value, sessions, transactions and prepared queries with 501 in an agent without
+ * {@code --consul}. A 404 would mean "no such key". Thread-safe.
+ */
+final class MissingStoreApi {
+  private static final Logger log = LoggerFactory.getLogger(MissingStoreApi.class);
+
+  private static final String REASON =
+      "key/value, sessions, transactions and prepared queries need Consul's servers; start the agent with --consul";
+  private static final HttpReply REPLY =
+      HttpReply.text(501, REASON).withHeader("X-Consul-Index", "1");
+  private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
+
+  private final Map<String, Long> loggedAt = new HashMap<>();
+
+  void addTo(Router.Builder routes) {
+    PassThrough.STORE_PATHS.forEach(api -> routes.any(api, call -> reject(api, call)));
+  }
+
+  /** A blocking query is held for its wait time, so that a watcher does not spin. */
+  private CompletionStage<HttpReply> reject(String api, HttpCall call) {
+    warn(api);
+    Duration wait = PassThrough.blockingTime(call);
+    CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+    if (wait.isZero()) {
+      reply.complete(REPLY);
+    } else {
+      reply.completeOnTimeout(REPLY, wait.toNanos(), TimeUnit.NANOSECONDS);
+      call.caller().onDisconnect(() -> reply.complete(REPLY)); // frees the timer
+    }
+    return reply;
+  }
+
+  /** Without the rest of the path: the ID of a session or a prepared query grants access. */
+  private synchronized void warn(String api) {
+    long now = System.nanoTime();
+    Long last = loggedAt.get(api);
+    if (last == null || now - last >= LOG_INTERVAL_NANOS) {
+      loggedAt.put(api, now);
+      log.warn(
+          "rejected a request to {} with 501; the client gets no configuration or locks: {}",
+          api,
+          REASON);
+    }
+  }
+}

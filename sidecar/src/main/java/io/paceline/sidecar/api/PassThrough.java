@@ -1,0 +1,123 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulProxy;
+import io.paceline.consul.ConsulToken;
+import io.paceline.consul.ForwardedRequest;
+import io.paceline.consul.ResponseReader;
+import io.paceline.service.Bytes;
+import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpReply;
+import io.paceline.sidecar.http.HttpStream;
+import io.paceline.sidecar.http.Router;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Passes requests through to Consul's servers, with the caller's token (ADR 33). Thread-safe. */
+public final class PassThrough {
+  /** The APIs whose state only Consul's servers have. */
+  static final List<String> STORE_PATHS =
+      List.of("/v1/kv/", "/v1/session/", "/v1/txn", "/v1/query", "/v1/query/");
+
+  /** A shorter response is sent in one piece, which keeps the client's connection open. */
+  private static final int PART_BYTES = 32 << 10;
+
+  private final ConsulProxy proxy;
+  private final ConsulToken defaultToken;
+  private final boolean catalogWrites;
+
+  /**
+   * Forwards through a proxy that the caller closes.
+   *
+   * @param defaultToken for requests without a token (Consul: {@code acl.tokens.default})
+   * @param catalogWrites whether {@code /v1/catalog/register} and {@code deregister} are passed
+   *     through too. Sessions, transactions and prepared queries refer to the nodes that they write
+   */
+  public PassThrough(ConsulProxy proxy, ConsulToken defaultToken, boolean catalogWrites) {
+    this.proxy = proxy;
+    this.defaultToken = defaultToken;
+    this.catalogWrites = catalogWrites;
+  }
+
+  boolean takesCatalogWrites() {
+    return catalogWrites;
+  }
+
+  void addTo(Router.Builder routes) {
+    STORE_PATHS.forEach(path -> routes.any(path, this::forward));
+    if (catalogWrites) {
+      routes
+          .put("/v1/catalog/register", this::forward)
+          .put("/v1/catalog/deregister", this::forward);
+    }
+  }
+
+  /** How long the request may be held; zero unless it is a blocking query. */
+  static Duration blockingTime(HttpCall call) {
+    if (!call.method().equals("GET") || BlockingQueries.index(call) == 0) {
+      return Duration.ZERO;
+    }
+    Duration wait = BlockingQueries.wait(call);
+    return wait.compareTo(Duration.ZERO) > 0 ? wait : BlockingQueries.WAIT_DEFAULT;
+  }
+
+  private CompletionStage<HttpReply> forward(HttpCall call) {
+    CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+    CompletableFuture<HttpReply> sent = proxy.send(request(call), relayTo(reply));
+    sent.exceptionally(PassThrough::failed).thenAccept(reply::complete);
+    call.caller().onDisconnect(() -> sent.cancel(false));
+    return reply;
+  }
+
+  private ForwardedRequest request(HttpCall call) {
+    ForwardedRequest.Builder request =
+        ForwardedRequest.builder(call.method(), call.path())
+            .headers(call.caller()::header)
+            .token(call.aclToken().map(ConsulToken::of).orElse(defaultToken))
+            .body(call.body())
+            .blockingFor(blockingTime(call));
+    call.query().forEach((name, values) -> values.forEach(value -> request.parameter(name, value)));
+    return request.build();
+  }
+
+  /** A long response completes the reply early, and then fills its stream. */
+  private static ResponseReader<HttpReply> relayTo(CompletableFuture<HttpReply> reply) {
+    return (status, headers, body) -> {
+      Bytes first = nextPart(body);
+      if (first.size() < PART_BYTES) {
+        return new HttpReply(status, headers, first);
+      }
+      HttpStream stream = new HttpStream(closed -> {});
+      HttpReply streamed = new HttpReply(status, headers, Bytes.EMPTY, Optional.of(stream));
+      stream.put(first);
+      reply.complete(streamed);
+      try {
+        for (Bytes part = nextPart(body); !part.isEmpty(); part = nextPart(body)) {
+          stream.put(part);
+        }
+      } catch (IOException | RuntimeException e) {
+        stream.abort();
+        throw e;
+      }
+      stream.end();
+      return streamed;
+    };
+  }
+
+  private static Bytes nextPart(InputStream body) throws IOException {
+    return Bytes.wrap(body.readNBytes(PART_BYTES));
+  }
+
+  /** 500 as from a Consul agent without servers: the locks of the official client retry on it. */
+  private static HttpReply failed(Throwable failure) {
+    boolean limited =
+        failure instanceof ConsulException e && e.kind() == ConsulException.Kind.RATE_LIMITED;
+    return HttpReply.text(
+        limited ? 429 : 500, "could not forward the request to Consul: " + failure.getMessage());
+  }
+}
