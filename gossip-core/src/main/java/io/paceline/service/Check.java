@@ -4,12 +4,12 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The last known result of one health check of an instance. The check itself runs in the owner's
- * process; this is its word about it.
+ * process.
  *
  * @param id unique within the instance
  * @param name for people
  * @param status the last result
- * @param type how it is checked: {@code ttl}, {@code http}, {@code tcp}, {@code grpc} or empty
+ * @param type how it is checked: for instance {@code ttl} or {@code http}; may be empty
  * @param notes for people, free text
  * @param output what the last run said, cut to {@value #OUTPUT_BYTES_MAX} bytes of UTF-8
  */
@@ -43,6 +43,16 @@ public record Check(
   /** A check of a node as it was before {@link #ofNode}; any other one as it is. */
   public Check plain() {
     return isOfNode() ? withType(type.substring(OF_NODE.length())) : this;
+  }
+
+  /** Whether it marks its service, or its node, as under maintenance. */
+  public boolean isMaintenance() {
+    return plain().type.equals("maintenance");
+  }
+
+  /** A copy with another output. */
+  public Check withOutput(String value) {
+    return new Check(id, name, status, type, notes, value);
   }
 
   private Check withType(String newType) {

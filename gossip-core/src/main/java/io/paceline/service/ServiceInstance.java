@@ -19,8 +19,11 @@ import java.util.Optional;
  *     say, that a member speaks for. Its name is the node's then, whatever else is asked for
  * @param address IP address or host name; empty for "the node's own address"
  * @param port 0 to 65535; 0 is legal in SRV records
+ * @param taggedAddresses further addresses by tag, for instance {@code wan}
  * @param transport TCP or UDP
  * @param tags free labels, in the order given
+ * @param enableTagOverride Consul's flag of this name; it is shown to clients and has no effect on
+ *     gossip, where only the owner writes
  * @param attributes what its TXT record says (RFC 6763 section 6)
  * @param meta Consul's service meta: key and value for programs, not shown by DNS
  * @param weights share of the traffic
@@ -39,8 +42,10 @@ public record ServiceInstance(
     Optional<NodeEntry> externalNode,
     String address,
     int port,
+    Map<String, TaggedAddress> taggedAddresses,
     Transport transport,
     List<String> tags,
+    boolean enableTagOverride,
     TxtAttributes attributes,
     Map<String, String> meta,
     Weights weights,
@@ -58,16 +63,21 @@ public record ServiceInstance(
     if (!node.isEmpty() || externalNode.isPresent()) {
       requireName("node name", node);
     }
-    if (port < 0 || port > 65_535) {
-      throw new IllegalArgumentException("port (" + port + ") must be 0 to 65535");
-    }
+    requirePort(port);
     if (warmUp.isNegative()) {
       throw new IllegalArgumentException("warm-up (" + warmUp + ") must not be negative");
     }
     tags = List.copyOf(tags);
     // not Map.copyOf: its order of iteration differs from one JVM run to the next
     meta = OrderedMap.copyOf(meta);
+    taggedAddresses = OrderedMap.copyOf(taggedAddresses);
     checks = List.copyOf(checks);
+  }
+
+  static void requirePort(int port) {
+    if (port < 0 || port > 65_535) {
+      throw new IllegalArgumentException("port (" + port + ") must be 0 to 65535");
+    }
   }
 
   private static void requireName(String what, String name) {
@@ -124,8 +134,10 @@ public record ServiceInstance(
         .externalNode(externalNode)
         .address(address)
         .port(port)
+        .taggedAddresses(taggedAddresses)
         .transport(transport)
         .tags(tags)
+        .enableTagOverride(enableTagOverride)
         .attributes(attributes)
         .meta(meta)
         .weights(weights)
@@ -144,8 +156,10 @@ public record ServiceInstance(
     private Optional<NodeEntry> externalNode = Optional.empty();
     private String address = "";
     private int port;
+    private Map<String, TaggedAddress> taggedAddresses = Map.of();
     private Transport transport = Transport.TCP;
     private List<String> tags = List.of();
+    private boolean enableTagOverride;
     private TxtAttributes attributes = TxtAttributes.NONE;
     private Map<String, String> meta = Map.of();
     private Weights weights = Weights.DEFAULT;
@@ -203,6 +217,12 @@ public record ServiceInstance(
       return this;
     }
 
+    /** Further addresses by tag; none by default. */
+    public Builder taggedAddresses(Map<String, TaggedAddress> value) {
+      taggedAddresses = value;
+      return this;
+    }
+
     /** TCP by default. */
     public Builder transport(Transport value) {
       transport = value;
@@ -218,6 +238,12 @@ public record ServiceInstance(
     /** Free labels, none by default. */
     public Builder tags(String... value) {
       return tags(List.of(value));
+    }
+
+    /** Consul's flag of this name; false by default. */
+    public Builder enableTagOverride(boolean value) {
+      enableTagOverride = value;
+      return this;
     }
 
     /** What the TXT record says; nothing by default. */
@@ -286,8 +312,10 @@ public record ServiceInstance(
           externalNode,
           address,
           port,
+          taggedAddresses,
           transport,
           tags,
+          enableTagOverride,
           attributes,
           meta,
           weights,

@@ -201,11 +201,11 @@ final class NodeCatalogTest {
   void what_is_too_large_fails_its_future_with_the_size_and_changes_nothing() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
     owner.services().register(web()).join();
-    ServiceInstance large = web().toBuilder().meta(Map.of("k", "x".repeat(8_192))).build();
+    ServiceInstance large = web().toBuilder().meta(Map.of("k", "x".repeat(32_768))).build();
     assertThatThrownBy(() -> owner.services().register(large).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("\"web\" takes 82")
-        .hasMessageContaining("at most 8192");
+        .hasMessageContaining("\"web\" takes 327")
+        .hasMessageContaining("at most 32768");
     assertThat(owner.services().registrations()).containsExactly(shown(owner));
     assertThat(shown(owner).meta()).isEmpty();
   }

@@ -69,7 +69,7 @@ public record CatalogConfig(
     require("packet bytes", packetBytesMax, 512, 65_000);
     require("records of one owner", ownerRecordsMax, 1, 1_000_000);
     // a whole log travels as one reliable user message, of which memberlist takes 20 MiB
-    require("bytes of one owner", ownerBytesMax, CatalogLimits.RECORD_BYTES, 16 << 20);
+    require("bytes of one owner", ownerBytesMax, CatalogLimits.SMALL_RECORD_BYTES, 16 << 20);
     require("bytes of all owners", totalBytesMax, ownerBytesMax, Long.MAX_VALUE);
     requirePositive("retransmit interval", retransmitInterval);
     requirePositive("epoch hold", epochHold);

@@ -15,8 +15,19 @@ import org.jspecify.annotations.Nullable;
  *     the catalog does not understand: that one is kept and passed on, but not shown
  */
 record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInstance instance) {
+  /** What earlier releases read in the place of a large body: an empty map, which is not shown. */
+  static final Bytes PLACEHOLDER = Bytes.wrap(new byte[] {(byte) 0x80});
+
   static CatalogRecord tombstone(String id, long version) {
     return new CatalogRecord(id, version, Bytes.EMPTY, null);
+  }
+
+  boolean isLarge() {
+    return body.size() > CatalogLimits.SMALL_RECORD_BYTES;
+  }
+
+  boolean isPlaceholder() {
+    return body.equals(PLACEHOLDER);
   }
 
   boolean isTombstone() {

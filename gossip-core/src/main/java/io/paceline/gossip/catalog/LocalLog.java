@@ -80,8 +80,7 @@ final class LocalLog {
    */
   boolean register(ServiceInstance instance) {
     ServiceInstance own = instance.toBuilder().node(node).build();
-    Bytes body = body(own);
-    new Room().put(own.id(), body).require();
+    Bytes body = new Room().put(own);
     CatalogRecord held = log.record(own.id());
     if (held != null && held.body().equals(body)) {
       return false;
@@ -91,7 +90,8 @@ final class LocalLog {
   }
 
   /**
-   * Whether these changes can be made together; nothing has changed either way.
+   * Whether these changes can be made, removals first and in this order; nothing has changed either
+   * way.
    *
    * @throws IllegalArgumentException naming the limit that they would break
    */
@@ -100,33 +100,8 @@ final class LocalLog {
     deregistered.forEach(room::remove);
     for (ServiceInstance instance : registered) {
       ServiceInstance own = instance.toBuilder().node(node).build();
-      Bytes body = body(own);
-      room.put(own.id(), body);
-      asPeersSeeIt(own, body);
+      asPeersSeeIt(own, room.put(own));
     }
-    room.require();
-  }
-
-  /**
-   * The record of a service. Where it has no room for what its checks say, only their status is in
-   * it: a service that becomes critical must not stay healthy because the reason is long.
-   */
-  private static Bytes body(ServiceInstance own) {
-    Bytes body = RecordCodec.encode(own);
-    if (body.size() > CatalogLimits.RECORD_BYTES) {
-      List<Check> silent = own.checks().stream().map(LocalLog::withoutOutput).toList();
-      body = RecordCodec.encode(own.toBuilder().checks(silent).build());
-    }
-    if (body.size() > CatalogLimits.RECORD_BYTES) {
-      throw new IllegalArgumentException(
-          "service \"%s\" takes %d bytes, at most %d are allowed"
-              .formatted(own.id(), body.size(), CatalogLimits.RECORD_BYTES));
-    }
-    return body;
-  }
-
-  private static Check withoutOutput(Check check) {
-    return new Check(check.id(), check.name(), check.status(), check.type(), check.notes(), "");
   }
 
   /** What the log would hold after changes that are not made yet. */
@@ -142,14 +117,33 @@ final class LocalLog {
       }
     }
 
-    Room put(String id, Bytes body) {
-      remove(id);
+    /**
+     * Counts a service and returns its record. Without room for the outputs of its checks, the
+     * record has only their status: a service must not stay healthy because the reason of its
+     * failure is long.
+     */
+    Bytes put(ServiceInstance own) {
+      remove(own.id());
       services++;
+      if (log.record(own.id()) == null) {
+        bytes += CatalogRecord.tombstone(own.id(), 0).bytes(); // peers count the id as well
+      }
+      Bytes body = RecordCodec.encode(own);
+      if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, config.ownerBytesMax() - bytes)) {
+        List<Check> silent = own.checks().stream().map(check -> check.withOutput("")).toList();
+        body = RecordCodec.encode(own.toBuilder().checks(silent).build());
+      }
       bytes += body.size();
-      return this;
+      requireLimits(own.id(), body);
+      return body;
     }
 
-    void require() {
+    private void requireLimits(String id, Bytes body) {
+      if (body.size() > CatalogLimits.RECORD_BYTES) {
+        throw new IllegalArgumentException(
+            "service \"%s\" takes %d bytes, at most %d are allowed"
+                .formatted(id, body.size(), CatalogLimits.RECORD_BYTES));
+      }
       if (services > config.ownerRecordsMax() && services > log.services()) {
         throw new IllegalArgumentException(
             "this node would own %d services, at most %d are allowed"

@@ -10,6 +10,7 @@ import io.paceline.service.Check;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.TaggedAddress;
 import io.paceline.service.Transport;
 import io.paceline.service.TxtAttributes;
 import io.paceline.service.TxtAttributes.Attribute;
@@ -29,8 +30,10 @@ import java.util.Optional;
  */
 public final class RecordCodec {
   private static final FieldNames FIELDS =
-      FieldNames.of("s", "e", "a", "p", "u", "g", "t", "m", "w", "z", "d", "r", "b", "c");
+      FieldNames.of("s", "e", "a", "p", "u", "g", "t", "m", "w", "z", "d", "r", "b", "c", "x", "o");
   private static final FieldNames CHECK_FIELDS = FieldNames.of("i", "n", "s", "y", "t", "o");
+  private static final List<HealthStatus> STATUS_CODES =
+      List.of(HealthStatus.PASSING, HealthStatus.WARNING, HealthStatus.CRITICAL);
 
   private RecordCodec() {}
 
@@ -75,6 +78,16 @@ public final class RecordCodec {
     if (!instance.checks().isEmpty()) {
       writeChecks(fields.value("c"), instance.checks());
     }
+    if (!instance.taggedAddresses().isEmpty()) {
+      MsgpackWriter out = fields.value("x").mapHeader(instance.taggedAddresses().size());
+      instance
+          .taggedAddresses()
+          .forEach(
+              (tag, at) -> out.string(tag).arrayHeader(2).string(at.address()).uint64(at.port()));
+    }
+    if (instance.enableTagOverride()) {
+      fields.value("o").bool(true);
+    }
     return fields.toBytes();
   }
 
@@ -114,9 +127,8 @@ public final class RecordCodec {
       Fields fields = new Fields();
       fields.value("i").string(check.id());
       fields.text("n", check.name());
-      if (check.status() != HealthStatus.PASSING) {
-        fields.value("s").uint64(check.status() == HealthStatus.WARNING ? 1 : 2);
-      }
+      // also the default: a record at its limit must have room to become critical
+      fields.value("s").uint64(STATUS_CODES.indexOf(check.status()));
       fields.text("y", check.type());
       fields.text("t", check.notes());
       fields.text("o", check.output());
@@ -157,6 +169,8 @@ public final class RecordCodec {
       case "r" -> builder.warmUp(Duration.ofMillis(in.uint(Long.MAX_VALUE)));
       case "b" -> builder.startedAtEpochMillis(in.int64());
       case "c" -> builder.checks(readChecks(in));
+      case "x" -> builder.taggedAddresses(readTaggedAddresses(in));
+      case "o" -> builder.enableTagOverride(in.bool());
       default -> in.skip();
     }
   }
@@ -208,6 +222,21 @@ public final class RecordCodec {
     return map;
   }
 
+  private static Map<String, TaggedAddress> readTaggedAddresses(MsgpackReader in)
+      throws WireFormatException {
+    Map<String, TaggedAddress> addresses = new LinkedHashMap<>();
+    for (int left = in.mapHeader(); left > 0; left--) {
+      String tag = in.string();
+      int count = in.arrayHeader();
+      if (count < 2) {
+        throw new WireFormatException(Reason.MALFORMED, "tagged address needs two parts");
+      }
+      addresses.put(tag, new TaggedAddress(in.string(), in.uint16()));
+      skip(in, count - 2);
+    }
+    return addresses;
+  }
+
   private static Weights readWeights(MsgpackReader in) throws WireFormatException {
     int count = in.arrayHeader();
     if (count < 2) {
@@ -237,7 +266,7 @@ public final class RecordCodec {
       switch (in.fieldName(CHECK_FIELDS)) {
         case "i" -> id = in.string();
         case "n" -> name = in.string();
-        case "s" -> status = HealthStatus.values()[(int) in.uint(2)];
+        case "s" -> status = STATUS_CODES.get((int) in.uint(2));
         case "y" -> type = in.string();
         case "t" -> notes = in.string();
         case "o" -> output = in.string();

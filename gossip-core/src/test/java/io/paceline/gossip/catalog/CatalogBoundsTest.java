@@ -22,13 +22,13 @@ class CatalogBoundsTest {
   private final VirtualCatalogs cluster = new VirtualCatalogs(7);
 
   @Test
-  void a_record_above_8_kib_is_refused_with_its_size_and_nothing_changes() {
+  void a_record_above_32_kib_is_refused_with_its_size_and_nothing_changes() {
     cluster.startMany(2);
     node("n1").register(padded("big", 6_000));
-    assertThatThrownBy(() -> node("n1").register(padded("big", 8_200)))
+    assertThatThrownBy(() -> node("n1").register(padded("big", 32_800)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("\"big\" takes 82")
-        .hasMessageContaining("at most 8192");
+        .hasMessageContaining("\"big\" takes 328")
+        .hasMessageContaining("at most 32768");
     assertThat(node("n1").catalog.registrations()).containsExactly(padded("big", 6_000));
   }
 
@@ -36,12 +36,33 @@ class CatalogBoundsTest {
   @Test
   void a_record_without_room_for_the_output_of_a_check_shows_its_status() {
     cluster.startMany(2);
-    ServiceInstance full = padded("full", 8_000);
+    ServiceInstance full = padded("full", 32_600);
     node("n1").register(full);
     Check failed = new Check("up", "", HealthStatus.CRITICAL, "http", "", "x".repeat(500));
     node("n1").register(full.with(failed));
     assertThat(node("n1").catalog.registrations())
         .containsExactly(full.with(new Check("up", "", HealthStatus.CRITICAL, "http", "", "")));
+  }
+
+  @Test
+  void a_log_that_is_full_to_the_byte_reaches_its_peers_and_can_become_critical() {
+    Node owner = cluster.start("owner", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    Node peer = cluster.start("peer", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    cluster.running().forEach(cluster::announce);
+    Check passing = new Check("up", "", HealthStatus.PASSING, "http", "", "");
+    int overhead =
+        new CatalogRecord("full", 1, RecordCodec.encode(padded("full", 1_000).with(passing)), null)
+                .bytes()
+            - 1_000;
+    assertThatThrownBy(() -> owner.register(padded("full", THREE - overhead + 1).with(passing)))
+        .hasMessageContaining("would take 20001 bytes");
+    ServiceInstance full = padded("full", THREE - overhead);
+    owner.register(full.with(passing));
+    owner.register(full.with(new Check("up", "", HealthStatus.CRITICAL, "http", "", "refused")));
+    cluster.runFor(SETTLED);
+    assertThat(peer.catalog.snapshot().service("full").entries())
+        .extracting(entry -> entry.instance().health())
+        .containsExactly(HealthStatus.CRITICAL);
   }
 
   @Test
