@@ -5,6 +5,7 @@ import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.Check;
+import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.CheckResult;
 import io.paceline.service.checks.LocalRegistry;
@@ -125,6 +126,11 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
 
   /** The engine publishes the registry's services, the data directory keeps them. */
   private final class Owner implements RegistryOwner {
+    @Override
+    public ServiceCatalog catalog() {
+      return NodeCatalog.this;
+    }
+
     @Override
     public CompletableFuture<Void> requireRoom(
         List<ServiceInstance> registered, List<String> deregistered) {

@@ -13,6 +13,7 @@ import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Weights;
 import io.paceline.service.checks.CheckResult;
+import io.paceline.service.checks.CheckTls;
 import io.paceline.service.checks.HealthCheck;
 import io.paceline.service.checks.RegisteredService;
 import java.io.IOException;
@@ -109,6 +110,15 @@ final class DataDirectoryTest {
                 .failuresBeforeCritical(3)
                 .initially(HealthStatus.PASSING),
             HealthCheck.tcp("::1", 80),
+            HealthCheck.http("https://a/")
+                .id("post")
+                .request("POST", "{}")
+                .followRedirects(true)
+                .failuresBeforeWarning(2)
+                .tls(CheckTls.UNVERIFIED.serverName("b")),
+            HealthCheck.udp("localhost", 53),
+            HealthCheck.h2ping("localhost", 443).tls(CheckTls.VERIFIED),
+            HealthCheck.alias("n2", "db"),
             HealthCheck.grpc("localhost", 81, "shop.Orders"));
     List<HealthCheck> all = new ArrayList<>(checks);
     all.add(HealthCheck.callback(() -> CheckResult.PASSING));

@@ -5,19 +5,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** A catalog of the service "web" that a test changes. Safe for use by many threads. */
-final class WatchedCatalog implements ServiceCatalog {
+public final class WatchedCatalog implements ServiceCatalog {
   private static final NodeEntry NODE = new NodeEntry("n", "192.0.2.1", "dc1", Map.of(), Map.of());
 
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final CatalogWatches watches = new CatalogWatches();
 
-  synchronized void put(String id, int port) {
+  public synchronized void put(String id, int port) {
     ServiceInstance web = ServiceInstance.builder("web").node("n").id(id).port(port).build();
     builder.put(new ServiceEntry(web, NODE));
     watches.publish(builder.snapshot());
   }
 
-  synchronized void remove(String id) {
+  public synchronized void remove(String id) {
     builder.remove("web", "n", id);
     watches.publish(builder.snapshot());
   }

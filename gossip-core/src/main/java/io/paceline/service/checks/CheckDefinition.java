@@ -1,11 +1,13 @@
 package io.paceline.service.checks;
 
 import io.paceline.service.HealthStatus;
+import io.paceline.service.HostAndPort;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A check as keys and values, for what has to outlive the process. */
 final class CheckDefinition {
@@ -15,18 +17,37 @@ final class CheckDefinition {
 
   static Optional<Map<String, String>> of(HealthCheck check) {
     Map<String, String> target = new LinkedHashMap<>();
-    Probe probe = check.probe().orElse(null);
-    if (probe instanceof HttpProbe http) {
-      target.put("url", http.uri().toString());
-      http.headers().forEach((name, value) -> target.put(HEADER + name, value));
-    } else if (probe instanceof TcpProbe tcp) {
-      putHostAndPort(target, tcp.host(), tcp.port());
-    } else if (probe instanceof GrpcProbe grpc) {
-      putHostAndPort(target, grpc.host(), grpc.port());
+    CheckSource source = check.source();
+    if (source instanceof HttpProbe http) {
+      target.put("url", http.request().uri().toString());
+      target.put("method", http.request().method());
+      target.put("body", http.request().body());
+      target.put("redirects", Boolean.toString(http.followsRedirects()));
+      http.request().headers().forEach((name, value) -> target.put(HEADER + name, value));
+      putTls(target, http.tls());
+    } else if (source instanceof TcpProbe tcp) {
+      putHostAndPort(target, tcp.target());
+      putTls(target, tcp.tls());
+    } else if (source instanceof UdpProbe udp) {
+      putHostAndPort(target, udp.target());
+    } else if (source instanceof GrpcProbe grpc) {
+      putHostAndPort(target, grpc.target());
       target.put("service", grpc.service());
-    } else if (probe != null) {
+      putTls(target, grpc.tls());
+    } else if (source instanceof H2PingProbe ping) {
+      putHostAndPort(target, ping.target());
+      putTls(target, ping.tls());
+    } else if (source instanceof CheckSource.Alias alias) {
+      target.put("node", alias.node());
+      target.put("service", alias.serviceId());
+    } else if (!check.isTtl()) {
       return Optional.empty();
     }
+    target.putAll(settings(check));
+    return Optional.of(target);
+  }
+
+  private static Map<String, String> settings(HealthCheck check) {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("type", check.type());
     all.put("id", check.id());
@@ -37,17 +58,25 @@ final class CheckDefinition {
     all.put("jitter", Integer.toString(check.jitterPercent()));
     all.put("successes", Integer.toString(check.successesBeforePassing()));
     all.put("failures", Integer.toString(check.failuresBeforeCritical()));
+    all.put("failures-before-warning", Integer.toString(check.failuresBeforeWarning()));
     all.put("initially", check.initially().text());
     check.deregisterAfter().ifPresent(after -> all.put("deregister-after", after.toString()));
-    all.putAll(target);
-    return Optional.of(all);
+    return all;
   }
 
-  private static void putHostAndPort(Map<String, String> target, String host, int port) {
-    target.put("host", host);
-    target.put("port", Integer.toString(port));
+  private static void putHostAndPort(Map<String, String> target, HostAndPort address) {
+    target.put("host", address.host());
+    target.put("port", Integer.toString(address.port()));
   }
 
+  private static void putTls(Map<String, String> target, @Nullable CheckTls tls) {
+    if (tls != null) {
+      target.put("tls", tls.verifies() ? "verified" : "unverified");
+      target.put("tls-server-name", tls.serverName());
+    }
+  }
+
+  /** Keys that earlier releases did not write are optional. */
   static HealthCheck read(Map<String, String> definition) {
     try {
       HealthCheck check =
@@ -61,6 +90,14 @@ final class CheckDefinition {
               .successesBeforePassing(number(definition, "successes"))
               .failuresBeforeCritical(number(definition, "failures"))
               .initially(HealthStatus.parse(text(definition, "initially")));
+      if (definition.containsKey("tls")) {
+        CheckTls tls =
+            text(definition, "tls").equals("unverified") ? CheckTls.UNVERIFIED : CheckTls.VERIFIED;
+        check = check.tls(tls.serverName(text(definition, "tls-server-name")));
+      }
+      if (definition.containsKey("failures-before-warning")) {
+        check = check.failuresBeforeWarning(number(definition, "failures-before-warning"));
+      }
       return definition.containsKey("deregister-after")
           ? check.deregisterAfter(Duration.parse(text(definition, "deregister-after")))
           : check;
@@ -73,7 +110,14 @@ final class CheckDefinition {
     String type = text(definition, "type");
     return switch (type) {
       case "ttl" -> HealthCheck.ttl(Duration.parse(text(definition, "interval")));
-      case "http" -> HealthCheck.http(text(definition, "url"), headers(definition));
+      case "http" ->
+          HealthCheck.http(text(definition, "url"), headers(definition))
+              .request(
+                  definition.getOrDefault("method", "GET"), definition.getOrDefault("body", ""))
+              .followRedirects(Boolean.parseBoolean(definition.get("redirects")));
+      case "udp" -> HealthCheck.udp(text(definition, "host"), number(definition, "port"));
+      case "h2ping" -> HealthCheck.h2ping(text(definition, "host"), number(definition, "port"));
+      case "alias" -> HealthCheck.alias(text(definition, "node"), text(definition, "service"));
       case "tcp" -> HealthCheck.tcp(text(definition, "host"), number(definition, "port"));
       case "grpc" ->
           HealthCheck.grpc(

@@ -16,7 +16,7 @@ public record CheckResult(HealthStatus status, String output) {
     return new CheckResult(HealthStatus.PASSING, output);
   }
 
-  /** It works, and somebody should look. */
+  /** It works, and needs attention. */
   public static CheckResult warning(String output) {
     return new CheckResult(HealthStatus.WARNING, output);
   }

@@ -6,9 +6,7 @@ import java.util.Optional;
 
 /**
  * What a check has found so far: a status that changes only after enough results in a row on the
- * same side of it. It has no clock. The output is that of the run that led to the status, or was
- * the first to confirm a bad one that was assumed, so that a result that changes nothing costs no
- * gossip.
+ * same side of it. It has no clock. The output is that of the newest run with that status.
  */
 final class CheckState {
   private final HealthCheck check;
@@ -50,39 +48,34 @@ final class CheckState {
   /**
    * Takes in the result of a run.
    *
-   * @return whether there is news: another status, or the reason of a bad one
+   * @return whether the status or the output changed
    */
   boolean on(CheckResult result) {
     int order = result.status().compareTo(status);
     if (order == 0) {
-      run = 0;
-      return explain(result);
+      return set(result);
     }
     boolean worse = order > 0;
     run = worse == run > 0 ? run : 0;
     run += worse ? 1 : -1;
     int needed = worse ? check.failuresBeforeCritical() : check.successesBeforePassing();
-    return Math.abs(run) >= needed && set(result);
+    if (Math.abs(run) >= needed) {
+      return set(result);
+    }
+    return run >= check.failuresBeforeWarning() && show(CheckResult.warning(result.output()));
   }
 
   /** Takes in a result without regard to thresholds; false if it is what was known. */
   boolean set(CheckResult result) {
-    if (status == result.status()) {
-      return explain(result);
-    }
-    status = result.status();
-    output = result.output();
     run = 0;
-    return true;
+    return show(result);
   }
 
-  /** A service that never came up is critical from the start: somebody will ask why. */
-  private boolean explain(CheckResult result) {
-    boolean unexplained = status != HealthStatus.PASSING && output.isEmpty();
-    if (unexplained) {
-      output = result.output();
-    }
-    return unexplained && !output.isEmpty();
+  private boolean show(CheckResult result) {
+    Check before = record();
+    status = result.status();
+    output = result.output();
+    return !record().equals(before);
   }
 
   Check record() {

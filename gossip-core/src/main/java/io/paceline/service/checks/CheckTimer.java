@@ -19,8 +19,8 @@ interface CheckTimer extends AutoCloseable {
   /** Later, on the timer's thread. */
   Pending schedule(long delayNanos, Runnable task);
 
-  /** Soon, on one of a few threads for tasks that block; calling it off interrupts it. */
-  Pending block(Runnable task);
+  /** At once, on a thread for tasks that block; false if all of them are busy. */
+  boolean block(Runnable task);
 
   @Override
   void close();

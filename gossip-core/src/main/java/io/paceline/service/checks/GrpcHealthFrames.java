@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The bytes of a health check by gRPC: the request as HTTP/2 frames with headers in HPACK (RFC
@@ -13,8 +14,6 @@ import java.util.Arrays;
  * front: a flag for compression and the length.
  */
 final class GrpcHealthFrames {
-  private static final byte[] PREFACE =
-      "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final int STREAM = 1;
   private static final int PREFIX_BYTES = 5;
   private static final int MESSAGE_BYTES_MAX = 1_024;
@@ -23,23 +22,18 @@ final class GrpcHealthFrames {
 
   // The request.
 
-  static byte[] request(String authority, String service, int timeoutMillis) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.writeBytes(PREFACE);
-    out.writeBytes(new Http2Frame(Http2Frame.SETTINGS, 0, 0, Bytes.EMPTY).toBytes());
-    Bytes headers = headers(authority, timeoutMillis);
-    out.writeBytes(
-        new Http2Frame(Http2Frame.HEADERS, Http2Frame.END_HEADERS, STREAM, headers).toBytes());
-    Bytes message = message(service);
-    out.writeBytes(
-        new Http2Frame(Http2Frame.DATA, Http2Frame.END_STREAM, STREAM, message).toBytes());
-    return out.toByteArray();
+  static List<Http2Frame> request(
+      boolean tls, String authority, String service, int timeoutMillis) {
+    Bytes headers = headers(tls, authority, timeoutMillis);
+    return List.of(
+        new Http2Frame(Http2Frame.HEADERS, Http2Frame.END_HEADERS, STREAM, headers),
+        new Http2Frame(Http2Frame.DATA, Http2Frame.END_STREAM, STREAM, message(service)));
   }
 
-  private static Bytes headers(String authority, int timeoutMillis) {
+  private static Bytes headers(boolean tls, String authority, int timeoutMillis) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(0x83); // :method: POST, entry 3 of the static table
-    out.write(0x86); // :scheme: http, entry 6
+    out.write(tls ? 0x87 : 0x86); // :scheme: https or http, entries 7 and 6
     literal(out, 4, "/grpc.health.v1.Health/Check"); // :path
     literal(out, 1, authority); // :authority
     literal(out, 31, "application/grpc"); // content-type

@@ -1,15 +1,13 @@
 package io.paceline.service.checks;
 
-import io.paceline.service.Bytes;
-import java.io.DataInputStream;
-import java.io.EOFException;
+import io.paceline.service.HostAndPort;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.Socket;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Calls {@code grpc.health.v1.Health/Check} [1] without a gRPC library, over HTTP/2 in the clear
- * with prior knowledge (RFC 9113 section 3.3). Passes on SERVING.
+ * Calls {@code grpc.health.v1.Health/Check} [1] without a gRPC library, over HTTP/2: with TLS, or
+ * in the clear with prior knowledge (RFC 9113 section 3.3). Passes on SERVING.
  *
  * <p>One call on one connection needs little of HTTP/2: frames with a length, one stream, no flow
  * control, since request and answer are far below the initial window. Headers of the answer are not
@@ -20,29 +18,35 @@ import java.net.Socket;
  *
  * @param service the name asked for; empty for the server as a whole
  */
-record GrpcProbe(String host, int port, String service) implements Probe {
+record GrpcProbe(HostAndPort target, String service, @Nullable CheckTls tls) implements Probe {
   private static final int SERVING = 1;
 
   @Override
+  public Probe withTls(CheckTls value) {
+    return new GrpcProbe(target, service, value);
+  }
+
+  @Override
   public CheckResult look(ProbeRun run) throws Exception {
-    try (Socket socket = run.opened(new Socket())) {
-      socket.connect(run.address(host, port), run.timeoutMillis());
-      socket.setSoTimeout(run.timeoutMillis());
-      socket.setTcpNoDelay(true);
-      OutputStream out = socket.getOutputStream();
-      out.write(GrpcHealthFrames.request(host + ":" + port, service, run.timeoutMillis()));
-      int status = answer(new DataInputStream(socket.getInputStream()), out);
+    try (Socket socket = run.connect(target, tls, "h2")) {
+      Http2Connection connection =
+          Http2Connection.open(socket.getInputStream(), socket.getOutputStream());
+      String authority =
+          tls == null || tls.serverName().isEmpty() ? target.toString() : tls.serverName();
+      for (Http2Frame frame :
+          GrpcHealthFrames.request(tls != null, authority, service, run.timeoutMillis())) {
+        connection.send(frame);
+      }
+      int status = answer(connection);
       return status == SERVING
           ? CheckResult.passing(prefix() + "SERVING")
           : CheckResult.critical(prefix() + statusName(status));
-    } catch (EOFException e) {
-      throw new IOException("the connection was closed without an answer", e);
     }
   }
 
   private String prefix() {
     String asked = service.isEmpty() ? "" : " " + service;
-    return "gRPC " + host + ":" + port + asked + ": ";
+    return "gRPC " + target + asked + ": ";
   }
 
   /** The names of HealthCheckResponse.ServingStatus. */
@@ -55,35 +59,22 @@ record GrpcProbe(String host, int port, String service) implements Probe {
     };
   }
 
-  /** Reads frames until the status is there, and acknowledges what must be. */
-  static int answer(DataInputStream in, OutputStream out) throws IOException {
+  /** Reads frames until the status is there. */
+  static int answer(Http2Connection connection) throws IOException {
     byte[] message = new byte[0];
     while (true) {
-      Http2Frame frame = Http2Frame.read(in);
-      switch (frame.type()) {
-        case Http2Frame.DATA -> {
-          message = GrpcHealthFrames.joined(message, frame.data());
-          if (GrpcHealthFrames.isComplete(message)) {
-            return GrpcHealthFrames.status(message);
-          }
+      Http2Frame frame = connection.next();
+      if (frame.type() == Http2Frame.DATA) {
+        message = GrpcHealthFrames.joined(message, frame.data());
+        if (GrpcHealthFrames.isComplete(message)) {
+          return GrpcHealthFrames.status(message);
         }
-        case Http2Frame.SETTINGS, Http2Frame.PING -> acknowledge(frame, out);
-        case Http2Frame.RST_STREAM, Http2Frame.GOAWAY ->
-            throw new IOException("the server refused the call");
-        default -> {}
       }
       if (frame.endsStream()) {
         throw new IOException(
             "no status in the answer: the server does not know this service, or has no health"
                 + " service");
       }
-    }
-  }
-
-  private static void acknowledge(Http2Frame frame, OutputStream out) throws IOException {
-    if (!frame.isAck()) {
-      Bytes payload = frame.type() == Http2Frame.PING ? frame.payload() : Bytes.EMPTY;
-      out.write(new Http2Frame(frame.type(), Http2Frame.ACK, 0, payload).toBytes());
     }
   }
 }

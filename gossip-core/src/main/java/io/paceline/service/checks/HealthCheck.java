@@ -1,18 +1,15 @@
 package io.paceline.service.checks;
 
 import io.paceline.service.HealthStatus;
-import java.net.URI;
+import io.paceline.service.HostAndPort;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How one instance is checked by the process that owns it. Immutable: each method gives a changed
- * copy.
+ * copy, or throws {@link IllegalArgumentException} if the value does not fit the check.
  *
  * <pre>{@code
  * HealthCheck.http("http://127.0.0.1:8080/healthz")
@@ -21,17 +18,19 @@ import org.jspecify.annotations.Nullable;
  *     .deregisterAfter(Duration.ofMinutes(10))
  * }</pre>
  *
- * <p>A check begins critical and says so to everybody, until its first run, at a moment by chance
- * within the first interval; {@link #initially} changes that.
+ * <p>A check begins critical and stays so until its first run, at a random moment within the first
+ * interval; {@link #initially} changes that.
  */
 public final class HealthCheck {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
+  private static final Duration TIME_MIN = Duration.ofNanos(1);
+  private static final Duration TIME_MAX = Duration.ofDays(150 * 365); // fits a long of nanoseconds
   private static final int THRESHOLD_MAX = 1_000;
 
   private final String type;
-  private final @Nullable Probe probe;
+  private final CheckSource source;
 
   private String id;
   private String name = "";
@@ -40,13 +39,14 @@ public final class HealthCheck {
   private Duration timeout = TIMEOUT;
   private int jitterPercent = 10;
   private int successesBeforePassing = 1;
+  private int failuresBeforeWarning = THRESHOLD_MAX;
   private int failuresBeforeCritical = 1;
   private HealthStatus initially = HealthStatus.CRITICAL;
   private Optional<Duration> deregisterAfter = Optional.empty();
 
-  private HealthCheck(String type, @Nullable Probe probe) {
+  private HealthCheck(String type, CheckSource source) {
     this.type = type;
-    this.probe = probe;
+    this.source = source;
     this.id = type;
   }
 
@@ -55,35 +55,31 @@ public final class HealthCheck {
    * a report in time it is critical.
    */
   public static HealthCheck ttl(Duration ttl) {
-    return new HealthCheck("ttl", null).interval(ttl);
+    return new HealthCheck("ttl", new CheckSource.Ttl()).interval(ttl);
   }
 
   /**
    * A GET, by HTTP or HTTPS with the JVM's trust. 2xx passes, 429 is a warning, all else critical.
-   * Redirects are not followed.
+   * See {@link #request}, {@link #followRedirects} and {@link #tls}.
    */
   public static HealthCheck http(String url) {
     return http(url, Map.of());
   }
 
-  /** A GET with these headers, for instance a token; they are told to nobody else. */
+  /** A GET with these headers, for instance a token; they are not gossiped. */
   public static HealthCheck http(String url, Map<String, String> headers) {
-    URI uri = URI.create(url);
-    boolean known = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-    if (!known || uri.getHost() == null) {
-      throw new IllegalArgumentException("not an absolute http or https URL: " + url);
-    }
-    Map<String, String> copy = Collections.unmodifiableMap(new LinkedHashMap<>(headers));
-    return new HealthCheck("http", new HttpProbe(uri, copy));
+    HttpCheckRequest request =
+        new HttpCheckRequest("GET", HttpCheckRequest.parse(url), headers, "");
+    return new HealthCheck("http", new HttpProbe(request, CheckTls.VERIFIED, false));
   }
 
   /** Passes if a connection is accepted. */
   public static HealthCheck tcp(String host, int port) {
-    return new HealthCheck("tcp", new TcpProbe(host, requirePort(port)));
+    return new HealthCheck("tcp", new TcpProbe(target(host, port), null));
   }
 
   /**
-   * {@code grpc.health.v1.Health/Check} without TLS; SERVING passes.
+   * {@code grpc.health.v1.Health/Check}, in the clear unless {@link #tls} is set; SERVING passes.
    *
    * @param service whose status; empty for the server as a whole
    */
@@ -92,16 +88,53 @@ public final class HealthCheck {
       throw new IllegalArgumentException(
           "gRPC service name has " + service.length() + " characters, at most 255 are allowed");
     }
-    return new HealthCheck("grpc", new GrpcProbe(host, requirePort(port), service));
+    return new HealthCheck("grpc", new GrpcProbe(target(host, port), service, null));
+  }
+
+  /** Sends a datagram; critical only if the host rejects it by ICMP. */
+  public static HealthCheck udp(String host, int port) {
+    return new HealthCheck("udp", new UdpProbe(target(host, port)));
+  }
+
+  /** Passes if an HTTP/2 ping is acknowledged; in the clear unless {@link #tls} is set. */
+  public static HealthCheck h2ping(String host, int port) {
+    return new HealthCheck("h2ping", new H2PingProbe(target(host, port), null));
+  }
+
+  /**
+   * Has the health of another instance, and is critical while the catalog does not show it.
+   *
+   * @param node the instance's node; empty for the local one
+   * @param serviceId the instance's id; empty for the health of the node as a whole
+   */
+  public static HealthCheck alias(String node, String serviceId) {
+    return new HealthCheck("alias", new CheckSource.Alias(node, serviceId));
   }
 
   /**
    * Asks the process itself. An exception is critical, with its message as the output. The callback
-   * runs on one of a few threads that all checks of a node share: when it takes longer than the
+   * runs on one of the threads that all checks of a node share: when it takes longer than the
    * timeout it is interrupted, and it is not called again before it has returned.
    */
   public static HealthCheck callback(Callable<CheckResult> callback) {
-    return new HealthCheck("callback", run -> callback.call());
+    return new HealthCheck("callback", (Probe) run -> callback.call());
+  }
+
+  /** The method and the body, which may be empty, of an HTTP check. */
+  public HealthCheck request(String method, String body) {
+    return with(httpProbe().withRequest(method, body));
+  }
+
+  /**
+   * Whether an HTTP check follows redirects, to addresses that checks may reach; not by default.
+   */
+  public HealthCheck followRedirects(boolean value) {
+    return with(httpProbe().withRedirects(value));
+  }
+
+  /** Makes a TCP, gRPC or H2PING check use TLS; sets how an HTTP check does for {@code https}. */
+  public HealthCheck tls(CheckTls value) {
+    return with(source.withTls(value));
   }
 
   /** Unique within the instance; by default the type, such as {@code http}. */
@@ -130,22 +163,15 @@ public final class HealthCheck {
 
   /** From one run to the next, 10 s by default. A run that still goes on is not overtaken. */
   public HealthCheck interval(Duration value) {
-    if (value.compareTo(INTERVAL_MIN) < 0) {
-      throw new IllegalArgumentException(
-          "check interval (" + value + ") must be at least " + INTERVAL_MIN);
-    }
     HealthCheck copy = copy();
-    copy.interval = value;
+    copy.interval = requireTime("check interval", value, isTtl() ? TIME_MIN : INTERVAL_MIN);
     return copy;
   }
 
   /** A run that takes longer is critical; 2 s by default. */
   public HealthCheck timeout(Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException("check timeout (" + value + ") must be positive");
-    }
     HealthCheck copy = copy();
-    copy.timeout = value;
+    copy.timeout = requireTime("check timeout", value, TIME_MIN);
     return copy;
   }
 
@@ -179,6 +205,13 @@ public final class HealthCheck {
     return copy;
   }
 
+  /** Failures in a row before a passing check warns, if it is not critical by then. */
+  public HealthCheck failuresBeforeWarning(int value) {
+    HealthCheck copy = copy();
+    copy.failuresBeforeWarning = requireThreshold(value);
+    return copy;
+  }
+
   /** The status before the first run; critical by default. */
   public HealthCheck initially(HealthStatus value) {
     HealthCheck copy = copy();
@@ -188,11 +221,8 @@ public final class HealthCheck {
 
   /** Deregisters the service when this check has been critical for so long; never by default. */
   public HealthCheck deregisterAfter(Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException("deregister after (" + value + ") must be positive");
-    }
     HealthCheck copy = copy();
-    copy.deregisterAfter = Optional.of(value);
+    copy.deregisterAfter = Optional.of(requireTime("deregister after", value, TIME_MIN));
     return copy;
   }
 
@@ -201,7 +231,7 @@ public final class HealthCheck {
     return id;
   }
 
-  /** {@code ttl}, {@code http}, {@code tcp}, {@code grpc} or {@code callback}. */
+  /** The name of the method that made it, such as {@code ttl} or {@code http}. */
   public String type() {
     return type;
   }
@@ -230,6 +260,10 @@ public final class HealthCheck {
 
   int successesBeforePassing() {
     return successesBeforePassing;
+  }
+
+  int failuresBeforeWarning() {
+    return failuresBeforeWarning;
   }
 
   int failuresBeforeCritical() {
@@ -263,16 +297,26 @@ public final class HealthCheck {
 
   /** Whether the service reports by itself. */
   public boolean isTtl() {
-    return probe == null;
+    return source instanceof CheckSource.Ttl;
   }
 
-  /** Absent for a TTL, which waits instead of looking. */
-  Optional<Probe> probe() {
-    return Optional.ofNullable(probe);
+  CheckSource source() {
+    return source;
+  }
+
+  private HttpProbe httpProbe() {
+    if (source instanceof HttpProbe http) {
+      return http;
+    }
+    throw new IllegalArgumentException(this + " is not an HTTP check");
   }
 
   private HealthCheck copy() {
-    HealthCheck copy = new HealthCheck(type, probe);
+    return with(source);
+  }
+
+  private HealthCheck with(CheckSource newSource) {
+    HealthCheck copy = new HealthCheck(type, newSource);
     copy.id = id;
     copy.name = name;
     copy.notes = notes;
@@ -281,16 +325,25 @@ public final class HealthCheck {
     copy.jitterPercent = jitterPercent;
     copy.successesBeforePassing = successesBeforePassing;
     copy.failuresBeforeCritical = failuresBeforeCritical;
+    copy.failuresBeforeWarning = failuresBeforeWarning;
     copy.initially = initially;
     copy.deregisterAfter = deregisterAfter;
     return copy;
   }
 
-  private static int requirePort(int port) {
+  private static HostAndPort target(String host, int port) {
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port (" + port + ") must be 1 to 65535");
     }
-    return port;
+    return new HostAndPort(host, port);
+  }
+
+  private static Duration requireTime(String what, Duration value, Duration min) {
+    if (value.compareTo(min) < 0 || value.compareTo(TIME_MAX) > 0) {
+      throw new IllegalArgumentException(
+          what + " (" + value + ") must be " + min + " to 150 years");
+    }
+    return value;
   }
 
   private static int requireThreshold(int value) {

@@ -4,6 +4,7 @@ import io.paceline.service.Check;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -16,8 +17,12 @@ import java.util.random.RandomGenerator;
 final class HealthChecks {
   /** Called on the timer's thread; must not block. */
   interface Listener {
-    /** The status of a check changed, or the reason of a bad one became known. */
-    void onResult(String serviceId, Check result);
+    /**
+     * The status or the output of a check changed.
+     *
+     * @param urgent whether it is another status, or the first reason of a bad one
+     */
+    void onResult(String serviceId, Check result, boolean urgent);
 
     /**
      * A check was critical for as long as its {@link HealthCheck#deregisterAfter} allows. Called
@@ -30,6 +35,7 @@ final class HealthChecks {
   private final CheckTimer timer;
   private final RandomGenerator random;
   private final Predicate<? super InetAddress> reachable;
+  private final AliasChecks aliases;
   private final Map<String, Map<String, RunningCheck>> byService = new HashMap<>();
 
   /**
@@ -37,10 +43,12 @@ final class HealthChecks {
    */
   HealthChecks(
       Listener listener,
+      AliasChecks aliases,
       CheckTimer timer,
       RandomGenerator random,
       Predicate<? super InetAddress> reachable) {
     this.listener = listener;
+    this.aliases = aliases;
     this.timer = timer;
     this.random = random;
     this.reachable = reachable;
@@ -83,8 +91,8 @@ final class HealthChecks {
     RunningCheck.Listener told =
         new RunningCheck.Listener() {
           @Override
-          public void onResult(Check result) {
-            listener.onResult(id, result);
+          public void onResult(Check result, boolean urgent) {
+            listener.onResult(id, result, urgent);
           }
 
           @Override
@@ -94,6 +102,7 @@ final class HealthChecks {
         };
     RunningCheck started = new RunningCheck(check, last, timer, random, reachable, told);
     started.start(atOnce);
+    aliases.onStarted(id, started);
     return started;
   }
 
@@ -102,11 +111,17 @@ final class HealthChecks {
     stopAll(Optional.ofNullable(byService.remove(serviceId)).orElse(Map.of()), Map.of());
   }
 
-  private static void stopAll(Map<String, RunningCheck> before, Map<String, RunningCheck> now) {
+  /** Ends every check, and closes the sockets of those that are running. */
+  void stopAll() {
+    List.copyOf(byService.keySet()).forEach(this::stop);
+  }
+
+  private void stopAll(Map<String, RunningCheck> before, Map<String, RunningCheck> now) {
     before.forEach(
         (id, running) -> {
           if (!running.equals(now.get(id))) {
             running.stop();
+            aliases.onStopped(running);
           }
         });
   }

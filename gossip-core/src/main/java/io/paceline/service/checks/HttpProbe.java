@@ -1,55 +1,79 @@
 package io.paceline.service.checks;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.Proxy;
-import java.net.URI;
-import java.util.Map;
+import java.net.Socket;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Passes if the answer to a GET is 2xx; 429 is a warning, as in Consul, and anything else critical.
- * A redirect is not followed: it is answered by who checks, who may reach places that the service
- * cannot. The body is not read, and neither it nor credentials in the address are told to anybody.
+ * Passes if the response is 2xx; 429 is a warning, as in Consul, and anything else critical. The
+ * output has neither the response's body nor the URL's query or credentials: it goes to every peer.
  *
- * <p>It is the JDK's old client, since the new one keeps a thread that nobody can end before JDK
- * 21.
+ * @param tls for {@code https} URLs, also those of redirects
  */
-record HttpProbe(URI uri, Map<String, String> headers) implements Probe {
+record HttpProbe(HttpCheckRequest request, CheckTls tls, boolean followsRedirects)
+    implements Probe {
   private static final int TOO_MANY_REQUESTS = 429;
+  private static final int REDIRECTS_MAX = 10; // as in Consul
+  private static final int DISCARD_MILLIS_MAX = 100;
+
+  @Override
+  public Probe withTls(CheckTls value) {
+    return new HttpProbe(request, value, followsRedirects);
+  }
+
+  HttpProbe withRequest(String method, String body) {
+    return new HttpProbe(request.with(method, body), tls, followsRedirects);
+  }
+
+  HttpProbe withRedirects(boolean follow) {
+    return new HttpProbe(request, tls, follow);
+  }
 
   @Override
   public CheckResult look(ProbeRun run) throws Exception {
-    // The connection looks the name up again, which Host and TLS need: the JDK still has the
-    // answer.
-    InetAddress unused = run.requireReachable(uri.getHost());
-    HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-    run.opened(connection::disconnect);
-    try {
-      connection.setInstanceFollowRedirects(false);
-      connection.setUseCaches(false);
-      connection.setConnectTimeout(run.timeoutMillis());
-      connection.setReadTimeout(run.timeoutMillis());
-      connection.setRequestProperty("Connection", "close");
-      headers.forEach(connection::setRequestProperty);
-      return result(connection.getResponseCode());
-    } finally {
-      connection.disconnect();
+    HttpCheckRequest next = request;
+    for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+      HttpResponseHead response = send(next, run);
+      if (!followsRedirects || !response.isRedirect()) {
+        return result(response.status());
+      }
+      next = next.redirected(response);
+    }
+    return CheckResult.critical(request + ": more than " + REDIRECTS_MAX + " redirects");
+  }
+
+  private HttpResponseHead send(HttpCheckRequest next, ProbeRun run) throws Exception {
+    try (Socket socket = run.connect(next.target(), next.isHttps() ? tls : null, "http/1.1")) {
+      socket.getOutputStream().write(next.toBytes());
+      HttpResponseHead response =
+          HttpResponseHead.read(new BufferedInputStream(socket.getInputStream()));
+      discardBody(socket, Math.min(1 + run.timeoutMillis() / 20, DISCARD_MILLIS_MAX));
+      return response;
     }
   }
 
-  private CheckResult result(int code) throws IOException {
-    String output = "HTTP GET " + shown() + ": " + code;
-    if (code >= 200 && code < 300) {
+  /** Closing with unread data resets the connection, which servers log as an error. */
+  private static void discardBody(Socket socket, int millis) {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    byte[] buffer = new byte[4_096];
+    try {
+      socket.setSoTimeout(millis);
+      while (deadline - System.nanoTime() > 0) {
+        if (socket.getInputStream().read(buffer) < 0) {
+          return;
+        }
+      }
+    } catch (IOException e) {
+      // only the status counts
+    }
+  }
+
+  private CheckResult result(int status) {
+    String output = request + ": " + status;
+    if (status >= 200 && status < 300) {
       return CheckResult.passing(output);
     }
-    return code == TOO_MANY_REQUESTS
-        ? CheckResult.warning(output)
-        : CheckResult.critical(code < 0 ? "HTTP GET " + shown() + ": not an answer" : output);
-  }
-
-  private String shown() {
-    String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
-    return uri.getScheme() + "://" + uri.getHost() + port + uri.getRawPath();
+    return status == TOO_MANY_REQUESTS ? CheckResult.warning(output) : CheckResult.critical(output);
   }
 }

@@ -2,7 +2,7 @@ package io.paceline.service.checks;
 
 /** How to find out whether a service is well. Runs on a thread of its own and may block. */
 @FunctionalInterface
-interface Probe {
+interface Probe extends CheckSource {
   /**
    * Looks once. An exception is a critical result.
    *

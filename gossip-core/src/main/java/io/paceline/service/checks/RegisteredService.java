@@ -28,14 +28,15 @@ public record RegisteredService(
   public static final String NODE = "";
 
   /** Checks of a service that may run here; its record must have room for their results. */
-  public static final int CHECKS_MAX = 12;
+  public static final int CHECKS_MAX = 24;
 
   /** Checks of the node that may run here: each is written into every service. */
-  public static final int NODE_CHECKS_MAX = 4;
+  public static final int NODE_CHECKS_MAX = 24;
 
   private static final String MAINTENANCE = "maintenance";
   private static final int DEFINITION_CHARS_MAX = 8_192;
-  private static final Set<String> TYPES = Set.of("ttl", "http", "tcp", "grpc", "callback");
+  private static final Set<String> TYPES =
+      Set.of("ttl", "http", "tcp", "udp", "grpc", "h2ping", "alias", "callback");
 
   public RegisteredService {
     checks = List.copyOf(checks);
@@ -126,11 +127,6 @@ public record RegisteredService(
 
   // Maintenance.
 
-  /** Whether a check is the one that takes a service, or a node, out of use for a while. */
-  static boolean isMaintenance(Check check) {
-    return check.plain().type().equals(MAINTENANCE);
-  }
-
   /** The same under maintenance, as Consul shows it: by a critical check. */
   RegisteredService inMaintenance(String reason) {
     String what = isNode() ? "Node" : "Service";
@@ -148,7 +144,7 @@ public record RegisteredService(
   }
 
   RegisteredService withoutMaintenance() {
-    return keeping(check -> !isMaintenance(check));
+    return keeping(check -> !check.isMaintenance());
   }
 
   private RegisteredService keeping(Predicate<Check> wanted) {
@@ -166,7 +162,7 @@ public record RegisteredService(
       stored.values().stream()
           .filter(service -> service.instance.externalNode().isEmpty())
           .flatMap(service -> service.instance.checks().stream())
-          .filter(check -> check.isOfNode() && isMaintenance(check))
+          .filter(check -> check.isOfNode() && check.isMaintenance())
           .findFirst()
           .ifPresent(check -> now.put(NODE, node().withResult(check.plain())));
     }

@@ -15,6 +15,7 @@ final class RegistryBatch {
   private final Map<String, RegisteredService> services;
   private final Map<String, Optional<RegisteredService>> changes = new LinkedHashMap<>();
   private final List<RegistryChange<?>> accepted = new ArrayList<>();
+  private final RegistryState before;
   private final boolean withResults;
 
   /**
@@ -25,6 +26,7 @@ final class RegistryBatch {
     this.nodeName = nodeName;
     this.epochMillis = epochMillis;
     this.services = new LinkedHashMap<>(before.services());
+    this.before = before;
     this.withResults = withResults;
   }
 
@@ -45,6 +47,24 @@ final class RegistryBatch {
 
   Map<String, Optional<RegisteredService>> changes() {
     return changes;
+  }
+
+  /** The services to store and publish: not those that were only registered again. */
+  List<String> modified() {
+    return changes.keySet().stream().filter(this::isModified).toList();
+  }
+
+  private boolean isModified(String key) {
+    RegisteredService old = before.services().get(key);
+    RegisteredService now = services.get(key);
+    return old == null
+        || now == null
+        || !old.instance().equals(now.instance())
+        || !definitions(old).equals(definitions(now));
+  }
+
+  private static List<Optional<Map<String, String>>> definitions(RegisteredService service) {
+    return service.checks().stream().map(HealthCheck::definition).toList();
   }
 
   List<RegistryChange<?>> accepted() {

@@ -72,7 +72,7 @@ public final class RegistryDraft {
     Optional<RegisteredService> old = service(id);
     ServiceInstance described = filledIn(instance, old);
     for (Check check : old.map(s -> s.instance().checks()).orElse(List.of())) {
-      if (RegisteredService.isMaintenance(check)) {
+      if (check.isMaintenance()) {
         described = described.with(check);
       }
     }
@@ -127,8 +127,10 @@ public final class RegistryDraft {
   public void putCheck(String serviceId, HealthCheck check) {
     RegisteredService old = require(serviceId);
     List<HealthCheck> checks = new ArrayList<>(old.checks());
-    checks.removeIf(known -> known.id().equals(check.id()));
-    checks.add(check);
+    checks.replaceAll(known -> known.id().equals(check.id()) ? check : known);
+    if (!checks.contains(check)) {
+      checks.add(check);
+    }
     put(old.with(old.instance(), checks));
   }
 

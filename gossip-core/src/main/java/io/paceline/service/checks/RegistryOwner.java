@@ -1,5 +1,6 @@
 package io.paceline.service.checks;
 
+import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Where a registry's services are stored and published: a gossip node. */
 public interface RegistryOwner {
+  /** The catalog in which alias checks find the instances of other nodes. */
+  ServiceCatalog catalog();
+
   /**
    * Checks whether these changes keep the limits together; changes nothing.
    *

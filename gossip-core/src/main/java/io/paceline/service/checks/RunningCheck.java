@@ -6,6 +6,7 @@ import io.paceline.service.checks.CheckTimer.Pending;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class RunningCheck {
   /** Called on the timer's thread; must not block. */
   interface Listener {
-    void onResult(Check result);
+    void onResult(Check result, boolean urgent);
 
     void onCriticalForTooLong(HealthCheck check);
   }
 
   private static final Pending NOTHING = () -> {};
+  private static final long WORKER_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final String EXPIRED = "TTL expired"; // Consul's text
 
   private final HealthCheck check;
   private final CheckTimer timer;
@@ -33,7 +36,6 @@ final class RunningCheck {
 
   private Pending nextRun = NOTHING;
   private Pending timeout = NOTHING;
-  private Pending worker = NOTHING;
   private Pending reaper = NOTHING;
 
   /** The run whose result is awaited; null if there is none. */
@@ -41,6 +43,11 @@ final class RunningCheck {
 
   /** A thread still has to come back from a run, awaited or not. */
   private boolean busy;
+
+  /**
+   * Null while a check that begins as failing has not given its reason: peers need that at once.
+   */
+  private @Nullable HealthStatus announced;
 
   private boolean stopped;
 
@@ -61,6 +68,8 @@ final class RunningCheck {
     this.reachable = reachable;
     this.listener = listener;
     this.state = new CheckState(check, last);
+    boolean unexplained = last.status() != HealthStatus.PASSING && last.output().isEmpty();
+    this.announced = unexplained ? null : last.status();
   }
 
   HealthCheck check() {
@@ -72,8 +81,8 @@ final class RunningCheck {
     long interval = check.interval().toNanos();
     if (check.isTtl()) {
       nextRun = timer.schedule(interval, this::onNoReport);
-    } else {
-      nextRun = timer.schedule(atOnce ? 0 : random.nextLong(interval), this::run);
+    } else if (check.source() instanceof Probe probe) {
+      nextRun = timer.schedule(atOnce ? 0 : random.nextLong(interval), () -> run(probe));
     }
     awaitEnd();
   }
@@ -91,31 +100,44 @@ final class RunningCheck {
   void report(CheckResult result) {
     nextRun.cancel();
     nextRun = timer.schedule(check.interval().toNanos(), this::onNoReport);
-    if (state.set(result)) {
-      changed();
-    }
+    set(result);
   }
 
   private void onNoReport() {
-    if (state.set(CheckResult.critical("no report within " + text(check.interval())))) {
+    String last = state.record().output();
+    if (state.status() != HealthStatus.CRITICAL || !last.startsWith(EXPIRED)) {
+      set(
+          CheckResult.critical(
+              last.isEmpty()
+                  ? EXPIRED
+                  : EXPIRED + " (last output before timeout follows): " + last));
+    }
+  }
+
+  /** Takes in a result without regard to thresholds. */
+  void set(CheckResult result) {
+    if (state.set(result)) {
       changed();
     }
   }
 
   // Probes.
 
-  private void run() {
-    nextRun = timer.schedule(jittered(), this::run);
-    if (busy) {
-      onResult(CheckResult.critical("the run before has not come back yet"));
-      return;
-    }
-    Probe probe = check.probe().orElseThrow();
+  private void run(Probe probe) {
     ProbeRun run = new ProbeRun(check.timeout(), reachable);
-    awaited = run;
-    busy = true;
-    timeout = timer.schedule(check.timeout().toNanos(), () -> onTimeout(run));
-    worker = timer.block(() -> look(probe, run));
+    long delayNanos = jittered();
+    if (busy) {
+      if (awaited == null) { // else it is still within a timeout that exceeds the interval
+        onResult(CheckResult.critical("the previous run has not ended yet"));
+      }
+    } else if (timer.block(() -> look(probe, run))) {
+      awaited = run;
+      busy = true;
+      timeout = timer.schedule(check.timeout().toNanos(), () -> onTimeout(run));
+    } else {
+      delayNanos = random.nextLong(WORKER_RETRY_NANOS);
+    }
+    nextRun = timer.schedule(delayNanos, () -> run(probe));
   }
 
   private long jittered() {
@@ -128,12 +150,12 @@ final class RunningCheck {
   private void look(Probe probe, ProbeRun run) {
     CheckResult result;
     try {
-      result = Objects.requireNonNull(probe.look(run), "the callback returned null");
-    } catch (Exception | AssertionError e) {
+      result = Objects.requireNonNull(run.execute(probe), "the callback returned null");
+    } catch (Exception | AssertionError | LinkageError e) {
       result = CheckResult.critical(reason(e));
     }
     CheckResult found = result;
-    boolean unused = timer.execute(() -> onCameBack(run, found)); // closed: nobody waits
+    boolean unused = timer.execute(() -> onCameBack(run, found)); // false after close
   }
 
   /** What people need: the message, with the kind of exception where that says something. */
@@ -163,7 +185,6 @@ final class RunningCheck {
     awaited = null;
     timeout.cancel();
     if (run != null) {
-      worker.cancel();
       run.abort();
     }
   }
@@ -178,16 +199,18 @@ final class RunningCheck {
 
   private void changed() {
     awaitEnd();
-    listener.onResult(state.record());
+    listener.onResult(state.record(), state.status() != announced);
+    announced = state.status();
   }
 
   /**
    * From when it was found to be critical, until it is no longer; told again if nothing follows.
    */
   private void awaitEnd() {
-    reaper.cancel();
-    reaper = NOTHING;
-    if (state.status() == HealthStatus.CRITICAL) {
+    if (state.status() != HealthStatus.CRITICAL) {
+      reaper.cancel();
+      reaper = NOTHING;
+    } else if (reaper.equals(NOTHING)) {
       check
           .deregisterAfter()
           .ifPresent(after -> reaper = timer.schedule(after.toNanos(), this::onCriticalForTooLong));
@@ -195,6 +218,7 @@ final class RunningCheck {
   }
 
   private void onCriticalForTooLong() {
+    reaper = NOTHING;
     awaitEnd();
     listener.onCriticalForTooLong(check);
   }

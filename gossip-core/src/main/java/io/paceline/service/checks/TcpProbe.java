@@ -1,14 +1,18 @@
 package io.paceline.service.checks;
 
-import java.net.Socket;
+import io.paceline.service.HostAndPort;
+import org.jspecify.annotations.Nullable;
 
-/** Passes if a TCP connection is accepted; it is closed again without a byte. */
-record TcpProbe(String host, int port) implements Probe {
+/** Passes if a TCP connection is accepted and, with TLS, the handshake succeeds. */
+record TcpProbe(HostAndPort target, @Nullable CheckTls tls) implements Probe {
+  @Override
+  public Probe withTls(CheckTls value) {
+    return new TcpProbe(target, value);
+  }
+
   @Override
   public CheckResult look(ProbeRun run) throws Exception {
-    try (Socket socket = run.opened(new Socket())) {
-      socket.connect(run.address(host, port), run.timeoutMillis());
-      return CheckResult.passing("TCP connect " + host + ":" + port + ": accepted");
-    }
+    run.connect(target, tls).close();
+    return CheckResult.passing("TCP connect " + target + ": accepted");
   }
 }

@@ -3,10 +3,11 @@ package io.paceline.service.checks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * and end when they are idle for a while. Safe for use by many threads.
  */
 final class ThreadedTimer implements CheckTimer {
-  static final int WORKERS_MAX = 4;
+  static final int WORKERS_MAX = 32;
 
   private static final long IDLE_SECONDS = 30;
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -31,16 +32,15 @@ final class ThreadedTimer implements CheckTimer {
     timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    // a check has at most one run in the queue, so the checks bound it
+    // no queue: a probe that waited behind hanging ones would time out although its service is well
     workers =
         new ThreadPoolExecutor(
-            WORKERS_MAX,
+            0,
             WORKERS_MAX,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
+            new SynchronousQueue<>(),
             named(threadName));
-    workers.allowCoreThreadTimeOut(true);
   }
 
   private ThreadFactory named(String name) {
@@ -62,8 +62,12 @@ final class ThreadedTimer implements CheckTimer {
 
   @Override
   public boolean execute(Runnable task) {
+    return offer(timer, task);
+  }
+
+  private static boolean offer(Executor executor, Runnable task) {
     try {
-      timer.execute(task);
+      executor.execute(task);
       return true;
     } catch (RejectedExecutionException e) {
       return false;
@@ -77,12 +81,8 @@ final class ThreadedTimer implements CheckTimer {
   }
 
   @Override
-  public Pending block(Runnable task) {
-    Future<?> future = workers.submit(task);
-    return () -> {
-      future.cancel(true);
-      workers.purge();
-    };
+  public boolean block(Runnable task) {
+    return offer(workers, task);
   }
 
   /** Interrupts probes; no thread is left when it returns, unless a callback ignores that. */

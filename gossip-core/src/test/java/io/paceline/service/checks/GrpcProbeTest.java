@@ -12,6 +12,7 @@ import io.paceline.service.HealthStatus;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -41,6 +42,12 @@ class GrpcProbeTest {
     CheckResult result = look(start(true), "");
     assertThat(result.status()).isEqualTo(HealthStatus.PASSING);
     assertThat(result.output()).endsWith(": SERVING");
+  }
+
+  @Test
+  void an_http2_server_acknowledges_a_ping() throws Exception {
+    assertThat(ProbesTest.look(HealthCheck.h2ping("127.0.0.1", start(false)), LONG).status())
+        .isEqualTo(HealthStatus.PASSING);
   }
 
   @Test
@@ -119,7 +126,7 @@ class GrpcProbeTest {
       }
       try {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-        int status = GrpcProbe.answer(in, java.io.OutputStream.nullOutputStream());
+        int status = GrpcProbe.answer(Http2Connection.open(in, OutputStream.nullOutputStream()));
         assertThat(status).as("seed %s", seed).isBetween(-128, 127);
       } catch (IOException expected) {
         assertThat(expected).as("seed %s", seed).isNotNull();
@@ -150,9 +157,6 @@ class GrpcProbeTest {
   }
 
   private static CheckResult look(int port, String service) throws Exception {
-    return HealthCheck.grpc("127.0.0.1", port, service)
-        .probe()
-        .orElseThrow()
-        .look(new ProbeRun(LONG));
+    return ProbesTest.look(HealthCheck.grpc("127.0.0.1", port, service), LONG);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.paceline.service.Check;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.WatchedCatalog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +18,16 @@ import org.junit.jupiter.api.Test;
 class HealthChecksTest {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** What was told, one line each. */
+  /** Urgent results and deregistrations, one line each. */
   private final List<String> told = new ArrayList<>();
 
   private final HealthChecks.Listener listener =
       new HealthChecks.Listener() {
         @Override
-        public void onResult(String service, Check result) {
-          told.add(service + " " + result.id() + " " + result.status() + " " + result.output());
+        public void onResult(String service, Check result, boolean urgent) {
+          if (urgent) {
+            told.add(service + " " + result.id() + " " + result.status() + " " + result.output());
+          }
         }
 
         @Override
@@ -33,10 +36,15 @@ class HealthChecksTest {
         }
       };
 
-  private final long seed = new Random().nextLong();
+  private final long seed = Long.getLong("paceline.seed", new Random().nextLong());
   private final VirtualTimer timer = new VirtualTimer();
   private final HealthChecks checks =
-      new HealthChecks(listener, timer, new Random(seed), address -> true);
+      new HealthChecks(
+          listener,
+          new AliasChecks("a", new WatchedCatalog(), () -> RegistryState.EMPTY, timer),
+          timer,
+          new Random(seed),
+          address -> true);
 
   /** What the callback answers next. */
   private CheckResult answer = CheckResult.PASSING;
@@ -118,7 +126,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void results_that_change_nothing_are_not_told() {
+  void a_new_output_alone_is_not_urgent() {
     run("web", callback);
     timer.pass(INTERVAL);
     answer = CheckResult.passing("another output");
@@ -184,7 +192,36 @@ class HealthChecksTest {
     return check.initially(HealthStatus.PASSING);
   }
 
+  @Test
+  void failures_warn_before_they_are_critical() {
+    run("web", passingFirst(callback).failuresBeforeWarning(2).failuresBeforeCritical(4));
+    for (int i = 1; i <= 4; i++) {
+      run(CheckResult.critical("run " + i));
+    }
+    assertThat(told).containsExactly("web c WARNING run 2", "web c CRITICAL run 4");
+  }
+
   // Time-outs.
+
+  @Test
+  void waiting_for_a_worker_does_not_count_as_a_failure() {
+    timer.full = true;
+    run("web", passingFirst(callback));
+    timer.pass(INTERVAL.multipliedBy(3));
+    timer.full = false;
+    timer.pass(Duration.ofSeconds(1));
+    assertThat(runs).isEqualTo(1);
+    assertThat(told).isEmpty();
+  }
+
+  @Test
+  void a_run_may_take_longer_than_the_interval_within_its_timeout() {
+    timer.holds = true;
+    run("web", passingFirst(callback).timeout(INTERVAL.multipliedBy(5)));
+    timer.pass(INTERVAL.multipliedBy(4));
+    assertThat(timer.held).hasSize(1);
+    assertThat(told).isEmpty();
+  }
 
   @Test
   void a_run_that_takes_too_long_is_critical_and_its_late_result_is_not_believed() {
@@ -228,7 +265,8 @@ class HealthChecksTest {
     }
     assertThat(told).containsExactly("web ttl PASSING fine");
     timer.pass(Duration.ofNanos(1));
-    assertThat(told).endsWith("web ttl CRITICAL no report within 10 s");
+    assertThat(told)
+        .endsWith("web ttl CRITICAL TTL expired (last output before timeout follows): fine");
     report(CheckResult.warning("slow"));
     assertThat(told).endsWith("web ttl WARNING slow");
   }
@@ -261,6 +299,15 @@ class HealthChecksTest {
   }
 
   // The end.
+
+  @Test
+  void a_changing_output_does_not_postpone_the_deregistration() {
+    run("web", callback.deregisterAfter(INTERVAL.multipliedBy(3)));
+    for (int i = 0; i < 4; i++) {
+      run(CheckResult.critical("run " + i));
+    }
+    assertThat(told).contains("web c for too long");
+  }
 
   @Test
   void a_service_that_is_critical_for_too_long_is_to_go() {
@@ -307,12 +354,12 @@ class HealthChecksTest {
         .isThrownBy(() -> service("web", callback, callback))
         .withMessageContaining("\"c\"");
     List<HealthCheck> many = new ArrayList<>();
-    for (int i = 0; i < 13; i++) {
+    for (int i = 0; i < 25; i++) {
       many.add(callback.id("c" + i));
     }
     assertThatIllegalArgumentException()
         .isThrownBy(() -> service("web", many.toArray(HealthCheck[]::new)))
-        .withMessageContaining("13 checks, at most 12");
+        .withMessageContaining("25 checks, at most 24");
   }
 
   @Test

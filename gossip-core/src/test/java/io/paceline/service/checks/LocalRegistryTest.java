@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.service.Check;
 import io.paceline.service.HealthStatus;
+import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.WatchedCatalog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +31,13 @@ class LocalRegistryTest {
     Map<String, RegisteredService> disk = Map.of();
     boolean full;
     int writes;
+    final WatchedCatalog catalog = new WatchedCatalog();
+    CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+
+    @Override
+    public ServiceCatalog catalog() {
+      return catalog;
+    }
 
     @Override
     public CompletableFuture<Void> requireRoom(
@@ -48,7 +57,7 @@ class LocalRegistryTest {
       }
       writes++;
       disk = services;
-      return CompletableFuture.completedFuture(null);
+      return written;
     }
 
     @Override
@@ -167,7 +176,58 @@ class LocalRegistryTest {
     assertThat(timer.waiting()).isZero();
   }
 
+  // Outputs.
+
+  private static String output(ServiceInstance instance) {
+    return instance.checks().get(0).output();
+  }
+
+  @Test
+  void a_new_output_is_shown_here_at_once_and_published_and_stored_every_five_minutes() {
+    register("web", ttl("a"));
+    report("web", "a", CheckResult.passing("0"));
+    timer.pass(INTERVAL);
+    int writes = owner.writes;
+    List<String> published = new ArrayList<>();
+    for (int i = 1; i <= 70; i++) {
+      report("web", "a", CheckResult.passing("" + i));
+      assertThat(output(registry.registrations().get(0))).isEqualTo("" + i);
+      timer.pass(INTERVAL);
+      published.add(output(shown("web")));
+    }
+    assertThat(published.stream().distinct()).containsExactly("0", "30", "60");
+    assertThat(owner.writes).isEqualTo(writes + 2);
+    registry.close();
+    assertThat(owner.disk.values()).extracting(s -> output(s.instance())).containsExactly("70");
+  }
+
+  @Test
+  void a_repeated_registration_neither_publishes_an_output_nor_writes_and_restarts_the_ttl() {
+    register("web", ttl("a"));
+    report("web", "a", CheckResult.passing("first"));
+    report("web", "a", CheckResult.passing("second"));
+    timer.pass(TTL.minusSeconds(1));
+    int writes = owner.writes;
+    register("web", ttl("a"));
+    timer.pass(TTL.minusSeconds(1));
+    assertThat(output(shown("web"))).isEqualTo("first");
+    assertThat(owner.writes).isEqualTo(writes);
+  }
+
   // All or nothing.
+
+  @Test
+  void changes_that_a_close_interrupts_fail_and_are_not_on_the_disk() {
+    owner.written = new CompletableFuture<>();
+    CompletableFuture<Void> storing = registry.register(ServiceInstance.builder("web").build());
+    timer.pass(Duration.ZERO);
+    CompletableFuture<Void> queued = registry.register(ServiceInstance.builder("db").build());
+    owner.written = CompletableFuture.completedFuture(null);
+    registry.close();
+    assertThatThrownBy(storing::join).hasMessageContaining("closed");
+    assertThatThrownBy(queued::join).hasMessageContaining("closed");
+    assertThat(owner.disk).isEmpty();
+  }
 
   @Test
   void a_change_that_fails_half_way_changes_nothing() {
@@ -292,7 +352,7 @@ class LocalRegistryTest {
     }
     assertThatThrownBy(
             () -> changeNode(draft -> draft.putCheck(RegisteredService.NODE, ttl("one more"))))
-        .hasMessageContaining("the node has 5 checks, at most 4 are allowed");
+        .hasMessageContaining("the node has 25 checks, at most 24 are allowed");
     HealthCheck large = HealthCheck.http("http://a/", Map.of("X", "x".repeat(9_000)));
     assertThatThrownBy(() -> register("web", large)).hasMessageContaining("at most 8192");
   }

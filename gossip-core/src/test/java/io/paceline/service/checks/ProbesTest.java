@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.paceline.service.Bytes;
 import io.paceline.service.HealthStatus;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -22,7 +24,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** TCP and HTTP probes against real sockets. */
+/** TCP, UDP and HTTP probes against real sockets. */
 class ProbesTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final Duration LONG = Duration.ofSeconds(20);
@@ -41,7 +43,7 @@ class ProbesTest {
   // TCP.
 
   @Test
-  void a_tcp_check_passes_if_somebody_listens() throws Exception {
+  void a_tcp_check_passes_if_the_port_is_open() throws Exception {
     int port = silentServer().getLocalPort();
     CheckResult result = look(HealthCheck.tcp("127.0.0.1", port), LONG);
     assertThat(result.status()).isEqualTo(HealthStatus.PASSING);
@@ -49,7 +51,7 @@ class ProbesTest {
   }
 
   @Test
-  void a_tcp_check_is_critical_if_nobody_listens() throws Exception {
+  void a_tcp_check_is_critical_if_the_port_is_closed() throws Exception {
     int port = closedPort();
     assertThatThrownBy(() -> look(HealthCheck.tcp("127.0.0.1", port), LONG))
         .isInstanceOf(IOException.class)
@@ -68,6 +70,8 @@ class ProbesTest {
     for (HealthCheck check :
         List.of(
             HealthCheck.tcp("localhost", port),
+            HealthCheck.udp("localhost", port),
+            HealthCheck.h2ping("localhost", port),
             HealthCheck.grpc("localhost", port, ""),
             HealthCheck.http("http://localhost:" + port + "/healthz"))) {
       assertThatThrownBy(() -> look(check, LONG, address -> false))
@@ -79,7 +83,80 @@ class ProbesTest {
         .isEqualTo(HealthStatus.PASSING);
   }
 
+  // UDP.
+
+  @Test
+  void a_udp_check_passes_on_silence_and_fails_on_a_closed_port() throws Exception {
+    HealthCheck check;
+    try (DatagramSocket silent = new DatagramSocket(0, LOOPBACK)) {
+      check = HealthCheck.udp("127.0.0.1", silent.getLocalPort());
+      assertThat(look(check, SHORT).status()).isEqualTo(HealthStatus.PASSING);
+    }
+    assertThat(look(check, LONG).status()).isEqualTo(HealthStatus.CRITICAL);
+  }
+
   // HTTP.
+
+  @Test
+  void only_307_and_308_keep_method_and_body_and_headers_stay_at_their_host() throws Exception {
+    int last = server(200, Map.of());
+    int second = server(302, Map.of("Location", "http://localhost:" + last + "/c"));
+    int first = server(307, Map.of("Location", url(second, "/b")));
+    HealthCheck check =
+        HealthCheck.http(url(first, "/a"), Map.of("X-Token", "t"))
+            .request("PATCH", "{ä}")
+            .followRedirects(true);
+    assertThat(look(check, LONG).status()).isEqualTo(HealthStatus.PASSING);
+    assertThat(requests).containsExactly("PATCH /a t{ä}", "PATCH /b t{ä}", "GET /c");
+  }
+
+  @Test
+  void a_redirect_leads_only_to_addresses_that_checks_may_reach() throws Exception {
+    int port = server(302, Map.of("Location", "http://127.0.0.2/internal"));
+    HealthCheck check = HealthCheck.http(url(port, "/")).followRedirects(true);
+    assertThatThrownBy(() -> look(check, LONG, LOOPBACK::equals))
+        .hasMessage("127.0.0.2 is not an address that checks may reach");
+  }
+
+  @Test
+  void a_loop_of_redirects_ends() throws Exception {
+    HealthCheck check =
+        HealthCheck.http(url(server(301, Map.of("Location", "again")), "")).followRedirects(true);
+    assertThat(look(check, LONG).output()).endsWith("more than 10 redirects");
+    assertThat(requests).hasSize(11).startsWith("GET /", "GET /again");
+  }
+
+  @Test
+  void interim_responses_are_skipped_up_to_a_limit() throws Exception {
+    String hints = "HTTP/1.1 103 Early Hints\r\n\r\n";
+    int few = server(hints + "HTTP/1.0 200\n\n").getLocalPort();
+    int endless = server(hints.repeat(3_000)).getLocalPort();
+    assertThat(look(HealthCheck.http(url(few, "/")), LONG).output()).endsWith(": 200");
+    assertThatThrownBy(() -> look(HealthCheck.http(url(endless, "/")), LONG))
+        .hasMessageContaining("exceed 65536 bytes");
+  }
+
+  @Test
+  void a_request_has_the_given_host_and_the_credentials_of_its_url() {
+    HttpProbe probe =
+        (HttpProbe)
+            HealthCheck.http("http://a:b@my_app/", Map.of("host", "shop", "Content-Length", "9"))
+                .source();
+    assertThat(Bytes.wrap(probe.request().toBytes()).utf8())
+        .contains("Host: shop\r\n", "Authorization: Basic YTpi\r\n")
+        .doesNotContain("Content-Length");
+    assertThat(probe.request().target()).hasToString("my_app:80");
+  }
+
+  @Test
+  void neither_method_nor_headers_can_add_lines_to_a_request() {
+    assertThatThrownBy(() -> HealthCheck.http("http://a/").request("GET /\r\n", ""))
+        .hasMessageContaining("invalid HTTP method");
+    assertThatThrownBy(() -> HealthCheck.http("http://a/", Map.of("A: b\nC", "d")))
+        .hasMessageContaining("invalid HTTP header name");
+    assertThatThrownBy(() -> HealthCheck.http("http://a/", Map.of("A", "b\nC: d")))
+        .hasMessageContaining("control characters");
+  }
 
   @Test
   void an_http_check_passes_by_2xx_warns_by_429_and_all_else_is_critical() throws Exception {
@@ -96,7 +173,7 @@ class ProbesTest {
   }
 
   @Test
-  void a_redirect_is_not_followed() throws Exception {
+  void a_redirect_is_not_followed_by_default() throws Exception {
     int elsewhere = server(200, Map.of());
     int port = server(302, Map.of("Location", url(elsewhere, "/internal")));
     CheckResult result = look(HealthCheck.http(url(port, "/healthz")), LONG);
@@ -126,15 +203,14 @@ class ProbesTest {
   @Test
   void what_is_no_http_is_critical() throws Exception {
     int port = server("SSH-2.0-OpenSSH_9.6\r\n").getLocalPort();
-    CheckResult result = look(HealthCheck.http(url(port, "/")), LONG);
-    assertThat(result.status()).isEqualTo(HealthStatus.CRITICAL);
-    assertThat(result.output()).endsWith("/: not an answer");
+    assertThatThrownBy(() -> look(HealthCheck.http(url(port, "/")), LONG))
+        .hasMessage("the server sent no HTTP response");
   }
 
   @Test
   void a_run_that_is_aborted_ends_though_its_server_goes_on_saying_nothing() throws Exception {
     ServerSocket server = silentServer();
-    ProbeRun run = new ProbeRun(LONG);
+    ProbeRun run = new ProbeRun(LONG, address -> true);
     CountDownLatch connected = new CountDownLatch(1);
     Thread acceptor =
         new Thread(
@@ -153,7 +229,7 @@ class ProbesTest {
             () -> {
               try {
                 HealthCheck check = HealthCheck.grpc("127.0.0.1", server.getLocalPort(), "");
-                check.probe().orElseThrow().look(run);
+                run.execute((Probe) check.source());
               } catch (Exception e) {
                 requests.add("aborted");
               }
@@ -166,13 +242,13 @@ class ProbesTest {
     acceptor.join(20_000);
   }
 
-  private static CheckResult look(HealthCheck check, Duration timeout) throws Exception {
+  static CheckResult look(HealthCheck check, Duration timeout) throws Exception {
     return look(check, timeout, address -> true);
   }
 
   private static CheckResult look(
       HealthCheck check, Duration timeout, Predicate<InetAddress> reachable) throws Exception {
-    return check.probe().orElseThrow().look(new ProbeRun(timeout, reachable));
+    return new ProbeRun(timeout, reachable).execute((Probe) check.source());
   }
 
   private static String url(int port, String path) {
@@ -190,7 +266,8 @@ class ProbesTest {
               exchange.getRequestMethod()
                   + " "
                   + exchange.getRequestURI()
-                  + (token == null ? "" : " " + token));
+                  + (token == null ? "" : " " + token)
+                  + Bytes.wrap(exchange.getRequestBody().readAllBytes()).utf8());
           headers.forEach((key, value) -> exchange.getResponseHeaders().add(key, value));
           exchange.sendResponseHeaders(code, -1);
           exchange.close();
@@ -200,7 +277,7 @@ class ProbesTest {
     return server.getAddress().getPort();
   }
 
-  /** Its backlog accepts connections; nobody reads from them. */
+  /** Its backlog accepts connections; they are never read. */
   private ServerSocket silentServer() throws IOException {
     ServerSocket server = new ServerSocket(0, 10, LOOPBACK);
     toClose.add(server);

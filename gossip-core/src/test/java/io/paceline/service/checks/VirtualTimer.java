@@ -33,6 +33,9 @@ final class VirtualTimer implements CheckTimer {
   /** Whether what blocks waits in {@link #held} instead of running. */
   boolean holds;
 
+  /** Whether all workers are busy. */
+  boolean full;
+
   final List<Runnable> held = new ArrayList<>();
 
   void pass(Duration time) {
@@ -78,13 +81,16 @@ final class VirtualTimer implements CheckTimer {
   }
 
   @Override
-  public Pending block(Runnable task) {
+  public boolean block(Runnable task) {
+    if (full) {
+      return false;
+    }
     if (holds) {
       held.add(task);
-      return () -> held.remove(task);
+    } else {
+      task.run();
     }
-    task.run();
-    return () -> {};
+    return true;
   }
 
   @Override

@@ -144,7 +144,7 @@ final class DefinedServices implements AutoCloseable {
   private boolean done(String what, String id, CompletableFuture<?> change) {
     try {
       change.orTimeout(REGISTER_SECONDS_MAX, TimeUnit.SECONDS).join();
-      log.info("{} {}, as the service files say", what, id);
+      log.debug("{} {}, as the service files say", what, id);
       return true;
     } catch (RuntimeException e) {
       failed = true;

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
+import io.paceline.service.Check;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import io.paceline.sidecar.http.HttpCall;
@@ -8,12 +9,16 @@ import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * {@code /v1/agent/health/service/}: how services of this agent are, said by the status code too,
- * for load balancers that read nothing else: 200 passing, 429 warning, 503 critical, 404 unknown.
+ * for load balancers that read nothing else: 200 passing, 429 warning, 503 critical or maintenance,
+ * 404 unknown.
  */
 final class AgentHealthApi {
   private static final String NO_DEFINITION =
@@ -21,6 +26,35 @@ final class AgentHealthApi {
       {"Interval":"0s","Timeout":"0s","DeregisterCriticalServiceAfter":"0s","HTTP":"",\
       "Header":null,"Method":"","Body":"","TLSServerName":"","TLSSkipVerify":false,"TCP":"",\
       "TCPUseTLS":false,"UDP":"","GRPC":"","OSService":"","GRPCUseTLS":false}""";
+
+  /** Consul's {@code AggregatedStatus}, the best first. */
+  private enum Status {
+    PASSING(200),
+    WARNING(429),
+    CRITICAL(503),
+    MAINTENANCE(503);
+
+    final int code;
+
+    Status(int code) {
+      this.code = code;
+    }
+
+    static Status of(ServiceInstance instance) {
+      if (instance.checks().stream().anyMatch(Check::isMaintenance)) {
+        return MAINTENANCE;
+      }
+      return switch (instance.health()) {
+        case PASSING -> PASSING;
+        case WARNING -> WARNING;
+        case CRITICAL -> CRITICAL;
+      };
+    }
+
+    String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
   private final LocalAgent agent;
 
@@ -35,11 +69,13 @@ final class AgentHealthApi {
   }
 
   HttpReply byId(HttpCall call) {
+    String id = named(call, "serviceID");
     List<ServiceInstance> found =
-        agent.registrations().stream().filter(s -> s.id().equals(named(call, "id"))).toList();
+        agent.registrations().stream().filter(s -> s.id().equals(id)).toList();
     return reply(
         call,
         found,
+        "ServiceId " + id + " not found",
         out -> {
           if (found.isEmpty()) {
             unknown(out);
@@ -50,13 +86,13 @@ final class AgentHealthApi {
   }
 
   HttpReply byName(HttpCall call) {
+    String name = named(call, "service Name");
     List<ServiceInstance> found =
-        agent.registrations().stream()
-            .filter(s -> s.service().equalsIgnoreCase(named(call, "name")))
-            .toList();
+        agent.registrations().stream().filter(s -> s.service().equalsIgnoreCase(name)).toList();
     return reply(
         call,
         found,
+        "ServiceName " + name + " Not Found",
         out -> {
           out.beginArray();
           for (ServiceInstance instance : found) {
@@ -68,31 +104,21 @@ final class AgentHealthApi {
 
   private static String named(HttpCall call, String what) {
     if (call.rest().isEmpty()) {
-      throw new HttpProblem(400, "Missing service " + what);
+      throw new HttpProblem(400, "Missing " + what);
     }
     return call.rest();
   }
 
-  private static HttpReply reply(HttpCall call, List<ServiceInstance> found, Json.Body body) {
-    HealthStatus worst = HealthStatus.PASSING;
-    for (ServiceInstance instance : found) {
-      worst = worst.worse(instance.health());
-    }
-    HealthStatus shown = found.isEmpty() ? HealthStatus.CRITICAL : worst;
-    int status = found.isEmpty() ? 404 : code(worst);
+  private static HttpReply reply(
+      HttpCall call, List<ServiceInstance> found, String notFound, Json.Body body) {
+    Optional<Status> worst = found.stream().map(Status::of).max(Comparator.naturalOrder());
+    int code = worst.map(status -> status.code).orElse(404);
+    String reason = worst.map(Status::text).orElse(notFound);
     HttpReply reply =
         call.parameter("format").orElse("").equals("text")
-            ? HttpReply.text(status, shown.text()).withHeader("Content-Type", "text/plain")
-            : HttpReply.json(Json.bytes(call.has("pretty"), body)).withStatus(status);
-    return reply.withHeader("X-Consul-Reason", shown.text());
-  }
-
-  private static int code(HealthStatus status) {
-    return switch (status) {
-      case PASSING -> 200;
-      case WARNING -> 429;
-      case CRITICAL -> 503;
-    };
+            ? HttpReply.text(code, reason).withHeader("Content-Type", "text/plain")
+            : HttpReply.json(Json.bytes(call.has("pretty"), body)).withStatus(code);
+    return reply.withHeader("X-Consul-Reason", reason.replaceAll("[^ -~]", "?"));
   }
 
   private static void unknown(JsonWriter out) throws IOException {
@@ -105,7 +131,7 @@ final class AgentHealthApi {
 
   private void service(JsonWriter out, ServiceInstance instance) throws IOException {
     out.beginObject();
-    out.name("AggregatedStatus").value(instance.health().text());
+    out.name("AggregatedStatus").value(Status.of(instance).text());
     out.name("Service");
     ConsulJson.agentService(out, instance, agent.datacenter());
     out.name("Checks");

@@ -80,7 +80,7 @@ final class CatalogRegistration {
       case "id" -> {} // a node has a name, and no other identity
       case "locality" -> {} // only the mesh reads it
       case "writerequest", "token" -> {} // there are no ACLs
-      case "namespace", "partition", "peername" -> RegistrationJson.requireEmpty(field, value);
+      case "namespace", "partition", "peername" -> UnsupportedField.TENANCY.reject(field, value);
       default -> throw JsonInput.unknownField(field);
     }
   }
@@ -98,7 +98,7 @@ final class CatalogRegistration {
             service.add(key, value);
           }
         }
-        case "peername" -> RegistrationJson.requireEmpty(key, value);
+        case "peername" -> UnsupportedField.TENANCY.reject(key, value);
         case "check", "checks" -> throw JsonInput.unknownField(key);
         case "", "createindex", "modifyindex", "contenthash", "datacenter" -> {} // read-only
         default -> service.add(key, value);
@@ -131,7 +131,7 @@ final class CatalogRegistration {
         case "output" -> output = JsonInput.string(key, value);
         case "serviceid" -> serviceId = JsonInput.string(key, value);
         case "status" -> status = JsonInput.string(key, value);
-        case "namespace", "partition", "peername" -> RegistrationJson.requireEmpty(key, value);
+        case "namespace", "partition", "peername" -> UnsupportedField.TENANCY.reject(key, value);
         case "", "node", "servicename", "servicetags", "createindex", "modifyindex" -> {} // derived
         // As in Consul, no agent runs a check that is registered in the catalog.
         case "definition", "type", "interval", "timeout", "exposedport" -> {}

@@ -2,50 +2,43 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.netty.util.NetUtil;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.checks.HealthCheck;
 import io.paceline.service.checks.RegisteredCheck;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpProblem;
-import java.net.InetAddress;
-import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads Consul's description of a check. What would be run differently from what it says is
- * refused. A check that is a script is refused for good: whoever reaches the API must not run
- * programs.
+ * Reads Consul's definition of a check. Script and Docker checks are rejected on purpose: access to
+ * the API must not allow a client to run programs.
  */
 final class CheckJson {
-  private static final String INVALID = "Invalid check: ";
+  private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofSeconds(10); // Consul's
   private static final Duration REAP_MIN = Duration.ofMinutes(1); // so is this
 
-  private final CheckTargets targets;
+  private final ProbeJson probe;
   private String id = "";
   private String name = "";
   private String notes = "";
   private String serviceId = "";
-  private String http = "";
-  private String tcp = "";
-  private String grpc = "";
+  private String aliasNode = "";
+  private String aliasService = "";
   private Duration ttl = Duration.ZERO;
   private Duration interval = Duration.ZERO;
   private Duration timeout = Duration.ZERO;
   private Duration reapAfter = Duration.ZERO;
-  private HealthStatus status = HealthStatus.CRITICAL;
-  private Map<String, String> headers = Map.of();
+  private String status = "";
   private int successes;
   private int failures;
+  private int failuresBeforeWarning;
 
   private CheckJson(JsonObject json, CheckTargets targets) {
-    this.targets = targets;
+    this.probe = new ProbeJson(targets);
     for (Map.Entry<String, JsonElement> field : json.entrySet()) {
       if (!field.getValue().isJsonNull()) {
         set(field.getKey(), field.getValue());
@@ -75,32 +68,29 @@ final class CheckJson {
   }
 
   private void set(String field, JsonElement value) {
-    switch (field.toLowerCase(Locale.ROOT).replace("_", "")) {
+    String key = field.toLowerCase(Locale.ROOT).replace("_", "");
+    switch (key) {
       case "id", "checkid" -> id = JsonInput.string(field, value);
       case "name" -> name = JsonInput.string(field, value);
       case "notes" -> notes = JsonInput.string(field, value);
       case "serviceid" -> serviceId = JsonInput.string(field, value);
-      case "status" -> status = status(JsonInput.string(field, value));
-      case "http" -> http = JsonInput.string(field, value);
-      case "tcp" -> tcp = JsonInput.string(field, value);
-      case "grpc" -> grpc = JsonInput.string(field, value);
-      case "header" -> headers = headers(field, value);
+      case "status" -> status = JsonInput.string(field, value);
+      case "aliasnode" -> aliasNode = JsonInput.string(field, value);
+      case "aliasservice" -> aliasService = JsonInput.string(field, value);
       case "ttl" -> ttl = JsonInput.duration(field, value);
       case "interval" -> interval = JsonInput.duration(field, value);
       case "timeout" -> timeout = JsonInput.duration(field, value);
       case "deregistercriticalserviceafter" -> reapAfter = JsonInput.duration(field, value);
       case "successbeforepassing" -> successes = JsonInput.integer(field, value);
       case "failuresbeforecritical" -> failures = JsonInput.integer(field, value);
-      case "method" -> requireGet(JsonInput.string(field, value));
-      case "args", "scriptargs", "script", "dockercontainerid", "shell" -> refuseScript(value);
-      case "outputmaxsize", "failuresbeforewarning" -> {} // 512 bytes; warnings come of 429 only
-      case "body", "tlsservername", "tlsskipverify", "grpcusetls", "tcpusetls", "h2ping", "udp" ->
-          RegistrationJson.requireEmpty(field, value);
-      case "h2pingusetls", "osservice", "aliasnode", "aliasservice", "exposedport", "namespace" ->
-          RegistrationJson.requireEmpty(field, value);
-      case "partition", "token", "proxyhttp", "proxygrpc", "disableredirects" ->
-          RegistrationJson.requireEmpty(field, value);
-      default -> throw JsonInput.unknownField(field);
+      case "failuresbeforewarning" -> failuresBeforeWarning = JsonInput.integer(field, value);
+      case "args", "scriptargs", "script", "dockercontainerid" ->
+          UnsupportedField.SCRIPT.reject(field, value);
+      case "osservice" -> UnsupportedField.OS_SERVICE.reject(field, value);
+      case "exposedport", "proxyhttp", "proxygrpc" -> UnsupportedField.MESH.reject(field, value);
+      case "namespace", "partition" -> UnsupportedField.TENANCY.reject(field, value);
+      case "token", "shell", "outputmaxsize" -> {} // no ACLs, no scripts, always 512 bytes
+      default -> probe.set(key, field, value);
     }
   }
 
@@ -113,122 +103,72 @@ final class CheckJson {
     throw new HttpProblem(400, "Invalid check status: '" + text + "'");
   }
 
-  private static void requireGet(String method) {
-    if (!method.isEmpty() && !method.equalsIgnoreCase("GET")) {
-      throw new HttpProblem(501, "HTTP checks of this agent are made with GET only");
-    }
-  }
-
-  private static void refuseScript(JsonElement value) {
-    boolean empty = value.isJsonArray() && value.getAsJsonArray().isEmpty();
-    if (!empty && !(value.isJsonPrimitive() && value.getAsString().isEmpty())) {
-      throw new HttpProblem(400, INVALID + "this agent runs no scripts");
-    }
-  }
-
-  private static Map<String, String> headers(String field, JsonElement value) {
-    Map<String, String> headers = new LinkedHashMap<>();
-    for (Map.Entry<String, JsonElement> header : JsonInput.object(field, value).entrySet()) {
-      StringBuilder values = new StringBuilder();
-      for (JsonElement text : JsonInput.array(field, header.getValue())) {
-        values.append(values.isEmpty() ? "" : ", ").append(JsonInput.string(field, text));
-      }
-      headers.put(printable(header.getKey()), printable(values.toString()));
-    }
-    return headers;
-  }
-
-  /** A line break in a header would begin another one. */
-  private static String printable(String header) {
-    if (header.chars().anyMatch(Character::isISOControl)) {
-      throw new HttpProblem(400, INVALID + "a header must not contain control characters");
-    }
-    return header;
-  }
-
   /** What the check says of itself, as Consul shows it: a TTL has no interval. */
   static Duration interval(HealthCheck check) {
-    return check.isTtl() ? Duration.ZERO : check.interval();
+    return isPassive(check) ? Duration.ZERO : check.interval();
   }
 
   /** Likewise; zero for the default. */
   static Duration timeout(HealthCheck check) {
-    return check.isTtl() || check.timeout().equals(TIMEOUT) ? Duration.ZERO : check.timeout();
+    return isPassive(check) || check.timeout().equals(TIMEOUT) ? Duration.ZERO : check.timeout();
+  }
+
+  private static boolean isPassive(HealthCheck check) {
+    return check.isTtl() || check.type().equals("alias");
   }
 
   private HealthCheck read(String checkId, String checkName) {
-    requireSensible();
-    HealthCheck check = healthCheck().id(checkId).name(checkName).notes(notes).initially(status);
+    HealthCheck check =
+        healthCheck()
+            .id(checkId)
+            .name(checkName)
+            .notes(notes)
+            .initially(status.isEmpty() ? HealthStatus.CRITICAL : status(status));
     if (!reapAfter.isZero()) {
-      check = check.deregisterAfter(reapAfter.compareTo(REAP_MIN) < 0 ? REAP_MIN : reapAfter);
+      check = check.deregisterAfter(atLeast(REAP_MIN, reapAfter));
     }
-    return check.successesBeforePassing(successes + 1).failuresBeforeCritical(failures + 1);
+    if (failuresBeforeWarning > 0) {
+      check = check.failuresBeforeWarning(failuresBeforeWarning);
+    }
+    return check
+        .successesBeforePassing(Math.max(1, successes))
+        .failuresBeforeCritical(Math.max(1, failures));
   }
 
-  /** In Consul's words. */
-  private void requireSensible() {
-    boolean probe = !http.isEmpty() || !tcp.isEmpty() || !grpc.isEmpty();
-    if (!interval.isZero() && !ttl.isZero()) {
-      throw new HttpProblem(400, INVALID + "Interval and TTL cannot both be specified");
-    }
-    if (probe && interval.isZero()) {
-      throw new HttpProblem(
-          400,
-          INVALID + "Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks");
-    }
-    if (!probe && ttl.isZero()) {
-      throw new HttpProblem(400, INVALID + "TTL must be > 0 for TTL checks");
-    }
-  }
-
+  /** The messages are Consul's. */
   private HealthCheck healthCheck() {
-    if (!http.isEmpty()) {
-      return probe(httpCheck());
-    } else if (!tcp.isEmpty()) {
-      URI target = target("tcp", tcp);
-      return probe(HealthCheck.tcp(target.getHost(), target.getPort()));
-    } else if (!grpc.isEmpty()) {
-      URI target = target("grpc", grpc);
-      String path = Optional.ofNullable(target.getPath()).orElse("");
-      String service = path.startsWith("/") ? path.substring(1) : path;
-      return probe(HealthCheck.grpc(target.getHost(), target.getPort(), service));
+    require(interval.isZero() || ttl.isZero(), "Interval and TTL cannot both be specified");
+    require(
+        failuresBeforeWarning <= failures,
+        "FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
+    boolean alias = !aliasNode.isEmpty() || !aliasService.isEmpty();
+    Optional<HealthCheck> probing = probe.check();
+    if (probing.isPresent()) {
+      require(
+          interval.compareTo(Duration.ZERO) > 0,
+          "Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks");
+      require(!alias, "Interval cannot be set for Alias checks");
+      return probing
+          .get()
+          .interval(atLeast(INTERVAL_MIN, interval))
+          .timeout(timeout.isZero() ? TIMEOUT : timeout);
     }
+    if (alias) {
+      require(ttl.isZero(), "TTL must be not be set for Alias checks");
+      return HealthCheck.alias(aliasNode, aliasService);
+    }
+    require(ttl.compareTo(Duration.ZERO) > 0, "TTL must be > 0 for TTL checks");
     return HealthCheck.ttl(ttl);
   }
 
-  private HealthCheck httpCheck() {
-    HealthCheck check = HealthCheck.http(http, headers);
-    requireAllowed(URI.create(http).getHost());
-    return check;
+  /** Consul raises a time that is too short; it does not reject the check. */
+  private static Duration atLeast(Duration min, Duration time) {
+    return time.compareTo(min) < 0 ? min : time;
   }
 
-  private HealthCheck probe(HealthCheck check) {
-    return check.interval(interval).timeout(timeout.isZero() ? TIMEOUT : timeout);
-  }
-
-  private URI target(String scheme, String text) {
-    try {
-      URI target = URI.create(scheme + "://" + text);
-      if (target.getHost() != null && target.getPort() > 0) {
-        requireAllowed(target.getHost());
-        return target;
-      }
-    } catch (IllegalArgumentException e) {
-      // said below
-    }
-    throw new HttpProblem(400, INVALID + "\"" + text + "\" is not HOST:PORT");
-  }
-
-  /** Of a name it can only be said when the check runs, and it is said then each time. */
-  private void requireAllowed(String host) {
-    byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
-    try {
-      if (literal != null && !targets.admits(InetAddress.getByAddress(literal))) {
-        throw new HttpProblem(
-            403, "checks of this agent may reach " + targets + " only, not " + host);
-      }
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException(e); // the length of a literal is right
+  private static void require(boolean condition, String rule) {
+    if (!condition) {
+      throw new HttpProblem(400, "Invalid check: " + rule);
     }
   }
 }

@@ -95,18 +95,20 @@ final class ChecksApi {
 
   /** The same with status and output in the body. */
   CompletionStage<HttpReply> update(HttpCall call) {
-    HealthStatus status = HealthStatus.PASSING;
+    String status = "";
     String output = "";
     JsonObject json = JsonInput.object(call.body());
     for (Map.Entry<String, JsonElement> field : json.entrySet()) {
+      if (field.getValue().isJsonNull()) {
+        continue;
+      }
       switch (field.getKey().toLowerCase(Locale.ROOT)) {
-        case "status" ->
-            status = CheckJson.status(JsonInput.string(field.getKey(), field.getValue()));
+        case "status" -> status = JsonInput.string(field.getKey(), field.getValue());
         case "output" -> output = JsonInput.string(field.getKey(), field.getValue());
         default -> throw JsonInput.unknownField(field.getKey());
       }
     }
-    return report(call.rest(), new CheckResult(status, output));
+    return report(call.rest(), new CheckResult(CheckJson.status(status), output));
   }
 
   private CompletionStage<HttpReply> report(String checkId, CheckResult result) {

@@ -39,7 +39,7 @@ final class ConsulFilters {
           .map("Meta", ServiceInstance::meta)
           .number("Port", ServiceInstance::port)
           .part("Weights", ServiceInstance::weights, WEIGHTS)
-          .flag("EnableTagOverride", service -> false)
+          .flag("EnableTagOverride", ServiceInstance::enableTagOverride)
           .build();
 
   static final FilterSchema<ShownCheck> CHECK =
@@ -76,7 +76,7 @@ final class ConsulFilters {
           .map("ServiceMeta", entry -> entry.instance().meta())
           .number("ServicePort", entry -> entry.instance().port())
           .part("ServiceWeights", entry -> entry.instance().weights(), WEIGHTS)
-          .flag("ServiceEnableTagOverride", entry -> false)
+          .flag("ServiceEnableTagOverride", entry -> entry.instance().enableTagOverride())
           .build();
 
   static final FilterSchema<Member> MEMBER =

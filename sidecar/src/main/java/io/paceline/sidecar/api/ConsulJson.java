@@ -105,9 +105,9 @@ final class ConsulJson {
     Json.strings(out, "Meta", instance.meta());
     out.name("Port").value(instance.port());
     out.name("Address").value(instance.address());
-    taggedAddresses(out, instance);
+    TaggedAddressJson.write(out, "TaggedAddresses", instance);
     weights(out, "Weights", instance.weights());
-    out.name("EnableTagOverride").value(false);
+    out.name("EnableTagOverride").value(instance.enableTagOverride());
     extras(out, "", instance);
     if (!hash.isEmpty()) {
       out.name("ContentHash").value(hash);
@@ -123,13 +123,13 @@ final class ConsulJson {
     out.name("Service").value(instance.service());
     Json.strings(out, "Tags", instance.tags());
     out.name("Address").value(instance.address());
-    taggedAddresses(out, instance);
+    TaggedAddressJson.write(out, "TaggedAddresses", instance);
     Json.stringsOrNull(out, "Meta", instance.meta());
     if (instance.port() != 0) { // as Consul, here and only here
       out.name("Port").value(instance.port());
     }
     weights(out, "Weights", instance.weights());
-    out.name("EnableTagOverride").value(false);
+    out.name("EnableTagOverride").value(instance.enableTagOverride());
     proxy(out, "");
     out.name("PeerName").value("");
     extras(out, "", instance);
@@ -148,12 +148,13 @@ final class ConsulJson {
     out.name("ServiceName").value(instance.service());
     Json.strings(out, "ServiceTags", instance.tags());
     out.name("ServiceAddress").value(instance.address());
+    TaggedAddressJson.write(out, "ServiceTaggedAddresses", instance);
     weights(out, "ServiceWeights", instance.weights());
     Json.strings(out, "ServiceMeta", instance.meta());
     out.name("ServicePort").value(instance.port());
     out.name("ServicePorts").nullValue();
     out.name("ServiceSocketPath").value("");
-    out.name("ServiceEnableTagOverride").value(false);
+    out.name("ServiceEnableTagOverride").value(instance.enableTagOverride());
     proxy(out, "Service");
     out.name("ServiceLocality").nullValue();
     extras(out, "Service", instance);
@@ -212,21 +213,6 @@ final class ConsulJson {
     out.name(name).beginObject();
     out.name("Passing").value(weights.passing());
     out.name("Warning").value(weights.warning());
-    out.endObject();
-  }
-
-  private static void taggedAddresses(JsonWriter out, ServiceInstance instance) throws IOException {
-    String family = AddressFamily.of(instance.address());
-    if (family.isEmpty()) {
-      return;
-    }
-    out.name("TaggedAddresses").beginObject();
-    for (String scope : List.of("lan_", "wan_")) {
-      out.name(scope + family).beginObject();
-      out.name("Address").value(instance.address());
-      out.name("Port").value(instance.port());
-      out.endObject();
-    }
     out.endObject();
   }
 

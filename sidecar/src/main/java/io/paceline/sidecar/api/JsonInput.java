@@ -16,6 +16,7 @@ import java.io.StringReader;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -136,6 +137,17 @@ final class JsonInput {
     } catch (ArithmeticException | NumberFormatException e) {
       throw bad(field + " must be a duration");
     }
+  }
+
+  /** Whether it is Go's zero value, or an object of such: clients send them for what is not set. */
+  static boolean isZero(JsonElement value) {
+    if (value instanceof JsonObject object) {
+      return object.asMap().values().stream().allMatch(JsonInput::isZero);
+    }
+    if (value instanceof JsonArray array) {
+      return array.isEmpty();
+    }
+    return List.of("null", "false", "0", "\"\"").contains(value.toString());
   }
 
   static HttpProblem unknownField(String field) {

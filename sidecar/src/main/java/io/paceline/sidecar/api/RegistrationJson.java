@@ -1,11 +1,10 @@
 package io.paceline.sidecar.api;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import io.paceline.service.Bytes;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.TaggedAddress;
 import io.paceline.service.Transport;
 import io.paceline.service.TxtAttributes;
 import io.paceline.service.Weights;
@@ -34,6 +33,8 @@ final class RegistrationJson {
   private String id = "";
   private String address = "";
   private int port;
+  private Map<String, TaggedAddress> taggedAddresses = Map.of();
+  private boolean enableTagOverride;
   private List<String> tags = List.of();
   private Map<String, String> meta = Map.of();
   private Weights weights = Weights.DEFAULT;
@@ -83,14 +84,43 @@ final class RegistrationJson {
       case "zone" -> zone = JsonInput.string(field, value);
       case "warmup", "warm_up" -> warmUp = time(field, value);
       case "drain" -> drain = time(field, value);
-      case "enabletagoverride", "enable_tag_override" -> {} // only the owner writes here anyway
+      case "enabletagoverride", "enable_tag_override" ->
+          enableTagOverride = JsonInput.bool(field, value);
+      case "taggedaddresses", "tagged_addresses" ->
+          taggedAddresses = TaggedAddressJson.read(field, value);
       case "check" -> check(field, value);
       case "checks" -> JsonInput.array(field, value).forEach(check -> check(field, check));
-      case "proxy", "connect", "taggedaddresses", "tagged_addresses", "ports" ->
-          requireEmpty(field, value);
-      case "kind", "socketpath", "socket_path", "locality" -> requireEmpty(field, value);
-      case "namespace", "partition", "token" -> requireEmpty(field, value);
+      case "locality" -> JsonInput.object(field, value).asMap().forEach(this::setLocality);
+      case "token" -> {} // for Consul's ACLs
+      case "kind" -> requireTypical(field, value);
+      case "connect" -> requireNoSidecar(field, value);
+      case "proxy" -> UnsupportedField.MESH.reject(field, value);
+      case "socketpath", "socket_path" -> UnsupportedField.UNIX_SOCKET.reject(field, value);
+      case "ports" -> UnsupportedField.PORTS.reject(field, value);
+      case "namespace", "partition" -> UnsupportedField.TENANCY.reject(field, value);
       default -> throw JsonInput.unknownField(field);
+    }
+  }
+
+  /** Paceline knows zones, but no regions. */
+  private void setLocality(String field, JsonElement value) {
+    if (field.equalsIgnoreCase("zone") && zone.isEmpty()) {
+      set(field, value);
+    }
+  }
+
+  private static void requireTypical(String field, JsonElement kind) {
+    if (!JsonInput.string(field, kind).equals("typical")) {
+      UnsupportedField.MESH.reject(field, kind);
+    }
+  }
+
+  /** An empty {@code SidecarService} asks for a proxy with default settings. */
+  private static void requireNoSidecar(String field, JsonElement connect) {
+    UnsupportedField.MESH.reject(field, connect);
+    if (JsonInput.object(field, connect).asMap().values().stream()
+        .anyMatch(JsonElement::isJsonObject)) {
+      throw UnsupportedField.MESH.problem(field);
     }
   }
 
@@ -102,6 +132,8 @@ final class RegistrationJson {
         .id(id.isEmpty() ? name : id)
         .address(address)
         .port(port)
+        .taggedAddresses(taggedAddresses)
+        .enableTagOverride(enableTagOverride)
         .transport(transport)
         .tags(tags)
         .attributes(attributes)
@@ -117,7 +149,7 @@ final class RegistrationJson {
   /** An empty one asks for nothing. */
   private void check(String field, JsonElement value) {
     JsonObject check = JsonInput.object(field, value);
-    if (!check.isEmpty()) {
+    if (!JsonInput.isZero(check)) {
       checks.add(check);
     }
   }
@@ -201,22 +233,5 @@ final class RegistrationJson {
             () ->
                 new HttpProblem(
                     BAD_REQUEST, field + " must be a time such as 30s, not \"" + text + "\""));
-  }
-
-  static void requireEmpty(String field, JsonElement value) {
-    boolean empty =
-        (value instanceof JsonObject object && object.isEmpty())
-            || (value instanceof JsonArray array && array.isEmpty())
-            || (value.isJsonPrimitive() && isNothing(value.getAsJsonPrimitive()));
-    if (!empty) {
-      throw new HttpProblem(
-          NOT_IMPLEMENTED, "this agent does not serve the field \"" + field + "\" yet");
-    }
-  }
-
-  private static boolean isNothing(JsonPrimitive value) {
-    return value.isBoolean()
-        ? !value.getAsBoolean()
-        : List.of("", "0").contains(value.getAsString());
   }
 }

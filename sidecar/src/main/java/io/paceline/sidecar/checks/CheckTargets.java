@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Where checks that come by the HTTP API may connect to. Whoever may register a service could
- * otherwise have this agent knock at any door that it can reach, and read from the status what is
- * behind it.
+ * Where checks that come by the HTTP API may connect to. A client that may register a service could
+ * otherwise scan the networks of this agent, and read the result from the status.
  *
  * @param blocks of addresses; none stand for those of this host, which an application has itself
  *     checked at, not only at loopback
@@ -31,7 +30,9 @@ public record CheckTargets(List<Cidr> blocks) {
   /** Looked up each time: a host's addresses change while it runs. */
   private static boolean isOfThisHost(InetAddress address) {
     try {
-      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+      return address.isLoopbackAddress()
+          || address.isAnyLocalAddress()
+          || NetworkInterface.getByInetAddress(address) != null;
     } catch (SocketException e) {
       return false; // not known to be, then
     }

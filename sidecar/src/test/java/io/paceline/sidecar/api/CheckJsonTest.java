@@ -63,13 +63,15 @@ class CheckJsonTest {
           400 | {'Name':'a','TTL':'1s','Status':'zork'}                   | Invalid check status: 'zork'
           400 | {'Name':'a','TCP':'127.0.0.1','Interval':'1s'}            | is not HOST:PORT
           400 | {'Name':'a','TCP':'/etc/passwd','Interval':'1s'}          | is not HOST:PORT
-          400 | {'Name':'a','Args':['/bin/sh','-c','id'],'Interval':'1s'} | runs no scripts
-          400 | {'Name':'a','Script':'id','Interval':'1s'}                | runs no scripts
-          400 | {'Name':'a','DockerContainerID':'x','Interval':'1s'}      | runs no scripts
-          400 | {'Name':'a','HTTP':'http://127.0.0.1/','Interval':'1s','Header':{'A':['b\\nC: d']}} | control characters
-          501 | {'Name':'a','HTTP':'http://127.0.0.1/','Interval':'1s','Method':'POST'} | GET only
-          501 | {'Name':'a','UDP':'127.0.0.1:1','Interval':'1s'}          | does not serve the field
-          501 | {'Name':'a','TTL':'1s','TLSSkipVerify':true}              | does not serve the field
+          400 | {'Name':'a','AliasService':'b','TTL':'1s'}                | for Alias checks
+          400 | {'Name':'a','TTL':'1s','FailuresBeforeWarning':2}         | can't be higher
+          501 | {'Name':'a','Args':['/bin/sh','-c','id'],'Interval':'1s'} | runs no scripts
+          501 | {'Name':'a','Script':'false','Interval':'1s'}             | runs no scripts
+          501 | {'Name':'a','DockerContainerID':'x','Interval':'1s'}      | no Docker checks
+          501 | {'Name':'a','GRPC':'unix:///run/a.sock','Interval':'1s'}  | not a Unix socket
+          403 | {'Name':'a','UDP':'10.0.0.1:53','Interval':'1s'}          | --check-allow
+          403 | {'Name':'a','H2PING':'10.0.0.1:443','Interval':'1s'}      | may reach
+          403 | {'Name':'a','HTTP':'http://[2001:db8::1]/','Interval':'1s'} | may reach
           403 | {'Name':'a','HTTP':'http://169.254.169.254/latest/','Interval':'1s'} | may reach
           403 | {'Name':'a','TCP':'10.0.0.1:22','Interval':'1s'}          | may reach
           403 | {'Name':'a','GRPC':'[2001:db8::1]:22','Interval':'1s'}    | may reach
@@ -82,6 +84,17 @@ class CheckJsonTest {
               assertThat(problem.reply().status()).isEqualTo(status);
               assertThat(problem.reply().body().utf8()).contains(reason);
             });
+  }
+
+  @Test
+  void thresholds_count_as_in_consul_and_a_short_interval_is_raised() {
+    String json =
+        "{'Name':'a','TCP':':80','Interval':'10ms','Status':'','SuccessBeforePassing':2,"
+            + "'FailuresBeforeCritical':3}";
+    assertThat(read(json).check().definition().orElseThrow())
+        .containsEntry("successes", "2")
+        .containsEntry("failures", "3")
+        .containsEntry("interval", "PT0.1S");
   }
 
   @Test

@@ -77,13 +77,14 @@ class RegistrationJsonTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "{'Name':'web','Check':{'UDP':'127.0.0.1:5','Interval':'5s'}}",
-        "{'Name':'web','Checks':[{'TTL':'5s'},{'AliasService':'db'}]}",
+        "{'Name':'web','SocketPath':'/run/web.sock'}",
+        "{'Name':'web','Connect':{'SidecarService':{}}}",
+        "{'Name':'web','Namespace':'team'}",
         "{'Name':'web','Kind':'connect-proxy'}",
         "{'Name':'web','Connect':{'Native':true}}"
       })
   void what_is_not_served_is_refused_rather_than_ignored(String json) {
-    assertProblem(json, 501, "does not serve the field");
+    assertProblem(json, 501, "is not supported: ");
   }
 
   @ParameterizedTest

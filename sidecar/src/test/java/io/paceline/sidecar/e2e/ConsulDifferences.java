@@ -80,24 +80,8 @@ final class ConsulDifferences {
           difference(".*/status/leader", "$", "the gossip address: there is no RPC port"),
           difference(".*/status/peers", "$[]", "the gossip address: there is no RPC port"),
           difference(
-              "GET /v1/(catalog/node|health/service)/.*",
-              "$[].Service.TaggedAddresses",
-              "every instance was registered at an agent, which derives them"),
-          difference(
-              "GET /v1/catalog/node/n1",
-              "$.Services.webA.TaggedAddresses",
-              "every instance was registered at an agent, which derives them"),
-          difference(
               "GET /v1/(nope)?", "header X-Consul-Default-Acl-Policy", "every answer carries it"),
           difference(".*/agent/service/api-1", "$.ContentHash", "another hash function"),
-          difference(
-              "GET /v1/agent/health/service/name/api",
-              "$[].Service.EnableTagOverride",
-              "only owners write"),
-          difference(
-              "GET /v1/agent/health/service/id/api-1",
-              "$.Service.EnableTagOverride",
-              "only owners write"),
           difference(
               "GET /v1/agent/health/service/name/api",
               "$[].Checks[].CheckID",
@@ -109,10 +93,6 @@ final class ConsulDifferences {
           difference("GET /v1/catalog/node-services/n1", "$.Services[].CreateIndex", NO_RAFT),
           difference("GET /v1/catalog/node-services/n1", "$.Services[].ModifyIndex", NO_RAFT),
           difference(
-              "GET /v1/catalog/node-services/n1",
-              "$.Services[].TaggedAddresses",
-              "every instance was registered at an agent, which derives them"),
-          difference(
               "GET /v1/agent/services[?]filter=Port.*",
               "$",
               "a mistake in a filter has the words of our parser"),
@@ -120,9 +100,6 @@ final class ConsulDifferences {
               "GET /v1/health/service/web[?]filter=(any|Service.Port%20).*",
               "$", "a mistake in a filter has the words of our parser"),
           difference("PUT /v1/agent/join/.*", "$", "one sentence, without the system's words"),
-          difference(".*/agent/services.*", "$.api-1.EnableTagOverride", "only owners write"),
-          difference(".*/agent/service/api-1", "$.EnableTagOverride", "only owners write"),
-          difference(".*/health/service/api", "$[].Service.EnableTagOverride", "only owners write"),
           difference(
               "PUT /v1/agent/service/register",
               "status",

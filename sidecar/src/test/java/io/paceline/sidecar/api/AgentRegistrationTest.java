@@ -1,0 +1,131 @@
+package io.paceline.sidecar.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.paceline.service.HealthStatus;
+import io.paceline.sidecar.http.HttpReply;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Services and checks that are registered by {@code /v1/agent/}, at real nodes. */
+class AgentRegistrationTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final TestAgent agent = new TestAgent("a");
+
+  @AfterEach
+  void close() {
+    agent.close();
+  }
+
+  @Test
+  void a_report_is_visible_when_it_returns() {
+    put(agent, "service/register", "{'Name':'web','Check':{'CheckID':'c','TTL':'1h'}}");
+    for (int i = 0; i < 300; i++) {
+      String status = HealthStatus.values()[i / 2 % 3].text();
+      put(agent, "check/update/c", "{'Status':'" + status + "','Output':'run " + i + "'}");
+      assertThat(check("c")).isEqualTo(status + ": run " + i);
+      assertThat(agent.get("/v1/health/checks/web").body().utf8()).contains(status);
+    }
+  }
+
+  @Test
+  void a_check_that_is_registered_again_keeps_its_result() {
+    put(agent, "check/register", "{'Name':'c','TTL':'1h'}");
+    put(agent, "check/pass/c?note=fine", "");
+    put(agent, "check/register", "{'Name':'c','TTL':'2h','Token':'secret'}");
+    assertThat(check("c")).isEqualTo("passing: fine");
+  }
+
+  @Test
+  void maintenance_is_a_status_of_its_own() {
+    put(agent, "service/register", "{'Name':'web'}");
+    for (String path : List.of("service/maintenance/web", "maintenance")) {
+      put(agent, path + "?enable=true", "");
+      assertThat(health("id/web")).isEqualTo(health("name/web")).isEqualTo("503 maintenance");
+      put(agent, path + "?enable=false", "");
+      assertThat(health("id/web")).isEqualTo("200 passing");
+    }
+    assertThat(health("id/db")).isEqualTo("404 ServiceId db not found");
+  }
+
+  @Test
+  void a_peer_shows_tagged_addresses_and_30_kb_of_tags() {
+    String tag = "x".repeat(30_000);
+    put(
+        agent,
+        "service/register",
+        """
+          {'Name':'web','Kind':'typical','Token':'secret','EnableTagOverride':true,'Tags':['%s'],
+           'Connect':{'Native':false},'Locality':{'Region':'eu','Zone':'eu-1a'},
+           'TaggedAddresses':{'wan':{'address':'198.18.0.1','port':80}}}"""
+            .formatted(tag));
+    try (TestAgent peer = new TestAgent("b")) {
+      peer.join(agent);
+      String shown =
+          await()
+              .atMost(PATIENCE)
+              .until(
+                  () -> peer.get("/v1/catalog/service/web").body().utf8(),
+                  body -> body.contains(tag));
+      assertThat(shown.replace('"', '\''))
+          .contains("'ServiceTaggedAddresses':{'wan':{'Address':'198.18.0.1','Port':80}}")
+          .contains("'ServiceEnableTagOverride':true", "'ServiceZone':'eu-1a'")
+          .doesNotContain("secret");
+    }
+  }
+
+  @Test
+  void an_alias_follows_a_local_service_and_does_not_count_itself() {
+    put(agent, "check/register", "{'Name':'alias','AliasService':'db'}");
+    awaitCheck("alias", "critical: Service db could not be found on node a");
+    put(agent, "service/register", "{'Name':'db'}");
+    awaitCheck("alias", "passing: All checks passing.");
+    put(agent, "check/register", "{'Name':'up','ServiceID':'db','TTL':'1h'}");
+    put(agent, "check/warn/up?note=slow", "");
+    awaitCheck("alias", "warning: Aliased check \"up\" failing: slow");
+  }
+
+  @Test
+  void an_alias_follows_a_peer_and_its_service() {
+    put(agent, "check/register", "{'Name':'node','AliasNode':'b'}");
+    put(agent, "check/register", "{'Name':'db','AliasNode':'b','AliasService':'db'}");
+    try (TestAgent peer = new TestAgent("b")) {
+      put(peer, "service/register", "{'Name':'db','Check':{'Name':'up','TTL':'1h'}}");
+      peer.join(agent);
+      awaitCheck("db", "critical: Aliased check \"up\" failing: ");
+      awaitCheck("node", "passing: All checks passing.");
+      put(peer, "check/pass/service:db", "");
+      awaitCheck("db", "passing: All checks passing.");
+      peer.node.leave().join();
+      awaitCheck("node", "critical: Node b could not be found");
+    }
+  }
+
+  private void awaitCheck(String id, String expected) {
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(check(id)).isEqualTo(expected));
+  }
+
+  private String check(String id) {
+    JsonObject check =
+        JsonParser.parseString(agent.get("/v1/agent/checks").body().utf8())
+            .getAsJsonObject()
+            .getAsJsonObject(id);
+    return check.get("Status").getAsString() + ": " + check.get("Output").getAsString();
+  }
+
+  private String health(String path) {
+    HttpReply reply = agent.get("/v1/agent/health/service/" + path + "?format=text");
+    return reply.status() + " " + reply.body().utf8();
+  }
+
+  private static void put(TestAgent to, String path, String body) {
+    HttpReply reply = to.send("PUT", "/v1/agent/" + path, body).join();
+    assertThat(reply.status()).as(reply.body().utf8()).isEqualTo(200);
+  }
+}
