@@ -7,7 +7,6 @@ import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.TextParseException;
-import org.xbill.DNS.Type;
 
 /**
  * The records of a host with one address.
@@ -21,19 +20,17 @@ import org.xbill.DNS.Type;
 record AddressRecords(Name owner, IpAddress ip, long ttl, boolean offersOther)
     implements NameRecords {
   @Override
-  public List<Record> of(int type) {
-    return type == ip.type() ? List.of(ip.record(owner, ttl)) : List.of();
+  public RecordSet of(int type) {
+    List<Record> address = List.of(ip.record(owner, ttl));
+    if (type == ip.type()) {
+      return RecordSet.of(address);
+    }
+    return offersOther ? RecordSet.of(List.of(), address) : RecordSet.EMPTY;
   }
 
   @Override
   public List<Integer> types() {
     return List.of(ip.type());
-  }
-
-  @Override
-  public List<Record> additional(int type, List<Record> answers) {
-    boolean other = answers.isEmpty() && type != Type.ANY;
-    return other && offersOther ? List.of(ip.record(owner, ttl)) : List.of();
   }
 
   /** The address, or the alias where a host name stands in its place; none for neither. */

@@ -5,7 +5,6 @@ import io.paceline.service.ServiceView;
 import io.paceline.service.Transport;
 import io.paceline.service.selection.SelectionPolicy;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -143,7 +142,7 @@ final class BrowsingZone implements Zone {
     Basis basis = Basis.of(view, offer.validUntilEpochMillis());
     return pointers.isEmpty()
         ? null
-        : new PointerRecords(pointers, weights, answers -> behind(instances, answers), basis);
+        : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), basis);
   }
 
   /** The instances in good enough health, by their names, in the order of the view. */
@@ -166,14 +165,11 @@ final class BrowsingZone implements Zone {
   }
 
   /** SRV and TXT of each instance, then the addresses of the targets (section 12.1). */
-  private static List<Record> behind(List<Instance> instances, List<Record> shown) {
-    Set<Name> names = new HashSet<>();
-    shown.forEach(answer -> names.add(((PTRRecord) answer).getTarget()));
-    List<Instance> chosen = instances.stream().filter(i -> names.contains(i.owner())).toList();
+  private static List<Record> additional(List<Instance> instances) {
     Set<Record> records = new LinkedHashSet<>();
-    chosen.forEach(i -> records.addAll(i.server()));
-    chosen.forEach(i -> records.add(i.text()));
-    chosen.forEach(i -> records.addAll(i.addresses()));
+    instances.forEach(i -> records.addAll(i.server()));
+    instances.forEach(i -> records.add(i.text()));
+    instances.forEach(i -> records.addAll(i.addresses()));
     return List.copyOf(records);
   }
 

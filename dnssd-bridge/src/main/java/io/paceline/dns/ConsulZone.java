@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
-import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /**
@@ -138,18 +137,13 @@ final class ConsulZone implements Zone {
   /** The SRV records of a name, without its other records. */
   private record ServersOnly(NameRecords all) implements NameRecords {
     @Override
-    public List<Record> of(int type) {
-      return type == Type.SRV ? all.of(type) : List.of();
+    public RecordSet of(int type) {
+      return type == Type.SRV ? all.of(type) : RecordSet.EMPTY;
     }
 
     @Override
     public List<Integer> types() {
       return List.of(Type.SRV);
-    }
-
-    @Override
-    public List<Record> additional(int type, List<Record> answers) {
-      return all.additional(type, answers);
     }
 
     @Override

@@ -98,15 +98,16 @@ final class DnsResponder {
   private Answer positive(
       DnsQuestion question, NameRecords found, Name origin, CatalogSnapshot catalog) {
     int type = question.type();
-    List<Record> records = type == Type.ANY ? any(question, found) : found.of(type);
+    RecordSet set = type == Type.ANY ? RecordSet.of(any(question, found)) : found.of(type);
+    List<Record> records = set.records();
     // ANY differs from transport to transport
     Basis basis = type == Type.ANY ? null : found.basis();
     var targets = new Targets(this, question, catalog, basis);
-    boolean isAlias = type != Type.CNAME && type != Type.ANY && !records.isEmpty();
-    if (isAlias && records.get(0) instanceof CNAMERecord alias) {
+    CNAMERecord alias = set.alias();
+    if (alias != null && type != Type.CNAME && type != Type.ANY) {
       return targets.follow(alias, settings.limits().of(type), origin.length());
     }
-    List<Record> additional = new ArrayList<>(found.additional(type, records));
+    List<Record> additional = new ArrayList<>(set.additional());
     additional.addAll(targets.addresses(records, additional));
     additional.addAll(targets.addresses(additional, additional));
     if (records.isEmpty()) {
@@ -119,7 +120,7 @@ final class DnsResponder {
         true,
         List.of(),
         records,
-        unequal(found.weights(type, records)),
+        set.weights(),
         settings.limits().of(type),
         beside,
         additional,
@@ -128,15 +129,11 @@ final class DnsResponder {
         targets.basis());
   }
 
-  static List<Integer> unequal(List<Integer> weights) {
-    return weights.stream().distinct().count() > 1 ? weights : List.of();
-  }
-
   /** One RRset over UDP, where its size would serve an attacker; all over TCP (RFC 8482). */
   private List<Record> any(DnsQuestion question, NameRecords found) {
     List<Record> records = new ArrayList<>();
     for (int type : found.types()) {
-      List<Record> all = found.of(type);
+      List<Record> all = found.of(type).records();
       List<Record> more = all.subList(0, Math.min(all.size(), settings.limits().of(type)));
       records.addAll(more);
       if (!more.isEmpty() && !question.overTcp()) {

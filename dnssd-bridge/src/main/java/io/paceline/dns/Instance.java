@@ -1,8 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
@@ -27,22 +25,17 @@ record Instance(Name owner, Name origin, ServiceEntry entry, long ttl, HostNames
   private static final int PRIORITY = 0;
 
   @Override
-  public List<Record> of(int type) {
+  public RecordSet of(int type) {
     return switch (type) {
-      case Type.SRV -> server();
-      case Type.TXT -> List.of(text());
-      default -> List.of();
+      case Type.SRV -> RecordSet.of(server(), addresses());
+      case Type.TXT -> RecordSet.of(List.of(text()));
+      default -> RecordSet.EMPTY;
     };
   }
 
   @Override
   public List<Integer> types() {
     return List.of(Type.SRV, Type.TXT);
-  }
-
-  @Override
-  public List<Record> additional(int type, List<Record> answers) {
-    return type == Type.SRV ? addresses() : List.of();
   }
 
   /** The same in the letter case of a question. */
@@ -58,10 +51,8 @@ record Instance(Name owner, Name origin, ServiceEntry entry, long ttl, HostNames
 
   /** Alone at its name, so its weight is what its owner says and nothing is taken off. */
   private Record server(Name target) {
-    ServiceInstance instance = entry.instance();
-    boolean passing = instance.health() == HealthStatus.PASSING;
-    int weight = passing ? instance.weights().passing() : instance.weights().warning();
-    return new SRVRecord(owner, DClass.IN, ttl, PRIORITY, weight, instance.port(), target);
+    int weight = Offer.configuredWeight(entry);
+    return new SRVRecord(owner, DClass.IN, ttl, PRIORITY, weight, entry.instance().port(), target);
   }
 
   Record text() {

@@ -10,27 +10,30 @@ import org.xbill.DNS.Type;
 record NodeRecords(Name owner, NodeEntry node, long ttl, boolean metaBesideAddress)
     implements NameRecords {
   @Override
-  public List<Record> of(int type) {
+  public RecordSet of(int type) {
     return switch (type) {
-      case Type.A, Type.AAAA, Type.CNAME ->
-          AddressRecords.of(owner, node.address(), ttl).stream()
-              .filter(r -> r.getType() == type || r.getType() == Type.CNAME)
-              .toList();
-      case Type.TXT -> TxtRecords.of(owner, ttl, node.meta());
-      default -> List.of();
+      case Type.A, Type.AAAA ->
+          RecordSet.of(addressOrAlias(type), metaBesideAddress ? meta() : List.of());
+      case Type.CNAME -> RecordSet.of(addressOrAlias(type));
+      case Type.TXT -> RecordSet.of(meta());
+      default -> RecordSet.EMPTY;
     };
+  }
+
+  private List<Record> addressOrAlias(int type) {
+    return AddressRecords.of(owner, node.address(), ttl).stream()
+        .filter(r -> r.getType() == type || r.getType() == Type.CNAME)
+        .toList();
+  }
+
+  private List<Record> meta() {
+    return TxtRecords.of(owner, ttl, node.meta());
   }
 
   @Override
   public List<Integer> types() {
     IpAddress ip = IpAddress.parse(node.address());
     return List.of(ip == null ? Type.CNAME : ip.type(), Type.TXT);
-  }
-
-  @Override
-  public List<Record> additional(int type, List<Record> answers) {
-    boolean address = type == Type.A || type == Type.AAAA;
-    return address && metaBesideAddress ? TxtRecords.of(owner, ttl, node.meta()) : List.of();
   }
 
   @Override

@@ -36,8 +36,8 @@ record Offer(List<ServiceEntry> entries, List<Integer> weights, long validUntilE
   private static final double EXACT = 1 - 1e-9;
 
   static Offer of(List<ServiceEntry> all, SelectionPolicy policy, SelectionContext context) {
-    List<ServiceEntry> weightless = all.stream().filter(e -> configured(e) == 0).toList();
-    List<ServiceEntry> weighty = all.stream().filter(e -> configured(e) > 0).toList();
+    List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
+    List<ServiceEntry> weighty = all.stream().filter(e -> configuredWeight(e) > 0).toList();
     Selection first = Selector.select(weighty, policy, context);
     Selection last = Selector.select(weightless, policy, context);
     List<Integer> selectedWeights = weights(first);
@@ -74,7 +74,8 @@ record Offer(List<ServiceEntry> entries, List<Integer> weights, long validUntilE
     return hash ^ hash >>> 16;
   }
 
-  private static int configured(ServiceEntry entry) {
+  /** The weight that the owner has set for the current health status. */
+  static int configuredWeight(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     boolean passing = instance.health() == HealthStatus.PASSING;
     return passing ? instance.weights().passing() : instance.weights().warning();
@@ -85,7 +86,7 @@ record Offer(List<ServiceEntry> entries, List<Integer> weights, long validUntilE
     double greatest = 0;
     double least = Double.MAX_VALUE;
     for (int i = 0; i < selection.size(); i++) {
-      double perWeight = selection.share(i) / configured(selection.entries().get(i));
+      double perWeight = selection.share(i) / configuredWeight(selection.entries().get(i));
       most = Math.max(most, perWeight);
       least = Math.min(least, perWeight);
       greatest = Math.max(greatest, selection.share(i));
@@ -95,7 +96,7 @@ record Offer(List<ServiceEntry> entries, List<Integer> weights, long validUntilE
       boolean asConfigured = least > most * EXACT;
       weights.add(
           asConfigured
-              ? configured(selection.entries().get(i))
+              ? configuredWeight(selection.entries().get(i))
               : Math.max(1, (int) Math.round(selection.share(i) / greatest * WEIGHT_MAX)));
     }
     return weights;

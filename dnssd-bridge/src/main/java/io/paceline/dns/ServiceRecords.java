@@ -1,7 +1,6 @@
 package io.paceline.dns;
 
 import io.paceline.service.ServiceEntry;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,13 +45,13 @@ final class ServiceRecords implements NameRecords {
   }
 
   @Override
-  public List<Record> of(int type) {
+  public RecordSet of(int type) {
     return switch (type) {
       case Type.A, Type.AAAA -> addressesOrAlias(type);
-      case Type.CNAME -> alias();
-      case Type.SRV -> new ArrayList<>(servers().keySet());
-      case Type.TXT -> settings.serviceTxt() ? texts() : List.of();
-      default -> List.of();
+      case Type.CNAME -> RecordSet.of(alias());
+      case Type.SRV -> servers();
+      case Type.TXT -> settings.serviceTxt() ? RecordSet.of(texts()) : RecordSet.EMPTY;
+      default -> RecordSet.EMPTY;
     };
   }
 
@@ -64,42 +63,16 @@ final class ServiceRecords implements NameRecords {
         : List.of(Type.A, Type.AAAA, Type.SRV, Type.TXT);
   }
 
-  @Override
-  public List<Record> additional(int type, List<Record> answers) {
-    if (type != Type.SRV) {
-      return List.of();
-    }
-    Map<Record, ServiceEntry> servers = servers();
-    Set<Record> found = new LinkedHashSet<>();
-    for (Record answer : answers) {
-      ServiceEntry entry = servers.get(answer);
-      if (entry != null) {
-        found.addAll(hosts.addresses(((SRVRecord) answer).getTarget(), entry));
-      }
-    }
-    return List.copyOf(found);
-  }
-
-  @Override
-  public List<Integer> weights(int type, List<Record> answers) {
-    return switch (type) {
-      case Type.SRV -> answers.stream().map(r -> ((SRVRecord) r).getWeight()).toList();
-      case Type.A, Type.AAAA -> addressWeights(type, answers);
-      default -> List.of();
-    };
-  }
-
   /** Instances that share an address share a record, which comes first as often as they all. */
-  private List<Integer> addressWeights(int type, List<Record> answers) {
+  private RecordSet addressesOrAlias(int type) {
     Map<Record, Integer> sums = new LinkedHashMap<>();
-    answers.forEach(answer -> sums.put(answer, 0));
     for (int i = 0; i < entries.size(); i++) {
       IpAddress ip = IpAddress.parse(entries.get(i).address());
       if (ip != null && ip.type() == type) {
         sums.merge(ip.record(lookup.name(), ttl), weights.get(i), ServiceRecords::sum);
       }
     }
-    return List.copyOf(sums.values());
+    return sums.isEmpty() ? RecordSet.of(alias()) : weighted(sums, List.of());
   }
 
   private static int sum(int a, int b) {
@@ -109,22 +82,6 @@ final class ServiceRecords implements NameRecords {
   @Override
   public Basis basis() {
     return basis;
-  }
-
-  private List<Record> addressesOrAlias(int type) {
-    List<Record> addresses = addresses(type);
-    return addresses.isEmpty() ? alias() : addresses;
-  }
-
-  private List<Record> addresses(int type) {
-    Set<Record> distinct = new LinkedHashSet<>();
-    for (ServiceEntry entry : entries) {
-      IpAddress ip = IpAddress.parse(entry.address());
-      if (ip != null && ip.type() == type) {
-        distinct.add(ip.record(lookup.name(), ttl));
-      }
-    }
-    return List.copyOf(distinct);
   }
 
   /**
@@ -145,8 +102,9 @@ final class ServiceRecords implements NameRecords {
   }
 
   /** Two instances of a node that listen at the same place are one record: it would be a double. */
-  private Map<Record, ServiceEntry> servers() {
-    Map<Record, ServiceEntry> servers = new LinkedHashMap<>();
+  private RecordSet servers() {
+    Map<Record, Integer> servers = new LinkedHashMap<>();
+    Set<Record> addresses = new LinkedHashSet<>();
     for (int i = 0; i < entries.size(); i++) {
       ServiceEntry entry = entries.get(i);
       Name target = hosts.target(entry, lookup.origin(), false);
@@ -160,10 +118,16 @@ final class ServiceRecords implements NameRecords {
                 weights.get(i),
                 entry.instance().port(),
                 target);
-        servers.putIfAbsent(server, entry);
+        if (servers.putIfAbsent(server, weights.get(i)) == null) {
+          addresses.addAll(hosts.addresses(target, entry));
+        }
       }
     }
-    return servers;
+    return weighted(servers, List.copyOf(addresses));
+  }
+
+  private static RecordSet weighted(Map<Record, Integer> weights, List<Record> additional) {
+    return new RecordSet(List.copyOf(weights.keySet()), List.copyOf(weights.values()), additional);
   }
 
   private List<Record> texts() {

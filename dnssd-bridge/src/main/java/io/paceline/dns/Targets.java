@@ -125,18 +125,19 @@ final class Targets {
   private @Nullable Name own(Name name, DnsResponder.Located own, int type) {
     NameRecords found = own.records();
     dependOn(found == null ? null : found.basis());
-    List<Record> all = found == null ? List.of() : found.of(type);
-    if (!all.isEmpty() && all.get(0) instanceof CNAMERecord alias) {
+    RecordSet set = found == null ? RecordSet.EMPTY : found.of(type);
+    CNAMERecord alias = set.alias();
+    if (alias != null) {
       aliases.add(alias);
       return alias.getTarget();
     }
-    if (found == null || all.isEmpty()) {
+    if (set.records().isEmpty()) {
       rcode = found == null ? Rcode.NXDOMAIN : Rcode.NOERROR;
       authority =
           List.of(responder.soa(found == null ? own.origin() : name, own.origin(), catalog));
     } else {
-      records = all;
-      weights = DnsResponder.unequal(found.weights(type, all));
+      records = set.records();
+      weights = set.weights();
     }
     return null;
   }

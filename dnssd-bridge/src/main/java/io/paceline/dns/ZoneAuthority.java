@@ -2,7 +2,6 @@ package io.paceline.dns;
 
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -110,23 +109,17 @@ final class ZoneAuthority {
     }
 
     @Override
-    public List<Record> of(int type) {
+    public RecordSet of(int type) {
       return switch (type) {
-        case Type.SOA -> List.of(soa(origin, origin, catalog));
-        case Type.NS -> List.of(ns(origin));
-        default -> List.of();
+        case Type.SOA -> RecordSet.of(List.of(soa(origin, origin, catalog)), glue(origin, catalog));
+        case Type.NS -> RecordSet.of(List.of(ns(origin)), glue(origin, catalog));
+        default -> RecordSet.EMPTY;
       };
     }
 
     @Override
     public List<Integer> types() {
       return List.of(Type.SOA, Type.NS);
-    }
-
-    @Override
-    public List<Record> additional(int type, List<Record> answers) {
-      boolean named = type == Type.SOA || type == Type.NS;
-      return named ? new ArrayList<>(glue(origin, catalog)) : List.of();
     }
   }
 }

@@ -176,6 +176,7 @@ class SelectionTest {
     assertThat(weights()).isEqualTo(Map.of(1, 1, 2, 0, 3, 1));
     for (int i = 0; i < 200; i++) {
       assertThat(ports(ask(CONSUL, Type.SRV)).get(0)).isNotEqualTo(2);
+      assertThat(ports(ask("_web._tcp.consul.", Type.SRV)).get(0)).isNotEqualTo(2);
     }
     assertThat(ask(CONSUL, Type.A).getSection(Section.ANSWER)).hasSize(3);
   }
