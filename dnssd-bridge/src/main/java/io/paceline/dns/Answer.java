@@ -18,7 +18,8 @@ import org.xbill.DNS.Record;
  * @param additional what the client would ask next, the most useful first: the end is dropped first
  * @param extendedError why, for clients with EDNS (RFC 8914); -1 for nothing to say
  * @param originBytes length of the zone's name, whose letter case the records repeat
- * @param basis as long as it is in the catalog, this is the answer; null if it must be made anew
+ * @param dependency as long as it is in the catalog, this is the answer; null if it must be made
+ *     anew
  */
 record Answer(
     int rcode,
@@ -31,7 +32,7 @@ record Answer(
     List<Record> additional,
     int extendedError,
     int originBytes,
-    @Nullable Basis basis) {
+    @Nullable CacheDependency dependency) {
 
   /** RFC 8914 section 4.1: an error without a code of its own. */
   static final int OTHER = 0;

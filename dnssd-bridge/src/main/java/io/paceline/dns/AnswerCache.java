@@ -31,23 +31,30 @@ final class AnswerCache {
     /** From here on the question must be in lower case: targets repeat the case of the domain. */
     final int originAt;
 
-    final Basis basis;
+    final CacheDependency dependency;
     final long validUntilEpochMillis;
     final int sizeBytes;
 
-    /** The last snapshot that the basis was found in. Compared only, so a race costs a look-up. */
+    /**
+     * The last snapshot that the dependency was found in. Compared only, so a race costs a look-up.
+     */
     @Nullable CatalogSnapshot seen;
 
     boolean used = true;
 
-    Entry(DnsQuery query, Answer answer, AnswerBlocks blocks, Basis basis, CatalogSnapshot seen) {
+    Entry(
+        DnsQuery query,
+        Answer answer,
+        AnswerBlocks blocks,
+        CacheDependency dependency,
+        CatalogSnapshot seen) {
       super(answer, blocks, query.lowerCaseName());
       this.hash = hash(query);
       this.type = query.type;
       this.nameBytes = query.nameBytes;
       this.originAt = query.nameBytes - answer.originBytes();
-      this.basis = basis;
-      this.validUntilEpochMillis = basis.validUntilEpochMillis();
+      this.dependency = dependency;
+      this.validUntilEpochMillis = dependency.validUntilEpochMillis();
       this.sizeBytes = 100 + memoryBytes();
       this.seen = seen;
     }
@@ -74,7 +81,7 @@ final class AnswerCache {
       if (seen == catalog) {
         return true;
       }
-      if (!basis.isIn(catalog)) {
+      if (!dependency.isIn(catalog)) {
         return false;
       }
       seen = catalog;
@@ -123,11 +130,11 @@ final class AnswerCache {
 
   /** Makes an answer ready, and keeps it if it may be given again. */
   AnswerTemplate keep(DnsQuery query, Answer answer, AnswerBlocks blocks, CatalogSnapshot catalog) {
-    Basis basis = answer.basis();
-    if (basis == null || query.lastUpperAt >= query.nameBytes - answer.originBytes()) {
+    CacheDependency dependency = answer.dependency();
+    if (dependency == null || query.lastUpperAt >= query.nameBytes - answer.originBytes()) {
       return new AnswerTemplate(answer, blocks);
     }
-    Entry entry = new Entry(query, answer, blocks, basis, catalog);
+    Entry entry = new Entry(query, answer, blocks, dependency, catalog);
     if (entry.sizeBytes <= bytesMax / 16) {
       put(entry);
     }

@@ -77,7 +77,7 @@ final class BrowsingZone implements Zone {
   private @Nullable NameRecords meta(String label, Lookup lookup) {
     return switch (Labels.lowerCase(label)) {
       case "" -> NameRecords.NONE;
-      case "_services" -> new PointerRecords(types(lookup), Basis.of(lookup.catalog()));
+      case "_services" -> new PointerRecords(types(lookup), CacheDependency.of(lookup.catalog()));
       case "b", "db", "r", "dr", "lb" ->
           new PointerRecords(List.of(pointer(lookup.name(), 0, lookup.origin())), null);
       default -> null;
@@ -122,8 +122,8 @@ final class BrowsingZone implements Zone {
     ServiceView view = lookup.catalog().service(type.service());
     List<ServiceEntry> all =
         view.select(e -> e.instance().transport() == type.transport() && wanted.test(e));
-    Offer offer = Offer.of(all, policy, lookup.context());
-    if (offer.isEmpty()) {
+    SelectedInstances selected = SelectedInstances.of(all, policy, lookup.context());
+    if (selected.isEmpty()) {
       boolean above = all.stream().anyMatch(e -> isOffered(e, type.transport()));
       return above ? NameRecords.NONE : null;
     }
@@ -131,18 +131,18 @@ final class BrowsingZone implements Zone {
     List<Instance> instances = new ArrayList<>();
     List<Record> pointers = new ArrayList<>();
     List<Integer> weights = new ArrayList<>();
-    for (int i = 0; i < offer.entries().size(); i++) {
-      Instance instance = named.get(offer.entries().get(i));
+    for (int i = 0; i < selected.entries().size(); i++) {
+      Instance instance = named.get(selected.entries().get(i));
       if (instance != null) {
         instances.add(instance);
         pointers.add(pointer(lookup.name(), instance.ttl(), instance.owner()));
-        weights.add(offer.weights().get(i));
+        weights.add(selected.weights().get(i));
       }
     }
-    Basis basis = Basis.of(view, offer.validUntilEpochMillis());
+    CacheDependency dependency = CacheDependency.of(view, selected.validUntilEpochMillis());
     return pointers.isEmpty()
         ? null
-        : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), basis);
+        : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), dependency);
   }
 
   /** The instances in good enough health, by their names, in the order of the view. */
@@ -158,7 +158,8 @@ final class BrowsingZone implements Zone {
       Name name = Labels.prepend(names.get(i), domain);
       if (name != null && isOffered(entry, type.transport())) {
         instances.put(
-            entry, new Instance(name, lookup.origin(), entry, ttl, hosts, Basis.of(view)));
+            entry,
+            new Instance(name, lookup.origin(), entry, ttl, hosts, CacheDependency.of(view)));
       }
     }
     return instances;

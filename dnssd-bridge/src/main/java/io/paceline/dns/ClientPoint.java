@@ -33,7 +33,7 @@ final class ClientPoint {
    *     loopback interface, which is the same on every host
    */
   static double of(DnsQuery query, CatalogSnapshot catalog, String node) {
-    byte @Nullable [] subnet = Asker.subnet(query);
+    byte @Nullable [] subnet = QuerySource.subnet(query);
     long address = number(subnet == null ? query.client.getAddress() : subnet);
     boolean here = subnet == null && query.client.isLoopbackAddress();
     return fraction(here ? number(catalog, node) + (address & LOOPBACK_MASK) - 1 : address);

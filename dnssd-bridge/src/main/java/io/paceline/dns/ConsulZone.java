@@ -113,10 +113,12 @@ final class ConsulZone implements Zone {
         chosen.add(entry);
       }
     }
-    Offer offer = Offer.of(chosen, policy, lookup.context());
+    SelectedInstances selected = SelectedInstances.of(chosen, policy, lookup.context());
     long ttl = ttls.serviceSeconds(service);
-    Basis basis = Basis.of(view, offer.validUntilEpochMillis());
-    return offer.isEmpty() ? null : new ServiceRecords(lookup, offer, hosts, settings, ttl, basis);
+    CacheDependency dependency = CacheDependency.of(view, selected.validUntilEpochMillis());
+    return selected.isEmpty()
+        ? null
+        : new ServiceRecords(lookup, selected, hosts, settings, ttl, dependency);
   }
 
   private static boolean hasTag(ServiceEntry entry, String tag) {
@@ -147,8 +149,8 @@ final class ConsulZone implements Zone {
     }
 
     @Override
-    public @Nullable Basis basis() {
-      return all.basis();
+    public @Nullable CacheDependency dependency() {
+      return all.dependency();
     }
   }
 }

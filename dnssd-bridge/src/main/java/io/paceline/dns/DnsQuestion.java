@@ -8,9 +8,14 @@ import org.xbill.DNS.Name;
  * @param name in the letter case that it was asked in
  * @param type the QTYPE
  * @param overTcp whether there is room for everything
- * @param asker who asks, where that matters
+ * @param source who asks, where that matters
  * @param hosts what is known of host names outside our zones
  * @param nowEpochMillis when
  */
 record DnsQuestion(
-    Name name, int type, boolean overTcp, Asker asker, HostLookups hosts, long nowEpochMillis) {}
+    Name name,
+    int type,
+    boolean overTcp,
+    QuerySource source,
+    HostLookups hosts,
+    long nowEpochMillis) {}

@@ -101,8 +101,8 @@ final class DnsResponder {
     RecordSet set = type == Type.ANY ? RecordSet.of(any(question, found)) : found.of(type);
     List<Record> records = set.records();
     // ANY differs from transport to transport
-    Basis basis = type == Type.ANY ? null : found.basis();
-    var targets = new Targets(this, question, catalog, basis);
+    CacheDependency dependency = type == Type.ANY ? null : found.dependency();
+    var targets = new Targets(this, question, catalog, dependency);
     CNAMERecord alias = set.alias();
     if (alias != null && type != Type.CNAME && type != Type.ANY) {
       return targets.follow(alias, settings.limits().of(type), origin.length());
@@ -111,7 +111,7 @@ final class DnsResponder {
     additional.addAll(targets.addresses(records, additional));
     additional.addAll(targets.addresses(additional, additional));
     if (records.isEmpty()) {
-      return negative(Rcode.NOERROR, question.name(), origin, catalog, additional, basis);
+      return negative(Rcode.NOERROR, question.name(), origin, catalog, additional, dependency);
     }
     // Consul and most servers show the name servers beside the SOA
     List<Record> beside = type == Type.SOA ? List.of(authority.ns(origin)) : List.of();
@@ -126,7 +126,7 @@ final class DnsResponder {
         additional,
         -1,
         origin.length(),
-        targets.basis());
+        targets.dependency());
   }
 
   /** One RRset over UDP, where its size would serve an attacker; all over TCP (RFC 8482). */
@@ -160,7 +160,7 @@ final class DnsResponder {
       Name origin,
       CatalogSnapshot catalog,
       List<Record> additional,
-      @Nullable Basis basis) {
+      @Nullable CacheDependency dependency) {
     List<Record> soa = List.of(soa(owner, origin, catalog));
     return new Answer(
         rcode,
@@ -173,11 +173,11 @@ final class DnsResponder {
         additional,
         -1,
         origin.length(),
-        basis);
+        dependency);
   }
 
-  boolean dependsOnAsker() {
-    return selection.dependsOnAsker();
+  boolean dependsOnSource() {
+    return selection.dependsOnSource();
   }
 
   /** Where the part of a client begins in what is too large for one response. */
@@ -185,15 +185,15 @@ final class DnsResponder {
     return ClientPoint.of(query, catalog, node);
   }
 
-  Asker asker(DnsQuery query, CatalogSnapshot catalog) {
-    return Asker.of(query, indexOf(catalog), node);
+  QuerySource source(DnsQuery query, CatalogSnapshot catalog) {
+    return QuerySource.of(query, indexOf(catalog), node);
   }
 
   private SelectionContext context(DnsQuestion question) {
-    Asker asker = question.asker();
-    String caller = asker.name().isEmpty() ? node : asker.name();
+    QuerySource source = question.source();
+    String caller = source.name().isEmpty() ? node : source.name();
     RoundTrips roundTrips =
-        asker.isMember() ? selection.roundTrips().apply(caller) : RoundTrips.UNKNOWN;
+        source.isMember() ? selection.roundTrips().apply(caller) : RoundTrips.UNKNOWN;
     return new SelectionContext(caller, selection.zone(), roundTrips, question.nowEpochMillis());
   }
 

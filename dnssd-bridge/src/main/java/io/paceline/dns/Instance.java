@@ -18,9 +18,15 @@ import org.xbill.DNS.Type;
  * @param entry the instance
  * @param ttl in seconds
  * @param hosts names the target
- * @param basis the service's view
+ * @param dependency the service's view
  */
-record Instance(Name owner, Name origin, ServiceEntry entry, long ttl, HostNames hosts, Basis basis)
+record Instance(
+    Name owner,
+    Name origin,
+    ServiceEntry entry,
+    long ttl,
+    HostNames hosts,
+    CacheDependency dependency)
     implements NameRecords {
   private static final int PRIORITY = 0;
 
@@ -40,7 +46,7 @@ record Instance(Name owner, Name origin, ServiceEntry entry, long ttl, HostNames
 
   /** The same in the letter case of a question. */
   Instance ownedBy(Name asked) {
-    return new Instance(asked, origin, entry, ttl, hosts, basis);
+    return new Instance(asked, origin, entry, ttl, hosts, dependency);
   }
 
   /** None where no legal name leads to it. */
@@ -51,7 +57,7 @@ record Instance(Name owner, Name origin, ServiceEntry entry, long ttl, HostNames
 
   /** Alone at its name, so its weight is what its owner says and nothing is taken off. */
   private Record server(Name target) {
-    int weight = Offer.configuredWeight(entry);
+    int weight = SelectedInstances.configuredWeight(entry);
     return new SRVRecord(owner, DClass.IN, ttl, PRIORITY, weight, entry.instance().port(), target);
   }
 

@@ -26,7 +26,7 @@ interface NameRecords {
   List<Integer> types();
 
   /** What the records were made from; null if they are not worth keeping, or depend on more. */
-  default @Nullable Basis basis() {
+  default @Nullable CacheDependency dependency() {
     return null;
   }
 }

@@ -37,7 +37,7 @@ record NodeRecords(Name owner, NodeEntry node, long ttl, boolean metaBesideAddre
   }
 
   @Override
-  public Basis basis() {
-    return Basis.of(node);
+  public CacheDependency dependency() {
+    return CacheDependency.of(node);
   }
 }

@@ -9,11 +9,12 @@ import org.xbill.DNS.Type;
  * A name that has nothing but PTR records.
  *
  * @param pointers the records
- * @param basis what they were made from, if that is known
+ * @param dependency what they were made from, if that is known
  */
-record PointerRecords(RecordSet pointers, @Nullable Basis basis) implements NameRecords {
-  PointerRecords(List<Record> pointers, @Nullable Basis basis) {
-    this(RecordSet.of(pointers), basis);
+record PointerRecords(RecordSet pointers, @Nullable CacheDependency dependency)
+    implements NameRecords {
+  PointerRecords(List<Record> pointers, @Nullable CacheDependency dependency) {
+    this(RecordSet.of(pointers), dependency);
   }
 
   @Override

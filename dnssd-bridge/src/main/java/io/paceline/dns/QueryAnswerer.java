@@ -270,8 +270,8 @@ final class QueryAnswerer {
   }
 
   private AnswerTemplate template(CatalogSnapshot snapshot, long nowEpochMillis) {
-    Asker asker = asker(snapshot);
-    boolean usual = query.type != Type.ANY && asker.isHere();
+    QuerySource source = source(snapshot);
+    boolean usual = query.type != Type.ANY && source.isHere();
     AnswerTemplate known = usual ? cache.find(query, snapshot, nowEpochMillis) : null;
     if (known != null) {
       counters.fromCache.increment();
@@ -279,22 +279,22 @@ final class QueryAnswerer {
     }
     var lookups = new HostLookups(hosts, nowEpochMillis);
     var question =
-        new DnsQuestion(query.name(), query.type, query.overTcp, asker, lookups, nowEpochMillis);
+        new DnsQuestion(query.name(), query.type, query.overTcp, source, lookups, nowEpochMillis);
     Answer answer = responder.answer(question, snapshot);
     missing = lookups.missing();
     foreign = patient && isRecursionDesired() && !missing.isEmpty();
     AnswerBlocks blocks = AnswerEncoder.encode(question.name(), answer);
-    return asker.isHere()
+    return source.isHere()
         ? cache.keep(query, answer, blocks, snapshot)
         : new AnswerTemplate(answer, blocks);
   }
 
-  private Asker asker(CatalogSnapshot snapshot) {
-    if (!responder.dependsOnAsker()) {
-      return Asker.HERE;
+  private QuerySource source(CatalogSnapshot snapshot) {
+    if (!responder.dependsOnSource()) {
+      return QuerySource.HERE;
     }
     query.subnetScope = query.subnetSource();
-    return responder.asker(query, snapshot);
+    return responder.source(query, snapshot);
   }
 
   /** REFUSED here is of what we never do; the refused name of a foreign zone has its own reason. */

@@ -35,11 +35,11 @@ public record SelectionSettings(
           "",
           member -> RoundTrips.UNKNOWN);
 
-  boolean dependsOnAsker() {
-    return dependsOnAsker(consul) || dependsOnAsker(browsing);
+  boolean dependsOnSource() {
+    return dependsOnSource(consul) || dependsOnSource(browsing);
   }
 
-  private static boolean dependsOnAsker(SelectionPolicy policy) {
+  private static boolean dependsOnSource(SelectionPolicy policy) {
     return policy.locality() == Locality.SHORTEST_ROUND_TRIP || policy.subsetMax() > 0;
   }
 }

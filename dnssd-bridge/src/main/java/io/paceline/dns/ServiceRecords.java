@@ -26,22 +26,22 @@ final class ServiceRecords implements NameRecords {
   private final HostNames hosts;
   private final AnswerSettings settings;
   private final long ttl;
-  private final Basis basis;
+  private final CacheDependency dependency;
 
   ServiceRecords(
       Zone.Lookup lookup,
-      Offer offer,
+      SelectedInstances selected,
       HostNames hosts,
       AnswerSettings settings,
       long ttl,
-      Basis basis) {
+      CacheDependency dependency) {
     this.lookup = lookup;
-    this.entries = offer.entries();
-    this.weights = offer.weights();
+    this.entries = selected.entries();
+    this.weights = selected.weights();
     this.hosts = hosts;
     this.settings = settings;
     this.ttl = ttl;
-    this.basis = basis;
+    this.dependency = dependency;
   }
 
   @Override
@@ -80,8 +80,8 @@ final class ServiceRecords implements NameRecords {
   }
 
   @Override
-  public Basis basis() {
-    return basis;
+  public CacheDependency dependency() {
+    return dependency;
   }
 
   /**

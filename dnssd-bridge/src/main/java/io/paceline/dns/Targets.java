@@ -30,7 +30,7 @@ final class Targets {
   private final DnsQuestion question;
   private final CatalogSnapshot catalog;
 
-  private @Nullable Basis basis;
+  private @Nullable CacheDependency dependency;
 
   // where the last alias led to
   private final List<Record> aliases = new ArrayList<>();
@@ -40,22 +40,22 @@ final class Targets {
   private List<Record> authority = List.of();
 
   /**
-   * @param basis of the answer that is to be completed
+   * @param dependency of the answer that is to be completed
    */
   Targets(
       DnsResponder responder,
       DnsQuestion question,
       CatalogSnapshot catalog,
-      @Nullable Basis basis) {
+      @Nullable CacheDependency dependency) {
     this.responder = responder;
     this.question = question;
     this.catalog = catalog;
-    this.basis = basis;
+    this.dependency = dependency;
   }
 
   /** What the answer depends on with all that was added; null if it must not be kept. */
-  @Nullable Basis basis() {
-    return basis;
+  @Nullable CacheDependency dependency() {
+    return dependency;
   }
 
   /** The answer that begins with an alias of the question's name. */
@@ -73,7 +73,7 @@ final class Targets {
         List.of(),
         -1,
         originBytes,
-        basis);
+        dependency);
   }
 
   /**
@@ -124,7 +124,7 @@ final class Targets {
   /** Takes over the records of a name in our zones; the next name if it is an alias. */
   private @Nullable Name own(Name name, DnsResponder.Located own, int type) {
     NameRecords found = own.records();
-    dependOn(found == null ? null : found.basis());
+    dependOn(found == null ? null : found.dependency());
     RecordSet set = found == null ? RecordSet.EMPTY : found.of(type);
     CNAMERecord alias = set.alias();
     if (alias != null) {
@@ -146,11 +146,11 @@ final class Targets {
   private @Nullable Name resolved(Name name, int type) {
     HostRecords found = question.hosts().find(name, type);
     if (found == null || found.isFailure()) {
-      basis = null;
+      dependency = null;
       return null;
     }
     long now = question.nowEpochMillis();
-    dependOn(Basis.until(Math.min(found.validUntilEpochMillis(), now + RESOLVED_MILLIS)));
+    dependOn(CacheDependency.until(Math.min(found.validUntilEpochMillis(), now + RESOLVED_MILLIS)));
     aliases.addAll(found.withTtl(found.aliases(), now));
     if (found.records().isEmpty() && !found.aliases().isEmpty()) {
       Record last = found.aliases().get(found.aliases().size() - 1);
@@ -165,7 +165,7 @@ final class Targets {
     return null;
   }
 
-  private void dependOn(@Nullable Basis more) {
-    basis = basis == null || more == null ? null : basis.and(more);
+  private void dependOn(@Nullable CacheDependency more) {
+    dependency = dependency == null || more == null ? null : dependency.and(more);
   }
 }

@@ -218,7 +218,7 @@ class AnswerCacheTest {
     DnsQuery query = parsed(name, type);
     var question =
         new DnsQuestion(
-            query.name(), type, false, Asker.HERE, new HostLookups(new HostCache(), 0), 0);
+            query.name(), type, false, QuerySource.HERE, new HostLookups(new HostCache(), 0), 0);
     var responder = new DnsResponder(DnsConfig.builder().build());
     Answer answer = responder.answer(question, catalog.snapshot());
     AnswerBlocks blocks = AnswerEncoder.encode(query.name(), answer);

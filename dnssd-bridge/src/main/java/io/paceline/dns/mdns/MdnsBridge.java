@@ -38,7 +38,7 @@ public final class MdnsBridge implements AutoCloseable {
   private final Publications publications;
   private final Imports imports;
   private final Registrations registrations;
-  private final ResponderKeeper keeper;
+  private final ResponderSupervisor supervisor;
   private final GossipCatalog catalog;
   private final List<Subscription> watches = new ArrayList<>();
   private final AtomicBoolean due = new AtomicBoolean();
@@ -50,7 +50,7 @@ public final class MdnsBridge implements AutoCloseable {
         new Publications(node, config.publish(), view -> InstanceName.of(view.entries()));
     imports = new Imports(node);
     registrations = new Registrations(catalog);
-    keeper = new ResponderKeeper(config, this::onFound, this::onLost);
+    supervisor = new ResponderSupervisor(config, this::onFound, this::onLost);
     loop.execute(
         () -> {
           registrations.recover().forEach(imports::found);
@@ -116,11 +116,11 @@ public final class MdnsBridge implements AutoCloseable {
 
   private void tick() {
     try {
-      if (keeper.keep(System.nanoTime())) {
+      if (supervisor.keep(System.nanoTime())) {
         publications.reset();
         imports.restart(System.nanoTime());
       }
-      imports.seen().forEach(keeper::refresh);
+      imports.seen().forEach(supervisor::refresh);
       reconcile();
     } catch (RuntimeException e) {
       log.error("mDNS failed; it is tried again", e); // an exception would end the schedule
@@ -131,17 +131,17 @@ public final class MdnsBridge implements AutoCloseable {
     long now = System.nanoTime();
     imports.expire(now);
     registrations.become(imports.wanted(catalog.snapshot()));
-    if (keeper.isUp()) {
-      publications.reconcile(now, catalog.snapshot()).forEach(keeper::take);
+    if (supervisor.isUp()) {
+      publications.reconcile(now, catalog.snapshot()).forEach(supervisor::take);
     }
     status =
         new MdnsStatus(
-            keeper.hostName(),
-            keeper.namesOnLink(publications.published()),
+            supervisor.hostName(),
+            supervisor.namesOnLink(publications.published()),
             publications.refused(),
             registrations.ids(),
             imports.dropped(),
-            keeper.restarts());
+            supervisor.restarts());
   }
 
   /**
@@ -162,6 +162,6 @@ public final class MdnsBridge implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    keeper.close();
+    supervisor.close();
   }
 }

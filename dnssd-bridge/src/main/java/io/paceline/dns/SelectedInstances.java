@@ -29,13 +29,15 @@ import java.util.stream.IntStream;
  * @param weights one for each, 0 to 65,535
  * @param validUntilEpochMillis when drain or warm-up changes it though no view has changed
  */
-record Offer(List<ServiceEntry> entries, List<Integer> weights, long validUntilEpochMillis) {
+record SelectedInstances(
+    List<ServiceEntry> entries, List<Integer> weights, long validUntilEpochMillis) {
   private static final int WEIGHT_MAX = 65_535;
 
   /** Shares are sums of floating-point numbers. */
   private static final double EXACT = 1 - 1e-9;
 
-  static Offer of(List<ServiceEntry> all, SelectionPolicy policy, SelectionContext context) {
+  static SelectedInstances of(
+      List<ServiceEntry> all, SelectionPolicy policy, SelectionContext context) {
     List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
     List<ServiceEntry> weighty = all.stream().filter(e -> configuredWeight(e) > 0).toList();
     Selection first = Selector.select(weighty, policy, context);
@@ -52,7 +54,7 @@ record Offer(List<ServiceEntry> entries, List<Integer> weights, long validUntilE
       weights.add(0);
     }
     long until = Math.min(first.validUntilEpochMillis(), last.validUntilEpochMillis());
-    return new Offer(entries, weights, until);
+    return new SelectedInstances(entries, weights, until);
   }
 
   boolean isEmpty() {

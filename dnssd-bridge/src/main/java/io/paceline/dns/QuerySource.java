@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param name the member's name, or the address or subnet as digits; empty for this host itself
  * @param isMember whether it is a name
  */
-record Asker(String name, boolean isMember) {
+record QuerySource(String name, boolean isMember) {
   /** This host, or nobody in particular. */
-  static final Asker HERE = new Asker("", true);
+  static final QuerySource HERE = new QuerySource("", true);
 
   private static final int SUBNET_FIXED_BYTES = 4;
   private static final int IPV4_BYTES = 4;
@@ -25,7 +25,7 @@ record Asker(String name, boolean isMember) {
     return name.isEmpty();
   }
 
-  static Asker of(DnsQuery query, CatalogIndex index, String node) {
+  static QuerySource of(DnsQuery query, CatalogIndex index, String node) {
     byte @Nullable [] subnet = subnet(query);
     if (subnet == null) {
       return query.client.isLoopbackAddress() ? HERE : of(query.client, index, node);
@@ -33,18 +33,18 @@ record Asker(String name, boolean isMember) {
     return of(subnet, query.subnetSource(), index, node);
   }
 
-  private static Asker of(InetAddress client, CatalogIndex index, String node) {
+  private static QuerySource of(InetAddress client, CatalogIndex index, String node) {
     byte[] address = client.getAddress();
     return of(address, 8 * address.length, index, node);
   }
 
-  private static Asker of(byte[] address, int bits, CatalogIndex index, String node) {
+  private static QuerySource of(byte[] address, int bits, CatalogIndex index, String node) {
     String hex = HexFormat.of().formatHex(address);
     String member = index.memberIn(hex, bits);
     if (member == null) {
-      return new Asker(hex + "/" + bits, false);
+      return new QuerySource(hex + "/" + bits, false);
     }
-    return Labels.same(member, node) ? HERE : new Asker(member, true);
+    return Labels.same(member, node) ? HERE : new QuerySource(member, true);
   }
 
   /** The subnet's address with zeros behind it; null where the query says nothing. */

@@ -11,7 +11,7 @@ import io.paceline.service.ServiceView;
  */
 @FunctionalInterface
 @SuppressWarnings("ReferenceEquality") // equality would be right, too, and far slower
-interface Basis {
+interface CacheDependency {
   boolean isIn(CatalogSnapshot catalog);
 
   /** When a drain or a warm-up changes the answer by itself. */
@@ -19,21 +19,21 @@ interface Basis {
     return Long.MAX_VALUE;
   }
 
-  static Basis of(ServiceView view) {
+  static CacheDependency of(ServiceView view) {
     return catalog -> catalog.service(view.service()) == view;
   }
 
-  static Basis of(ServiceView view, long validUntilEpochMillis) {
+  static CacheDependency of(ServiceView view, long validUntilEpochMillis) {
     return of(of(view), validUntilEpochMillis);
   }
 
   /** Nothing in the catalog, but the time. */
-  static Basis until(long epochMillis) {
+  static CacheDependency until(long epochMillis) {
     return of(catalog -> true, epochMillis);
   }
 
-  private static Basis of(Basis catalog, long validUntilEpochMillis) {
-    return new Basis() {
+  private static CacheDependency of(CacheDependency catalog, long validUntilEpochMillis) {
+    return new CacheDependency() {
       @Override
       public boolean isIn(CatalogSnapshot snapshot) {
         return catalog.isIn(snapshot);
@@ -47,17 +47,17 @@ interface Basis {
   }
 
   /** Both of them. */
-  default Basis and(Basis other) {
+  default CacheDependency and(CacheDependency other) {
     return of(
         catalog -> isIn(catalog) && other.isIn(catalog),
         Math.min(validUntilEpochMillis(), other.validUntilEpochMillis()));
   }
 
-  static Basis of(NodeEntry node) {
+  static CacheDependency of(NodeEntry node) {
     return catalog -> catalog.node(node.name()).orElse(null) == node;
   }
 
-  static Basis of(CatalogSnapshot whole) {
+  static CacheDependency of(CatalogSnapshot whole) {
     return catalog -> catalog == whole;
   }
 }

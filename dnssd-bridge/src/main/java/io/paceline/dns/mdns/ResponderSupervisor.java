@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * answers, and replaces it when it does not. Used by one thread; goodbyes, which block, are said by
  * others.
  */
-final class ResponderKeeper implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(ResponderKeeper.class);
+final class ResponderSupervisor implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ResponderSupervisor.class);
 
   /** A host is announced about 5 s after the start, and does not answer before. */
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -33,7 +33,7 @@ final class ResponderKeeper implements AutoCloseable {
   private final Consumer<ServiceInstance> found;
   private final Consumer<String> lost;
   private final ExecutorService goodbyes =
-      Executors.newFixedThreadPool(GOODBYES_AT_ONCE, ResponderKeeper::daemon);
+      Executors.newFixedThreadPool(GOODBYES_AT_ONCE, ResponderSupervisor::daemon);
 
   private volatile @Nullable Responder responder; // JmDNS's threads look at it, too
   private long nextProbe;
@@ -41,7 +41,7 @@ final class ResponderKeeper implements AutoCloseable {
   private int lives;
   private String lastError = "";
 
-  ResponderKeeper(MdnsConfig config, Consumer<ServiceInstance> found, Consumer<String> lost) {
+  ResponderSupervisor(MdnsConfig config, Consumer<ServiceInstance> found, Consumer<String> lost) {
     this.config = config;
     this.found = found;
     this.lost = lost;
