@@ -3,12 +3,13 @@ package io.paceline.dns;
 import io.paceline.service.Bytes;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
+import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where the part of a client begins among the instances of a service that is too large for one
  * response: a number from 0 (inclusive) to 1. It depends on nothing but the client's address, so
- * that all servers give one client the same instances. Stateless.
+ * that all servers give one client the same instances. Used by one event loop.
  *
  * <p>Addresses are multiplied by the golden ratio, and the fraction is taken. The points of N
  * neighbouring addresses then divide the instances into arcs of nearly equal length, whatever N is
@@ -24,22 +25,38 @@ final class ClientPoint {
   /** Of an address of the loopback interface what tells it from 127.0.0.1. */
   private static final long LOOPBACK_MASK = 0xff_ffff;
 
-  private ClientPoint() {}
+  private final String node;
+
+  // The last result: computing one allocates, and most queries come from one forwarder.
+  private @Nullable InetAddress lastClient;
+  private @Nullable CatalogSnapshot lastCatalog;
+  private double lastPoint;
 
   /**
-   * The point of the client that sent a query, or of its client subnet (RFC 7871).
-   *
    * @param node this server's own: a client on this host has the node's address, not that of the
    *     loopback interface, which is the same on every host
    */
-  static double of(DnsQuery query, CatalogSnapshot catalog, String node) {
-    byte @Nullable [] subnet = QuerySource.subnet(query);
-    long address = number(subnet == null ? query.client.getAddress() : subnet);
-    boolean here = subnet == null && query.client.isLoopbackAddress();
-    return fraction(here ? number(catalog, node) + (address & LOOPBACK_MASK) - 1 : address);
+  ClientPoint(String node) {
+    this.node = node;
   }
 
-  private static long number(CatalogSnapshot catalog, String node) {
+  /** The point of the client that sent a query, or of its client subnet (RFC 7871). */
+  double of(DnsQuery query, CatalogSnapshot catalog) {
+    byte @Nullable [] subnet = QuerySource.subnet(query);
+    if (subnet != null) {
+      return fraction(number(subnet));
+    }
+    if (catalog != lastCatalog || !query.client.equals(lastClient)) {
+      long address = number(query.client.getAddress());
+      boolean here = query.client.isLoopbackAddress();
+      lastPoint = fraction(here ? number(catalog) + (address & LOOPBACK_MASK) - 1 : address);
+      lastClient = query.client;
+      lastCatalog = catalog;
+    }
+    return lastPoint;
+  }
+
+  private long number(CatalogSnapshot catalog) {
     String address = catalog.node(node).map(NodeEntry::address).orElse("");
     IpAddress ip = address.isEmpty() ? null : IpAddress.parse(address);
     return ip == null ? node.hashCode() : number(ip.bytes());

@@ -180,11 +180,6 @@ final class DnsResponder {
     return selection.dependsOnSource();
   }
 
-  /** Where the part of a client begins in what is too large for one response. */
-  double clientPoint(DnsQuery query, CatalogSnapshot catalog) {
-    return ClientPoint.of(query, catalog, node);
-  }
-
   QuerySource source(DnsQuery query, CatalogSnapshot catalog) {
     return QuerySource.of(query, indexOf(catalog), node);
   }

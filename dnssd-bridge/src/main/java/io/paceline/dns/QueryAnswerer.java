@@ -51,6 +51,7 @@ final class QueryAnswerer {
   private final int plainAnswersMax;
 
   private final PacketSizes packetSizes = new PacketSizes();
+  private final ClientPoint clientPoint;
   private final boolean recursive;
   private final ForeignWriter foreignWriter;
 
@@ -84,6 +85,7 @@ final class QueryAnswerer {
     this.cache = cache;
     this.settings = config.answers();
     this.plainAnswersMax = RecordLimits.orUnlimited(settings.udpAnswerLimit());
+    this.clientPoint = new ClientPoint(config.node());
     this.recursive = !config.recursors().servers().isEmpty();
     this.foreignWriter = new ForeignWriter(edns);
     this.staleness = new Staleness(catalog, config.stale());
@@ -329,7 +331,7 @@ final class QueryAnswerer {
     int answersMax = plain ? Math.min(answer.limit, plainAnswersMax) : answer.limit;
     if (!writer.write(answer, out, start, bytesMax, answersMax, serial)) {
       query.subnetScope = query.subnetSource(); // another client gets other instances
-      double point = responder.clientPoint(query, catalog.snapshot());
+      double point = clientPoint.of(query, catalog.snapshot());
       writer.writePart(answer, out, start, bytesMax, answersMax, point, serial);
     }
     edns.write(query, answer.rcode, extendedError, nowSeconds, out);

@@ -27,6 +27,7 @@ final class ResponseRateLimit {
 
   private static final Logger log = LoggerFactory.getLogger(ResponseRateLimit.class);
 
+  private static final InetAddress LOCALHOST = InetAddress.getLoopbackAddress();
   private static final int LOG_EVERY_SECONDS = 60;
   private static final int COUNTERS = 1 << 14;
   private static final int IPV4_NETWORK_BYTES = 3;
@@ -52,11 +53,13 @@ final class ResponseRateLimit {
    * clouds) or unique local IPv6 (RFC 4193).
    */
   static boolean isPrivate(InetAddress address) {
-    if (address.isLoopbackAddress() || address.isLinkLocalAddress()) {
+    // The usual clients come first: isLoopbackAddress and getAddress allocate.
+    if (address.equals(LOCALHOST)
+        || (address instanceof Inet4Address && address.isSiteLocalAddress())) {
       return true;
     }
-    if (address instanceof Inet4Address && address.isSiteLocalAddress()) {
-      return true; // before the bytes are copied: most forwarders have such an address
+    if (address.isLoopbackAddress() || address.isLinkLocalAddress()) {
+      return true;
     }
     byte[] bytes = address.getAddress();
     return bytes.length == 4

@@ -3,9 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.util.ResourceLeakDetector;
-import io.netty.util.concurrent.FastThreadLocalThread;
+import io.netty.buffer.Unpooled;
 import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,10 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Record;
@@ -228,53 +223,39 @@ class AnswerCacheTest {
   private static DnsQuery parsed(String name, int type) {
     DnsQuery query = new DnsQuery();
     byte[] bytes = Exchange.message(name, type, DClass.IN).toWire();
-    query.read(io.netty.buffer.Unpooled.wrappedBuffer(bytes), Exchange.CLIENT, false);
+    query.read(Unpooled.wrappedBuffer(bytes), Exchange.CLIENT, false);
     QueryParser.parse(query);
     return query;
   }
 
-  /**
-   * What is measured is the thread's own counter, so the garbage of other threads is not in it. On
-   * JDK 25, where Netty does without Unsafe, an answer takes 64 bytes.
-   */
+  /** Counts this thread's allocations, up to the bytes that are handed to Netty. */
   @Test
-  @EnabledForJreRange(max = JRE.JAVA_23)
-  void kept_answer_is_given_without_allocating() throws InterruptedException {
+  void cached_response_is_written_without_allocating_also_if_truncated() {
     for (int i = 0; i < 20; i++) {
       catalog.instance(at("web", i));
     }
     List<ByteBuf> questions = new ArrayList<>();
     for (String name : List.of("_web._tcp.service.consul", "WEB.service.consul")) {
       for (int type : new int[] {Type.SRV, Type.A, Type.AAAA}) {
-        byte[] query = Exchange.query(name, type, 1_232);
-        questions.add(PooledByteBufAllocator.DEFAULT.directBuffer().writeBytes(query));
+        for (int payload : new int[] {512, 1_232}) {
+          questions.add(Unpooled.wrappedBuffer(Exchange.query(name, type, payload)));
+        }
       }
     }
-    var fewest = new AtomicLong(Long.MAX_VALUE);
-    // of the kind that event loops are: Netty reuses its buffers there
-    Thread thread = new FastThreadLocalThread(() -> measure(questions, fewest));
-    ResourceLeakDetector.Level level = ResourceLeakDetector.getLevel();
-    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // it samples, by objects
-    thread.start();
-    thread.join();
-    ResourceLeakDetector.setLevel(level);
-    questions.forEach(ByteBuf::release);
-    assertThat(fewest.get()).as("bytes for 6,000 answers").isLessThan(6_000);
-  }
+    answerAll(questions, 1_000); // fills the cache and grows the buffers
 
-  private void measure(List<ByteBuf> questions, AtomicLong fewest) {
-    // until all is compiled, which takes long on a busy machine, and the pool has its buffers
-    for (int round = 0; round < 500 && fewest.get() >= 6_000; round++) {
-      long before = allocatedBytes();
-      answerAll(questions, 1_000);
-      fewest.accumulateAndGet(allocatedBytes() - before, Math::min);
-    }
+    long before = allocatedBytes();
+    answerAll(questions, 10_000);
+    long allocated = allocatedBytes() - before;
+
+    // One object of 16 bytes for one of the twelve queries would be more.
+    assertThat(allocated).as("bytes for 120,000 responses").isLessThan(120_000);
   }
 
   private void answerAll(List<ByteBuf> questions, int times) {
     for (int i = 0; i < times; i++) {
       for (int q = 0; q < questions.size(); q++) {
-        server.answer(questions.get(q)).toByteBuf(PooledByteBufAllocator.DEFAULT).release();
+        server.answer(questions.get(q));
       }
     }
   }
