@@ -27,7 +27,6 @@ import java.util.Optional;
  */
 final class RegistrationJson {
   private static final int BAD_REQUEST = 400;
-  private static final int NOT_IMPLEMENTED = 501;
 
   private String name = "";
   private String id = "";
