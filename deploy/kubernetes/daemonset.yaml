@@ -48,6 +48,8 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: paceline
+  # Peers learn the new address of an agent before the next one is replaced.
+  minReadySeconds: 5
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
@@ -101,6 +103,8 @@ spec:
           args:
             - agent
             - --data-dir=/var/lib/paceline
+            # The node's applications outlive this pod: their services stay in the catalog while it is replaced.
+            - --skip-leave-on-interrupt=true
             - --key-file=/run/paceline/keyring.json
             - --http-token-file=/run/paceline/token
           env:

@@ -31,6 +31,7 @@ spec:
         - name: paceline
           image: paceline:latest
           restartPolicy: Always
+          # Without --skip-leave-on-interrupt: the services of this agent end with its pod.
           args: [agent, --key-file=/run/paceline/keyring.json]
           env:
             - name: PACELINE_NODE

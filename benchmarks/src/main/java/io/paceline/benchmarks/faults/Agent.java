@@ -88,8 +88,8 @@ final class Agent {
     process.destroyForcibly().onExit().join();
   }
 
-  /** Asks it to leave, and waits for its end. */
-  void leave() throws InterruptedException {
+  /** Sends SIGTERM, by default a leave, and waits for its end. */
+  void terminate() throws InterruptedException {
     ended = true;
     process.destroy();
     if (!process.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS)) {

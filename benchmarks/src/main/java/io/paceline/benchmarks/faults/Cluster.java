@@ -46,6 +46,10 @@ final class Cluster implements AutoCloseable {
     return network;
   }
 
+  Path logs() {
+    return logs;
+  }
+
   Knowledge knowledge() {
     return knowledge;
   }
@@ -61,12 +65,13 @@ final class Cluster implements AutoCloseable {
 
   // ---- members ----
 
-  void start(int member) throws IOException {
+  void start(int member, String... options) throws IOException {
     List<String> seeds = IntStream.range(0, SEEDS).mapToObj(network::address).toList();
     AgentKind.Seat seat =
         new AgentKind.Seat(name(member), network.address(member), seeds, profile, lives[member]++);
     List<String> command = new ArrayList<>(network.prefix(member));
     command.addAll(kind.command(seat));
+    command.addAll(List.of(options));
     knowledge.forget(name(member));
     agents[member] =
         Agent.start(

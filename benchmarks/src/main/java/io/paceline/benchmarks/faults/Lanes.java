@@ -43,7 +43,8 @@ final class Lanes {
     this.results = results;
     this.endNanos = System.nanoTime() + options.time().toNanos();
     for (Trial trial : options.plan()) {
-      if (!results.contains(kind.label(), trial.row().name(), trial.number())) {
+      boolean applies = !kind.serf() || trial.row().appliesToSerf();
+      if (applies && !results.contains(kind.label(), trial.row().name(), trial.number())) {
         trials.add(trial);
       }
     }

@@ -15,6 +15,11 @@ interface Row {
   /** About how long a trial takes, for planning. */
   Duration length();
 
+  /** False for a row that needs services, which Serf does not have. */
+  default boolean appliesToSerf() {
+    return true;
+  }
+
   /**
    * Does one trial in a healthy cluster. Whatever it leaves behind, the cluster is healed after it.
    */

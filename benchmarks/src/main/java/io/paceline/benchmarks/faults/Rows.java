@@ -31,6 +31,7 @@ final class Rows {
           new RestartRow(false, true),
           new RestartRow(true, true),
           new RollingRestartRow(),
+          new GaplessRestartRow(),
           new TotalRestartRow());
 
   private Rows() {}

@@ -25,7 +25,7 @@ final class Table {
     List<String> lost = new ArrayList<>();
     List<String> held = new ArrayList<>();
     for (Row row : rows) {
-      String verdict = verdict(row.name());
+      String verdict = row.appliesToSerf() ? verdict(row.name()) : verdictAlone(row.name());
       if (!verdict.isEmpty()) {
         (verdict.startsWith("LOST") ? lost : held).add(line(row, verdict));
       }
@@ -41,7 +41,11 @@ final class Table {
   private String line(Row row, String verdict) {
     return String.format(
         "| %s | %s | %s | %s | %s |%n",
-        row.name(), row.expected(), cell(ours, row.name()), cell(theirs, row.name()), verdict);
+        row.name(),
+        row.expected(),
+        cell(ours, row.name()),
+        row.appliesToSerf() ? cell(theirs, row.name()) : "does not apply",
+        verdict);
   }
 
   private String cell(String label, String row) {
@@ -81,6 +85,12 @@ final class Table {
               (name, values) -> all.computeIfAbsent(name, k -> new ArrayList<>()).addAll(values));
     }
     return all;
+  }
+
+  /** Empty while there is no trial. */
+  private String verdictAlone(String row) {
+    List<Outcome> our = results.of(ours, row);
+    return our.isEmpty() ? "" : share(our) < 1 ? "LOST: not always as expected" : "held";
   }
 
   /** Empty while one of the two has no trial. */

@@ -69,7 +69,7 @@ public final class Agent implements AutoCloseable {
    * @throws IllegalArgumentException naming the rule and the value, if one is broken
    */
   public static Agent start(AgentConfig config) throws IOException {
-    HangupSignal.handle(() -> log.info("nothing to reload: there is no --service-dir"));
+    ProcessSignal.HUP.handle(() -> log.info("nothing to reload: there is no --service-dir"));
     Checked checked = Checked.of(config);
     Agent agent = new Agent(GossipNode.bind(checked.gossip));
     try {
@@ -197,7 +197,7 @@ public final class Agent implements AutoCloseable {
 
   private void startDefined(ServiceDirectory files, AgentConfig config) {
     defined = parts.add(DefinedServices.start(files, node.services(), config.dataDirectory()));
-    HangupSignal.handle(defined::reload);
+    ProcessSignal.HUP.handle(defined::reload);
   }
 
   private CompletableFuture<List<String>> reload() {

@@ -26,6 +26,10 @@ enum AgentOption {
       Section.CLUSTER,
       "--skip-leave-on-interrupt true|false",
       "do not leave the cluster on SIGINT or SIGTERM (default: false)"),
+  LEAVE_ON_TERMINATE(
+      Section.CLUSTER,
+      "--leave-on-terminate true|false",
+      "whether SIGTERM leaves the cluster (default: the same as SIGINT)"),
 
   DNS(Section.DNS, "--dns ADDRESS[:PORT]", "DNS address, UDP and TCP (default: 127.0.0.1:8600)"),
   DNS_DOMAIN(Section.DNS, "--dns-domain NAME", "zone to serve (default: consul)"),

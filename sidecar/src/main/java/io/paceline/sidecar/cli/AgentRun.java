@@ -56,7 +56,7 @@ final class AgentRun {
     }
     AgentArguments arguments = attempt(() -> Settings.of(flags, System.getenv()).arguments());
     attempt(() -> setLogging(arguments));
-    EndBySignal signal = new EndBySignal(skipsLeave(arguments));
+    EndBySignal signal = endBySignal(arguments);
     @Nullable Agent agent = null;
     try {
       agent = attempt(() -> Agent.start(config(arguments)));
@@ -146,9 +146,12 @@ final class AgentRun {
     return true;
   }
 
-  private static boolean skipsLeave(AgentArguments arguments) throws CommandFailure {
+  private static EndBySignal endBySignal(AgentArguments arguments) throws CommandFailure {
     try {
-      return isOn(arguments, AgentOption.SKIP_LEAVE, "false");
+      boolean onInterrupt = !isOn(arguments, AgentOption.SKIP_LEAVE, "false");
+      boolean onTerminate =
+          isOn(arguments, AgentOption.LEAVE_ON_TERMINATE, Boolean.toString(onInterrupt));
+      return new EndBySignal(onInterrupt, onTerminate);
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, message(e));
     }

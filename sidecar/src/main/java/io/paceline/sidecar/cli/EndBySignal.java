@@ -1,10 +1,12 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.agent.ProcessSignal;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * What SIGTERM and SIGINT do to an agent. It is there before the agent, whose peers may know it
@@ -14,18 +16,25 @@ final class EndBySignal {
   /** A little more than the agent itself allows for leaving. */
   private static final long SECONDS_MAX = 10;
 
-  private final boolean skipLeave;
+  /** The exit status of a JVM after SIGTERM. */
+  private static final int TERMINATED = 143;
+
+  private volatile boolean leave;
   private final CompletableFuture<Optional<Agent>> started = new CompletableFuture<>();
   private final Thread hook = new Thread(this::end, "paceline-shutdown");
 
-  /**
-   * Waits for a signal from now on.
-   *
-   * @param skipLeave whether the agent ends without a word to its peers
-   */
-  EndBySignal(boolean skipLeave) {
-    this.skipLeave = skipLeave;
+  /** Waits for a signal from now on. */
+  EndBySignal(boolean leaveOnInterrupt, boolean leaveOnTerminate) {
+    this.leave = leaveOnInterrupt;
+    if (leaveOnTerminate != leaveOnInterrupt) { // a shutdown hook does not learn which signal came
+      ProcessSignal.TERM.handle(() -> terminate(leaveOnTerminate));
+    }
     Runtime.getRuntime().addShutdownHook(hook);
+  }
+
+  private void terminate(boolean leaveFirst) {
+    leave = leaveFirst;
+    Runtime.getRuntime().exit(TERMINATED);
   }
 
   /** The start is over; null if it failed, and there is nothing to end. */
@@ -54,8 +63,10 @@ final class EndBySignal {
   }
 
   private void end(Agent agent) {
-    if (!skipLeave) {
+    if (leave) {
       agent.leave().completeOnTimeout(null, SECONDS_MAX, TimeUnit.SECONDS).join();
+    } else {
+      LoggerFactory.getLogger(EndBySignal.class).info("ending without leaving the cluster");
     }
     agent.close();
   }

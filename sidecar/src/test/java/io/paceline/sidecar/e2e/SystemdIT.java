@@ -35,7 +35,7 @@ class SystemdIT {
   }
 
   @Test
-  void the_unit_answers_comes_back_after_a_crash_and_leaves_when_it_is_stopped()
+  void the_unit_answers_comes_back_after_a_crash_and_leaves_on_a_stop_but_not_on_a_restart()
       throws IOException {
     try (InitSystem system = InitSystem.start(directory)) {
       configure(system, "node: unit");
@@ -53,9 +53,40 @@ class SystemdIT {
       eventually(() -> log(system).contains("nothing to reload"));
       assertThat(system.property("MainPID")).isEqualTo(second);
 
+      assertThat(system.run("systemctl", "restart", "paceline").err()).isEmpty();
+      eventually(() -> answers(system));
+      assertThat(log(system))
+          .contains("ending without leaving")
+          .doesNotContain("left the cluster", "status=130");
+
       assertThat(system.run("systemctl", "stop", "paceline").exitCode()).isZero();
       assertThat(system.property("Result")).isEqualTo("success");
       assertThat(log(system)).contains("left the cluster");
+    }
+  }
+
+  @Test
+  void the_command_leave_and_a_shutdown_of_the_host_leave_the_cluster() throws IOException {
+    try (InitSystem system = InitSystem.start(directory)) {
+      configure(system, "node: unit");
+      system.run("systemctl", "start", "paceline");
+      eventually(() -> log(system).contains("unit is up"));
+      assertThat(system.run("/opt/paceline/bin/paceline", "leave").exitCode()).isZero();
+      eventually(() -> system.property("ActiveState").equals("inactive"));
+      assertThat(log(system)).containsOnlyOnce("left the cluster");
+
+      system.run("systemctl", "start", "paceline");
+      eventually(() -> answers(system));
+      // The first step of every shutdown; the later ones would take the journal away.
+      String target =
+          "[Unit]\\nDefaultDependencies=no\\nRequires=shutdown.target\\nAfter=shutdown.target\\n";
+      system.run("sh", "-c", "printf '" + target + "' >/etc/systemd/system/down.target");
+      assertThat(system.run("systemctl", "start", "down.target").err()).isEmpty();
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(log(system))
+                      .containsSubsequence("left the cluster", "left the cluster"));
     }
   }
 

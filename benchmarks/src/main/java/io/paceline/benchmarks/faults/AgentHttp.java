@@ -1,0 +1,34 @@
+package io.paceline.benchmarks.faults;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The HTTP API of one member, called with {@code curl} in its network namespace. */
+record AgentHttp(Network network, int member) {
+  void put(String path, String body) throws IOException {
+    SystemCommand.run(curl(path, "-X", "PUT", "-d", body), "");
+  }
+
+  /** Reads the changes of the catalog until the service has a passing instance. */
+  void awaitPassing(String service) throws IOException {
+    String path = "/v1/paceline/changes?topic=services&service=" + service;
+    Process changes = new ProcessBuilder(curl(path, "-N")).redirectErrorStream(true).start();
+    try (BufferedReader lines = changes.inputReader()) {
+      if (lines.lines().noneMatch(line -> line.contains("\"Status\":\"passing\""))) {
+        throw new IOException(service + " is not passing at " + Cluster.name(member));
+      }
+    } finally {
+      changes.destroyForcibly();
+    }
+  }
+
+  private List<String> curl(String path, String... options) {
+    List<String> command = new ArrayList<>(network.prefix(member));
+    command.addAll(List.of("curl", "-sS", "--fail-with-body", "--max-time", "30"));
+    command.addAll(List.of(options));
+    command.add("http://127.0.0.1:8500" + path);
+    return command;
+  }
+}

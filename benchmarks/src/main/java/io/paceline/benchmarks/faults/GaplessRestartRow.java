@@ -1,0 +1,127 @@
+package io.paceline.benchmarks.faults;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * All members but three are restarted in turn without a leave, while those three are asked for
+ * every service by DNS. Each service has one instance with a check, so that no other instance can
+ * hide a gap.
+ */
+record GaplessRestartRow() implements Row {
+  static final int OBSERVERS = 3;
+
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @Override
+  public String name() {
+    return "restart-without-gap";
+  }
+
+  @Override
+  public String expected() {
+    return "zero failed; every DNS response names a healthy instance";
+  }
+
+  @Override
+  public Duration length() {
+    return Duration.ofMinutes(2);
+  }
+
+  @Override
+  public boolean appliesToSerf() {
+    return false;
+  }
+
+  @Override
+  public Outcome run(Cluster cluster, RandomGenerator random)
+      throws IOException, InterruptedException {
+    List<Integer> owners = IntStream.range(OBSERVERS, cluster.size()).boxed().toList();
+    if (owners.isEmpty()) {
+      throw new IOException(name() + " needs more than " + OBSERVERS + " nodes");
+    }
+    Path trial = Files.createTempDirectory(cluster.logs(), name());
+    List<String> services = owners.stream().map(GaplessRestartRow::service).toList();
+    List<DnsProbe> probes = new ArrayList<>();
+    try {
+      for (int owner : owners) {
+        cluster.agent(owner).kill();
+        start(cluster, owner, trial);
+        register(cluster, owner, service(owner));
+      }
+      for (int observer = 0; observer < OBSERVERS; observer++) {
+        probes.add(
+            new DnsProbe(cluster.network(), observer, services, trial.resolve("dig-" + observer)));
+      }
+      long beganNanos = System.nanoTime();
+      List<Duration> down = new ArrayList<>();
+      for (int owner : owners) {
+        down.add(restart(cluster, owner, trial));
+      }
+      return outcome(probes, cluster.deathsSince(beganNanos, List.of()), down);
+    } finally {
+      probes.forEach(DnsProbe::close);
+      owners.forEach(owner -> cluster.agent(owner).kill()); // other rows need the usual options
+    }
+  }
+
+  private static String service(int owner) {
+    return "service-" + owner;
+  }
+
+  /** Returns the time from the signal until the new process has bound its port. */
+  private static Duration restart(Cluster cluster, int owner, Path trial)
+      throws IOException, InterruptedException {
+    long signalledNanos = System.nanoTime();
+    cluster.agent(owner).terminate();
+    start(cluster, owner, trial);
+    // An observer that shows this service has replaced the records of the old process.
+    register(cluster, owner, "restarted-" + owner);
+    return Duration.ofNanos(cluster.agent(owner).boundNanos() - signalledNanos);
+  }
+
+  private static void start(Cluster cluster, int owner, Path trial)
+      throws IOException, InterruptedException {
+    Visibility seen = Visibility.of(cluster, owner, System.nanoTime());
+    cluster.start(
+        owner,
+        "--skip-leave-on-interrupt=true",
+        "--data-dir=" + trial.resolve(Cluster.name(owner)));
+    if (!cluster.knowledge().await(seen::isComplete, PATIENCE)) {
+      throw new IOException(Cluster.name(owner) + " is not seen by all members after its start");
+    }
+  }
+
+  /** Returns when all observers show the service. Its check passes only because of one report. */
+  private static void register(Cluster cluster, int owner, String service) throws IOException {
+    String body = "{\"Name\":\"" + service + "\",\"Port\":80,\"Check\":{\"TTL\":\"1h\"}}";
+    AgentHttp http = new AgentHttp(cluster.network(), owner);
+    http.put("/v1/agent/service/register", body);
+    http.put("/v1/agent/check/pass/service:" + service, "");
+    for (int observer = 0; observer < OBSERVERS; observer++) {
+      new AgentHttp(cluster.network(), observer).awaitPassing(service);
+    }
+  }
+
+  private static Outcome outcome(List<DnsProbe> probes, int failed, List<Duration> down)
+      throws IOException, InterruptedException {
+    long healthy = 0;
+    long queries = 0;
+    for (DnsProbe probe : probes) {
+      healthy += probe.finish();
+      queries += probe.queries();
+    }
+    return new Outcome(
+        queries > 0 && healthy == queries && failed == 0,
+        failed,
+        Map.of("from the signal to the next bind", down),
+        healthy + " of " + queries + " responses name a healthy instance");
+  }
+}
