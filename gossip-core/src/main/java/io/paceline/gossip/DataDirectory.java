@@ -162,7 +162,7 @@ final class DataDirectory implements AutoCloseable {
    * Stores both. The hash comes last: a crash between the two makes the next start use the
    * configured keys once more, never the keyring that they were to replace.
    *
-   * @param configuredKeysHash empty if no keys are configured; what is stored stays then
+   * @param configuredKeysHash empty to keep the stored one
    */
   void writeKeyring(Keyring ring, String configuredKeysHash) throws IOException {
     keyring.write(KeyringFile.format(ring).getBytes(StandardCharsets.UTF_8));

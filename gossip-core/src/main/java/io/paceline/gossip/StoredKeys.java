@@ -6,6 +6,7 @@ import io.paceline.service.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,8 @@ final class StoredKeys implements KeyManager {
   private final Keyring ring;
   private final String configuredHash; // empty if no keys are configured
   private final @Nullable DataDirectory directory;
+
+  private boolean hashIsStale;
 
   private StoredKeys(Keyring ring, String configuredHash, @Nullable DataDirectory directory) {
     this.ring = ring;
@@ -54,7 +57,7 @@ final class StoredKeys implements KeyManager {
     Keyring ring = stored.isPresent() && !isChanged ? stored.get() : fresh;
     logPrimary(ring, origin(ring, fresh, isChanged));
     StoredKeys keys = new StoredKeys(ring, hash, directory);
-    keys.store();
+    keys.storeAtStart();
     return Optional.of(keys);
   }
 
@@ -79,23 +82,20 @@ final class StoredKeys implements KeyManager {
 
   @Override
   public void install(Bytes key) {
-    ring.add(key);
+    change(keys -> keys.add(key));
     LOG.info("gossip key installed: {}", KeyFingerprint.of(key));
-    store();
   }
 
   @Override
   public void use(Bytes key) {
-    ring.use(key);
+    change(keys -> keys.use(key));
     logPrimary(ring, "changed by a key rotation");
-    store();
   }
 
   @Override
   public void remove(Bytes key) {
-    ring.remove(key);
+    change(keys -> keys.remove(key));
     LOG.info("gossip key removed: {}", KeyFingerprint.of(key));
-    store();
   }
 
   @Override
@@ -103,14 +103,38 @@ final class StoredKeys implements KeyManager {
     return ring.keys();
   }
 
-  /** A failure is logged only: to refuse the change would leave this node with another keyring. */
-  private void store() {
+  /**
+   * Stores a change, then makes it. A node that confirmed a key without storing it would be locked
+   * out by its next restart; the error stops the rotation while the old key still works.
+   */
+  private void change(Consumer<Keyring> change) {
+    Keyring next = Keyring.of(ring.keys());
+    change.accept(next);
+    if (directory != null) {
+      try {
+        if (hashIsStale) {
+          directory.writeKeyring(ring, configuredHash);
+          hashIsStale = false;
+        }
+        directory.writeKeyring(next, ""); // one file, so all or nothing
+      } catch (IOException e) {
+        LOG.error("could not store the keyring; rejecting the change: {}", e.toString());
+        throw new IllegalArgumentException(
+            "could not store the keyring; nothing was changed: " + e.getMessage(), e);
+      }
+    }
+    change.accept(ring);
+  }
+
+  /** A full disk does not stop a start. */
+  private void storeAtStart() {
     if (directory == null) {
       return;
     }
     try {
       directory.writeKeyring(ring, configuredHash);
     } catch (IOException e) {
+      hashIsStale = true;
       LOG.error("could not store the keyring; a restart will use the one stored before", e);
     }
   }

@@ -1,6 +1,7 @@
 package io.paceline.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.service.Bytes;
 import java.io.IOException;
@@ -94,5 +95,18 @@ final class StoredKeysTest {
     // printf %s "$(printf 'o%.0s' {1..32} | base64)" | sha256sum | cut -c1-12
     assertThat(KeyFingerprint.of(OLD)).isEqualTo("d363cb5937af");
     assertThat(KeyFingerprint.of(NEW)).isNotEqualTo(KeyFingerprint.of(OLD));
+  }
+
+  @Test
+  void a_change_that_cannot_be_stored_is_rejected_and_changes_nothing() throws IOException {
+    try (DataDirectory directory = DataDirectory.open(path)) {
+      StoredKeys keys = StoredKeys.open(List.of(OLD, NEW), directory).orElseThrow();
+      Files.createDirectories(path.resolve("keyring.new/in-the-way"));
+      assertThatThrownBy(() -> keys.install(OTHER)).hasMessageContaining("could not store");
+      assertThatThrownBy(() -> keys.use(NEW)).hasMessageContaining("could not store");
+      assertThatThrownBy(() -> keys.remove(NEW)).hasMessageContaining("could not store");
+      assertThat(keys.keys()).containsExactly(OLD, NEW);
+    }
+    assertThat(run(List.of(OLD, NEW))).containsExactly(OLD, NEW);
   }
 }
