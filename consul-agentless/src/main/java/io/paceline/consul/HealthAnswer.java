@@ -8,9 +8,12 @@ import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.TaggedAddress;
 import io.paceline.service.Weights;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +56,8 @@ final class HealthAnswer {
             .address(Json.text(service, "Address"))
             .port(Math.toIntExact(Math.min(Json.number(service, "Port", 0), Integer.MAX_VALUE)))
             .tags(Json.list(service, "Tags"))
+            .taggedAddresses(taggedAddresses(Json.object(service, "TaggedAddresses")))
+            .enableTagOverride(String.valueOf(service.get("EnableTagOverride")).equals("true"))
             .weights(weights(Json.object(service, "Weights")))
             .checks(checks(element));
     ServiceMeta.read(Json.texts(service, "Meta"), instance);
@@ -66,6 +71,18 @@ final class HealthAnswer {
         Json.text(node, "Datacenter"),
         Json.texts(node, "Meta"),
         Json.texts(node, "TaggedAddresses"));
+  }
+
+  private static Map<String, TaggedAddress> taggedAddresses(JsonObject json) {
+    Map<String, TaggedAddress> addresses = new LinkedHashMap<>();
+    for (String tag : json.keySet()) {
+      JsonObject at = Json.object(json, tag);
+      long port = Json.number(at, "Port", 0);
+      if (port >= 0 && port <= 65_535) {
+        addresses.put(tag, new TaggedAddress(Json.text(at, "Address"), (int) port));
+      }
+    }
+    return addresses;
   }
 
   /** Consul takes any number for a weight; what does not fit an SRV record is cut to what does. */

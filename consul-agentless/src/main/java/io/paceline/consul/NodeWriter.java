@@ -74,6 +74,10 @@ final class NodeWriter {
     List<ServiceInstance> batch = new ArrayList<>();
     int operations = 0;
     for (ServiceInstance service : services) {
+      if (!service.taggedAddresses().isEmpty()) { // a transaction of Consul 1.14 drops them
+        register(() -> node.update(service));
+        continue;
+      }
       int needed = 1 + service.checks().size();
       if (operations + needed > OPERATIONS_MAX && !batch.isEmpty()) {
         transact(batch);

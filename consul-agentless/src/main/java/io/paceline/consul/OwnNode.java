@@ -150,6 +150,12 @@ final class OwnNode {
     service.addProperty("Port", instance.port());
     service.add("Tags", Json.of(instance.tags()));
     service.add("Meta", Json.of(ServiceMeta.write(instance)));
+    if (instance.enableTagOverride()) {
+      service.addProperty("EnableTagOverride", true);
+    }
+    if (!instance.taggedAddresses().isEmpty() && knowsField.test("TaggedAddresses")) {
+      service.add("TaggedAddresses", taggedAddresses(instance));
+    }
     JsonObject weights = new JsonObject();
     weights.addProperty("Passing", instance.weights().passing());
     weights.addProperty("Warning", instance.weights().warning());
@@ -157,6 +163,19 @@ final class OwnNode {
       service.add("Weights", weights);
     }
     return service;
+  }
+
+  private static JsonObject taggedAddresses(ServiceInstance instance) {
+    JsonObject all = new JsonObject();
+    instance
+        .taggedAddresses()
+        .forEach(
+            (tag, at) -> {
+              JsonObject one = Json.of(Map.of("Address", at.address()));
+              one.addProperty("Port", at.port());
+              all.add(tag, one);
+            });
+    return all;
   }
 
   /** Without output: one that changes at each run would wake every watcher of the service. */

@@ -11,6 +11,7 @@ import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.ServiceView;
+import io.paceline.service.TaggedAddress;
 import io.paceline.service.Weights;
 import java.io.IOException;
 import java.time.Duration;
@@ -110,6 +111,8 @@ class ConsulInteropTest {
             .tags("v2", "blue")
             .meta(Map.of("version", "2"))
             .weights(new Weights(10, 3))
+            .taggedAddresses(Map.of("wan", new TaggedAddress("198.18.0.1", 80)))
+            .enableTagOverride(true)
             .attributes(Map.of("path", "/x"))
             .zone("z1")
             .checks(List.of(check))
