@@ -85,6 +85,29 @@ class ChecksRestartIT {
     }
   }
 
+  @Test
+  void tls_udp_and_alias_checks_run_after_a_crash_and_changes_are_logged() throws Exception {
+    try (CheckedApplication shop = new CheckedApplication(directory)) {
+      try (RunningAgent agent = start()) {
+        shop.register(agent, "10000h");
+        shop.register(agent, "10000h");
+        assertThat(agent.log()).containsOnlyOnce("registered service shop");
+        agent.kill();
+      }
+      try (RunningAgent again = start()) {
+        shop.awaitPassing(again);
+        put(again, "check/register", "{\"Name\": \"disk\", \"TTL\": \"1h\"}");
+        put(again, "check/fail/disk?note=full", "");
+        put(again, "service/deregister/shop", "");
+        assertThat(again.log())
+            .contains(
+                "check service:shop:1 of service shop is now passing: HTTP POST https://",
+                "check disk of the node is now critical: full",
+                "deregistered service shop");
+      }
+    }
+  }
+
   /** Nothing listens there any more. */
   private static int closedPort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

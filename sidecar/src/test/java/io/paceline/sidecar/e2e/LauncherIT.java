@@ -80,6 +80,15 @@ class LauncherIT {
     }
   }
 
+  @Test
+  void checks_by_tls_and_udp() throws Exception {
+    try (CheckedApplication shop = new CheckedApplication(directory);
+        RunningAgent agent = RunningAgent.start(launcher, directory, "checking")) {
+      shop.register(agent, "200ms");
+      shop.awaitPassing(agent);
+    }
+  }
+
   private static String debug(RunningAgent agent, String what) throws IOException {
     return HttpExchange.ask(agent.http(), "GET /debug/" + what, "").content().getAsString();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.RealProgram;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,16 +37,33 @@ final class RollingUpgradeIT {
 
   @Test
   void processes_are_upgraded_and_taken_back_one_by_one_and_no_record_is_lost() {
-    assumeThat(isInHistory(RealProgram.PREVIOUS_COMMIT))
-        .as("the earlier commit %s is in this clone", RealProgram.PREVIOUS_COMMIT)
-        .isTrue();
-    Path earlier = RealProgram.PREVIOUS.path();
+    Path earlier = earlierJar();
     Set<String> all = startAll(earlier);
     for (Path jar : List.of(PacelineJar.path(), earlier)) {
       for (int i = 0; i < MEMBERS; i++) {
         roll(i, jar, all);
       }
     }
+  }
+
+  @Test
+  void an_earlier_release_shows_all_services_of_an_owner_but_the_large_one() throws IOException {
+    agents.add(start(PacelineJar.path(), 0));
+    for (String body :
+        List.of(
+            "{'Name':'web','ID':'large','Tags':['" + "x".repeat(20_000) + "']}",
+            "{'Name':'web','ID':'small','Port':1,"
+                + "'TaggedAddresses':{'wan':{}},'Check':{'AliasNode':'n0'}}")) {
+      assertThat(
+              HttpExchange.ask(
+                      agents.get(0).http(),
+                      "PUT /v1/agent/service/register",
+                      body.replace('\'', '"'))
+                  .status())
+          .isEqualTo(200);
+    }
+    agents.add(start(earlierJar(), 1));
+    await().atMost(PATIENCE).until(() -> api.shown(agents.get(1)), Set.of("n0/small:1")::equals);
   }
 
   @Test
@@ -80,6 +98,13 @@ final class RollingUpgradeIT {
     }
     awaitAll(all);
     return all;
+  }
+
+  private static Path earlierJar() {
+    assumeThat(isInHistory(RealProgram.PREVIOUS_COMMIT))
+        .as("the earlier commit %s is in this clone", RealProgram.PREVIOUS_COMMIT)
+        .isTrue();
+    return RealProgram.PREVIOUS.path();
   }
 
   /** A jar that is named needs no history. */

@@ -1,4 +1,4 @@
-package io.paceline.service.checks;
+package io.paceline.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,7 +27,7 @@ public final class SelfSigned {
     store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
   }
 
-  KeyManagerFactory keys() throws GeneralSecurityException {
+  public KeyManagerFactory keys() throws GeneralSecurityException {
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(store, PASSWORD.toCharArray());
     return keys;
