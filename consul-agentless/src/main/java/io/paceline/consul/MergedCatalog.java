@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -59,6 +60,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
 
   // of the merging thread
   private final SnapshotBuilder builder = new SnapshotBuilder();
+  private long mergedGossipVersion;
   private Set<String> nodes = Set.of();
 
   private MergedCatalog(
@@ -106,6 +108,22 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return watches.current();
   }
 
+  @Override
+  public CompletableFuture<Void> caughtUp() {
+    long wanted = gossip.snapshot().version();
+    try {
+      return CompletableFuture.runAsync(() -> mergeUpTo(wanted), merging);
+    } catch (RejectedExecutionException e) {
+      return CompletableFuture.completedFuture(null); // closed
+    }
+  }
+
+  private void mergeUpTo(long gossipVersion) {
+    if (mergedGossipVersion < gossipVersion) {
+      merge();
+    }
+  }
+
   /** That of Consul's part; gossip is its own source. */
   @Override
   public Duration staleness() {
@@ -144,6 +162,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
    */
   private void merge() {
     CatalogSnapshot ours = gossip.snapshot();
+    mergedGossipVersion = ours.version();
     CatalogSnapshot theirs = consul.snapshot();
     for (String service : names(ours, theirs)) {
       builder.replace(service, entries(service, ours.service(service)));

@@ -187,4 +187,14 @@ final class MergedCatalogTest {
     awaitPorts("only-gossip", 666);
     assertThat(shown().node("ext").orElseThrow().address()).isEqualTo("10.9.9.9");
   }
+
+  @Test
+  void a_local_change_is_shown_when_the_catalog_has_caught_up() {
+    merge(Set.of(), "web");
+    for (int port = 1; port <= 200; port++) {
+      node.services().register(ServiceInstance.builder("web").port(port).build()).join();
+      Objects.requireNonNull(merged).caughtUp().join();
+      assertThat(ports("web")).containsExactly(port);
+    }
+  }
 }

@@ -110,6 +110,11 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
   }
 
   @Override
+  public Subscription watchNodeChecks(Runnable listener, Executor executor) {
+    return registry.watchNodeChecks(listener, executor);
+  }
+
+  @Override
   public <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change) {
     return registry.change(change);
   }
@@ -152,7 +157,8 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
       List<Command> commands = new ArrayList<>();
       deregistered.forEach(id -> commands.add(new Command.Deregister(id)));
       registered.forEach(instance -> commands.add(new Command.Register(instance)));
-      return driver.commands(commands);
+      // outputs may have taken room since it was asked for; half of a change must not be published
+      return driver.commands(engine -> engine.requireRoom(registered, deregistered), commands);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.paceline.service;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
@@ -21,6 +22,14 @@ public interface ServiceCatalog {
    */
   default Duration staleness() {
     return Duration.ZERO;
+  }
+
+  /**
+   * Done when this catalog shows what the local registry had published before the call. Only a
+   * catalog that merges on a thread of its own has to wait. Never fails.
+   */
+  default CompletableFuture<Void> caughtUp() {
+    return CompletableFuture.completedFuture(null);
   }
 
   /** The instances of one service, in any health; no lock and no allocation. */

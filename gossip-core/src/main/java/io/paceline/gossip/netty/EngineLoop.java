@@ -8,6 +8,7 @@ import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.service.CatalogSnapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -126,8 +127,9 @@ final class EngineLoop {
    * @throws IllegalArgumentException if the engine refused one; those after it are not executed
    * @throws IllegalStateException if there is no engine any more
    */
-  void commands(List<Command> commands) {
+  void commands(Consumer<GossipEngine> precondition, List<Command> commands) {
     GossipEngine owned = running();
+    precondition.accept(owned);
     try {
       for (Command command : commands) {
         owned.onCommand(System.nanoTime(), command);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -179,9 +180,12 @@ public final class NettyDriver implements AutoCloseable {
   /**
    * Hands several commands to the engine, between two inputs. What they change is seen at once. If
    * the engine refuses one, those after it are not executed, and the future fails as above.
+   *
+   * @param precondition throws if none of them is to be executed
    */
-  public CompletableFuture<Void> commands(List<Command> commands) {
-    return execute(() -> engineLoop.commands(commands));
+  public CompletableFuture<Void> commands(
+      Consumer<GossipEngine> precondition, List<Command> commands) {
+    return execute(() -> engineLoop.commands(precondition, commands));
   }
 
   /**

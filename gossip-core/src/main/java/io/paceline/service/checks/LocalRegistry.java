@@ -1,6 +1,7 @@
 package io.paceline.service.checks;
 
 import io.paceline.service.Check;
+import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -13,6 +14,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -41,6 +44,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   private final HealthChecks running;
   private final RegistryWriter writer;
   private final DeferredOutputs outputs;
+  private final List<Runnable> nodeWatchers = new CopyOnWriteArrayList<>();
 
   /** Calls that {@link #close} has to fail: the timer drops its queue. */
   private final Set<RegistryChange<?>> unanswered = ConcurrentHashMap.newKeySet();
@@ -102,6 +106,14 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     return state.nodeChecks();
   }
 
+  @Override
+  public ServiceCatalog.Subscription watchNodeChecks(Runnable listener, Executor executor) {
+    // by a future, so that neither the executor nor the listener can throw into the registry
+    Runnable notify = () -> published.thenRunAsync(listener, executor);
+    nodeWatchers.add(notify);
+    return () -> nodeWatchers.remove(notify);
+  }
+
   // Changes.
 
   @Override
@@ -141,17 +153,21 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
                         RegistryLog.onChange(id, Objects.requireNonNull(undo.get(id)), now));
                 batch.succeed();
               } else {
-                batch.fail(RegistryWriter.cause(failure));
-                timer.execute(() -> undo(undo));
+                unanswered.addAll(batch.accepted());
+                if (!timer.execute(() -> undo(undo, batch, failure))) {
+                  batch.fail(owner.closed());
+                }
               }
             });
   }
 
   /** The catalog had room when it was asked; results of checks have taken it since. */
-  private void undo(Map<String, Optional<RegisteredService>> changes) {
+  private void undo(
+      Map<String, Optional<RegisteredService>> changes, RegistryBatch batch, Throwable failure) {
     replace(changes, false);
     publish(changes.keySet());
     writer.storeResultsSoon();
+    batch.fail(RegistryWriter.cause(failure));
   }
 
   private void replace(Map<String, Optional<RegisteredService>> changes, boolean atOnce) {
@@ -170,6 +186,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     ids.forEach(outputs::onPublished);
     CompletableFuture<Void> seen = owner.publish(state.shown(ids), state.gone(ids));
     published = seen.handle((ok, failure) -> null);
+    if (ids.contains(RegisteredService.NODE)) {
+      nodeWatchers.forEach(Runnable::run);
+    }
     return seen;
   }
 

@@ -27,7 +27,7 @@ public interface RegistryOwner {
   CompletableFuture<Void> store(Map<String, RegisteredService> services);
 
   /**
-   * Publishes changes, in the order of the calls.
+   * Publishes changes, in the order of the calls: all of one call, or none.
    *
    * @return done when every reader at this node sees them
    */

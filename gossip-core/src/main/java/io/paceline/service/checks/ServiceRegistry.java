@@ -1,11 +1,13 @@
 package io.paceline.service.checks;
 
 import io.paceline.service.Check;
+import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -23,7 +25,9 @@ import java.util.function.UnaryOperator;
  * and cannot be kept: its service is critical until it is registered again.
  */
 public interface ServiceRegistry {
-  /** The services as readers see them, in the order of their first registration. */
+  /**
+   * The services in the order of their first registration, with the newest output of each check.
+   */
   List<ServiceInstance> registrations();
 
   /**
@@ -34,6 +38,12 @@ public interface ServiceRegistry {
 
   /** The last results of the checks of the node as a whole, and its maintenance. */
   List<Check> nodeChecks();
+
+  /**
+   * Runs the listener on the executor after changes of {@link #nodeChecks}. The catalog does not
+   * notice them while the node has no service.
+   */
+  ServiceCatalog.Subscription watchNodeChecks(Runnable listener, Executor executor);
 
   /**
    * Makes several changes as one: all of them, or none.
@@ -61,7 +71,7 @@ public interface ServiceRegistry {
    * Registers a service, or replaces the one with its id; its node's name is filled in, and the
    * begin of its warm-up if it has one. These checks run from now on, in this process. One that the
    * service had under the same id goes on from its last result; others end. Peers are told when a
-   * status changes.
+   * status changes, and of a new output alone within 5 minutes.
    *
    * @param checks at most {@value RegisteredService#CHECKS_MAX}, with different ids
    */

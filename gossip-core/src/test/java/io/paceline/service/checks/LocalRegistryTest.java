@@ -30,6 +30,7 @@ class LocalRegistryTest {
     final Map<String, ServiceInstance> shown = new LinkedHashMap<>();
     Map<String, RegisteredService> disk = Map.of();
     boolean full;
+    boolean roomTaken;
     int writes;
     final WatchedCatalog catalog = new WatchedCatalog();
     CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
@@ -63,6 +64,9 @@ class LocalRegistryTest {
     @Override
     public CompletableFuture<Void> publish(
         List<ServiceInstance> registered, List<String> deregistered) {
+      if (roomTaken && !registered.isEmpty()) {
+        return CompletableFuture.failedFuture(new IllegalArgumentException("no room"));
+      }
       shown.keySet().removeAll(deregistered);
       registered.forEach(instance -> shown.put(instance.id(), instance));
       return CompletableFuture.completedFuture(null);
@@ -283,6 +287,15 @@ class LocalRegistryTest {
     timer.pass(INTERVAL);
     restart();
     assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  void a_change_whose_room_was_taken_while_it_was_stored_is_undone() {
+    owner.roomTaken = true;
+    assertThatThrownBy(() -> register("web", ttl("a"))).hasMessageContaining("no room");
+    assertThat(registry.registrations()).isEmpty();
+    timer.pass(INTERVAL);
+    assertThat(owner.disk).isEmpty();
   }
 
   // Restarts.

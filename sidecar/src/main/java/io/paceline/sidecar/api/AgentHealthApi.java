@@ -115,10 +115,15 @@ final class AgentHealthApi {
     int code = worst.map(status -> status.code).orElse(404);
     String reason = worst.map(Status::text).orElse(notFound);
     HttpReply reply =
-        call.parameter("format").orElse("").equals("text")
+        wantsText(call)
             ? HttpReply.text(code, reason).withHeader("Content-Type", "text/plain")
             : HttpReply.json(Json.bytes(call.has("pretty"), body)).withStatus(code);
     return reply.withHeader("X-Consul-Reason", reason.replaceAll("[^ -~]", "?"));
+  }
+
+  private static boolean wantsText(HttpCall call) {
+    return call.parameter("format").orElse("").equals("text")
+        || call.caller().header("Accept").orElse("").startsWith("text/plain");
   }
 
   private static void unknown(JsonWriter out) throws IOException {

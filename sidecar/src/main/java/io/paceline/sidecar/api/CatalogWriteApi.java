@@ -11,7 +11,6 @@ import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -87,19 +86,8 @@ final class CatalogWriteApi {
           CONFLICT, "node \"" + self() + "\" is this agent itself: make it leave instead");
     }
     return service.isEmpty()
-        ? change(draft -> removeLocalCheck(draft, check))
+        ? change(draft -> ChecksApi.remove(draft, check))
         : change(draft -> draft.deregister(service));
-  }
-
-  private static void removeLocalCheck(RegistryDraft draft, String id) {
-    List<RegisteredService> owners = new ArrayList<>(draft.services());
-    draft.service(RegisteredService.NODE).ifPresent(owners::add);
-    for (RegisteredService owner : owners) {
-      if (owner.instance().externalNode().isEmpty() && owner.instance().check(id).isPresent()) {
-        draft.removeCheck(owner.key(), id);
-        draft.update(owner.key(), old -> old.withoutCheck(id));
-      }
-    }
   }
 
   /** The name of a node that this agent may write, as the catalog spells it. */

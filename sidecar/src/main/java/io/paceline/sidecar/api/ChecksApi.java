@@ -6,6 +6,7 @@ import io.paceline.service.HealthStatus;
 import io.paceline.service.checks.CheckResult;
 import io.paceline.service.checks.RegisteredCheck;
 import io.paceline.service.checks.RegisteredService;
+import io.paceline.service.checks.RegistryDraft;
 import io.paceline.service.checks.ServiceRegistry;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** {@code /v1/agent/check/} and maintenance: what changes the health of what is registered here. */
 final class ChecksApi {
@@ -77,16 +79,24 @@ final class ChecksApi {
   }
 
   CompletionStage<HttpReply> deregister(HttpCall call) {
-    return remove(registry, call.rest())
-        .thenApply(found -> found ? HttpReply.empty() : unknownCheck(call.rest()).reply());
+    String id = call.rest();
+    return registry.change(
+        draft -> remove(draft, id) ? HttpReply.empty() : unknownCheck(id).reply());
   }
 
-  /** Ends a check of this agent; tells whether it was there. */
-  static CompletableFuture<Boolean> remove(ServiceRegistry registry, String checkId) {
-    RegisteredCheck check = registry.checks().get(checkId);
-    return check == null
-        ? CompletableFuture.completedFuture(false)
-        : registry.change(draft -> draft.removeCheck(check.serviceId(), checkId));
+  /** Removes any check that this agent lists, maintenance too; tells whether it was there. */
+  static boolean remove(RegistryDraft draft, String id) {
+    List<String> owners =
+        Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
+            .filter(owner -> owner.instance().externalNode().isEmpty())
+            .filter(owner -> owner.instance().check(id).isPresent())
+            .map(RegisteredService::key)
+            .toList();
+    for (String owner : owners) {
+      draft.removeCheck(owner, id);
+      draft.update(owner, old -> old.withoutCheck(id));
+    }
+    return !owners.isEmpty();
   }
 
   private CompletionStage<HttpReply> report(HttpCall call, HealthStatus status) {

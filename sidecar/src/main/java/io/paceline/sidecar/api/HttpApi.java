@@ -1,11 +1,13 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.service.ServiceCatalog;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpHandler;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -15,6 +17,7 @@ public final class HttpApi implements HttpHandler {
   private static final String ACL_POLICY = "X-Consul-Default-Acl-Policy";
 
   private final Router router;
+  private final ServiceCatalog catalog;
 
   /**
    * The API of one agent.
@@ -58,6 +61,7 @@ public final class HttpApi implements HttpHandler {
       new DiagnosticsApi().addTo(routes);
     }
     NotServedApi.addTo(routes);
+    catalog = agent.services();
     router = routes.build();
   }
 
@@ -69,10 +73,21 @@ public final class HttpApi implements HttpHandler {
   public CompletionStage<HttpReply> handle(HttpCall call) {
     return router
         .handle(call)
+        .thenCompose(reply -> whenVisible(call, reply))
         .thenApply(
             reply ->
                 reply.headers().containsKey(ACL_POLICY)
                     ? reply
                     : reply.withHeader(ACL_POLICY, "allow"));
+  }
+
+  /** A write is answered when DNS and HTTP show it. */
+  private CompletionStage<HttpReply> whenVisible(HttpCall call, HttpReply reply) {
+    boolean writes =
+        call.method().equals("PUT")
+            && (call.path().contains("/v1/agent/") || call.path().contains("/v1/catalog/"));
+    return writes
+        ? catalog.caughtUp().thenApply(shown -> reply)
+        : CompletableFuture.completedStage(reply);
   }
 }

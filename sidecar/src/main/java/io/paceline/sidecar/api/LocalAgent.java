@@ -55,6 +55,7 @@ public record LocalAgent(
   /** Runs the listener after changes of the catalog or of this node's registrations. */
   void watch(Runnable listener, Executor executor) {
     services.watchAll(snapshot -> listener.run(), executor);
+    registry().watchNodeChecks(listener, executor);
     node.services().watchAll(snapshot -> listener.run(), executor);
   }
 

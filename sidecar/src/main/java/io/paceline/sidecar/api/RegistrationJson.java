@@ -145,11 +145,11 @@ final class RegistrationJson {
         .build();
   }
 
-  /** An empty one asks for nothing. */
+  /** An empty one is ignored. Consul numbers {@code Check} before {@code Checks}. */
   private void check(String field, JsonElement value) {
     JsonObject check = JsonInput.object(field, value);
     if (!JsonInput.isZero(check)) {
-      checks.add(check);
+      checks.add(field.equalsIgnoreCase("check") ? 0 : checks.size(), check);
     }
   }
 

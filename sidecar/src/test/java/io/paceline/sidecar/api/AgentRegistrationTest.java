@@ -107,6 +107,54 @@ class AgentRegistrationTest {
     }
   }
 
+  @Test
+  void maintenance_ends_when_its_check_is_deregistered() {
+    put(agent, "service/register", "{'Name':'web'}");
+    put(agent, "maintenance?enable=true", "");
+    put(agent, "check/deregister/_node_maintenance", "");
+    assertThat(health("id/web")).isEqualTo("200 passing");
+  }
+
+  @Test
+  void a_check_of_a_node_without_services_wakes_a_blocking_query() {
+    put(agent, "check/register", "{'Name':'disk','TTL':'1h'}");
+    String index = agent.get("/v1/health/node/a").headers().get("X-Consul-Index");
+    var blocked = agent.send("GET", "/v1/health/node/a?wait=10m&index=" + index, "");
+    assertThat(blocked).isNotDone();
+    put(agent, "check/warn/disk", "");
+    assertThat(blocked).succeedsWithin(PATIENCE);
+    assertThat(blocked.join().body().utf8()).contains("warning");
+  }
+
+  @Test
+  void a_request_that_fails_changes_nothing_and_says_why() {
+    put(agent, "service/register", "{'Name':'web','Check':{'CheckID':'c','TTL':'1h'}}");
+    List<Object> before = state();
+    String huge = "x".repeat(33_000);
+    rejected("agent/service/register", "{'Name':'web','Tags':['" + huge + "']}", "at most 32768");
+    rejected(
+        "agent/service/register", "{'Name':'db','Check':{'ID':'c','TTL':'1s'}}", "already used");
+    rejected("agent/check/register", "{'Name':'n','TTL':'2000000h'}", "150 years");
+    rejected("agent/check/update/c", "{'Output':'no status'}", "Invalid check status");
+    rejected("agent/maintenance?enable=true&reason=" + huge, "", "at most 32768");
+    rejected("paceline/tags", "{'Set':{'a':'b','c':'" + "x".repeat(600) + "'}}", "512");
+    assertThat(state()).isEqualTo(before);
+  }
+
+  private List<Object> state() {
+    return List.of(
+        agent.registry().registrations(),
+        agent.registry().nodeChecks(),
+        agent.node.services().snapshot().version(),
+        agent.node.localMember());
+  }
+
+  private void rejected(String path, String body, String reason) {
+    HttpReply reply = agent.send("PUT", "/v1/" + path, body).join();
+    assertThat(reply.body().utf8()).contains(reason);
+    assertThat(reply.status()).isEqualTo(400);
+  }
+
   private void awaitCheck(String id, String expected) {
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(check(id)).isEqualTo(expected));
   }
