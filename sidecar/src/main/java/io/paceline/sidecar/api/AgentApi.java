@@ -120,7 +120,7 @@ final class AgentApi {
         + "\". Ensure that the service ID is passed, not the service name.";
   }
 
-  /** Through one more seed; Consul's status where it does not answer. */
+  /** Joins through one more seed. As in Consul, the agent's own address counts as reached. */
   CompletionStage<HttpReply> join(HttpCall call) {
     if (call.rest().isEmpty()) {
       throw new HttpProblem(400, "Missing address");
@@ -133,7 +133,7 @@ final class AgentApi {
         .join(List.of(call.rest()))
         .handle(
             (reached, failure) ->
-                failure == null && reached > 0
+                failure == null
                     ? HttpReply.empty()
                     : HttpReply.text(500, "Failed to join " + call.rest()));
   }

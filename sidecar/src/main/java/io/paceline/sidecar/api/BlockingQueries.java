@@ -8,6 +8,7 @@ import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * response is held until that response changes, or {@code ?wait=} is over. A held query costs no
  * thread, and no work until {@link #onChange} is called. Safe for use by many threads.
  *
- * <p>Any other index is answered at once. Consul would hold a higher one, but here it comes from
- * another agent and says nothing about what the client has seen.
+ * <p>Any other index but {@link #NEXT_CHANGE} is answered at once. Consul would hold a higher one,
+ * but here it comes from another agent and says nothing about what the client has seen.
  */
 final class BlockingQueries {
   static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
@@ -35,6 +36,14 @@ final class BlockingQueries {
    * client closes, so beyond this the oldest are answered early.
    */
   static final int HELD_BYTES_MAX = 12 << 20;
+
+  /**
+   * An index beyond Consul's, with which a client waits for the next change. No agent issues it.
+   */
+  private static final long NEXT_CHANGE = Integer.MAX_VALUE;
+
+  /** The agent's catalog is what Consul calls a cache with background refresh. */
+  private static final Map<String, String> CACHE_HIT = Map.of("X-Cache", "HIT", "Age", "0");
 
   private final ServiceCatalog catalog;
   private final Executor executor;
@@ -60,12 +69,18 @@ final class BlockingQueries {
    */
   CompletionStage<HttpReply> answer(
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
-    return holdWhile(
-        QueryIndexes.HEADER,
-        Long.toUnsignedString(index(call)),
-        call,
-        asked -> indexes.indexed(asked, read.apply(asked)),
-        inputs);
+    Function<HttpCall, HttpReply> indexed = asked -> indexes.indexed(asked, read.apply(asked));
+    long index = index(call);
+    String seen =
+        index == NEXT_CHANGE
+            ? cache
+                .get(call, indexed, inputs)
+                .reply()
+                .headers()
+                .getOrDefault(QueryIndexes.HEADER, "")
+            : Long.toUnsignedString(index);
+    CompletionStage<HttpReply> reply = holdWhile(QueryIndexes.HEADER, seen, call, indexed, inputs);
+    return call.has("cached") ? reply.thenApply(local -> local.withHeaders(CACHE_HIT)) : reply;
   }
 
   /**

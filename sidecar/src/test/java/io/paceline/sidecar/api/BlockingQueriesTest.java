@@ -74,6 +74,20 @@ class BlockingQueriesTest {
   }
 
   @Test
+  void the_largest_int_as_index_waits_for_the_next_change() {
+    CompletableFuture<HttpReply> held = get(WEB + "&index=2147483647");
+    assertThat(held).isNotDone();
+    changeWeb();
+    assertThat(held).isCompleted();
+  }
+
+  @Test
+  void reports_a_cache_hit_only_to_a_cached_read() {
+    assertThat(get(WEB + "&cached").join().headers()).containsEntry("X-Cache", "HIT");
+    assertThat(get(WEB).join().headers()).doesNotContainKey("X-Cache");
+  }
+
+  @Test
   void wakes_a_watcher_of_nodes_only_when_a_node_changes() {
     CompletableFuture<HttpReply> held = watch("/v1/catalog/nodes?");
     changeWeb();
