@@ -116,7 +116,10 @@ public record GossipConfig(
   /** Seeds as they are resolved: those of Consul's pool have its port where none is said. */
   List<String> withPort(List<String> written) {
     int port = consulLanPool.isPresent() ? ConsulLanPool.DEFAULT_PORT : DEFAULT_PORT;
-    return written.stream().map(seed -> HostAndPort.parse(seed, port).toString()).toList();
+    return written.stream()
+        .map(seed -> HostAndPort.parse(seed, port).toString())
+        .distinct()
+        .toList();
   }
 
   /** The pace of one datacenter: Serf's and Consul's default. */

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -141,7 +142,10 @@ final class ConsulSide implements AutoCloseable {
   /** Catalog writes go to Consul only if this agent shows their result. */
   PassThrough passThrough() {
     return new PassThrough(
-        proxy, settings.defaultToken(), settings.source() != ConsulSettings.AnswerSource.GOSSIP);
+        proxy,
+        settings.defaultToken(),
+        settings.source() != ConsulSettings.AnswerSource.GOSSIP,
+        config.consulLan() ? Optional.of(node.name()) : Optional.empty());
   }
 
   /** How it stands with Consul, for {@code /metrics}; {@code docs/metrics.md} lists them. */

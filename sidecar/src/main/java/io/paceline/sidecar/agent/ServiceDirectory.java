@@ -55,6 +55,9 @@ final class ServiceDirectory {
     Map<String, Registration> all = new LinkedHashMap<>();
     for (Path file : files()) {
       List<Registration> said = byFile.getOrDefault(file, List.of());
+      if (said.isEmpty() && file.toFile().length() == 0) {
+        continue; // Consul accepts an empty file; one that had services is probably being written
+      }
       try {
         List<Registration> read = DefinitionFile.read(file, targets);
         requireOwnIds(file, read, all);

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.gossip.Member;
+import io.paceline.service.HostAndPort;
 import io.paceline.service.ServiceInstance;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
@@ -128,9 +129,12 @@ final class AgentApi {
     if (call.has("wan")) {
       throw new HttpProblem(501, NotServedApi.WAN);
     }
+    // Without a port, Consul means the agent's own and --join the default one: both are tried.
+    String ownPort =
+        HostAndPort.parse(call.rest(), agent.localMember().address().port()).toString();
     return agent
         .node()
-        .join(List.of(call.rest()))
+        .join(List.of(call.rest(), ownPort))
         .handle(
             (reached, failure) ->
                 failure == null

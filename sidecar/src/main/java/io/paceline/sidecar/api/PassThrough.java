@@ -1,5 +1,6 @@
 package io.paceline.sidecar.api;
 
+import com.google.gson.JsonObject;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulProxy;
 import io.paceline.consul.ConsulToken;
@@ -30,6 +31,7 @@ public final class PassThrough {
   private final ConsulProxy proxy;
   private final ConsulToken defaultToken;
   private final boolean catalogWrites;
+  private final Optional<String> sessionNode;
 
   /**
    * Forwards through a proxy that the caller closes.
@@ -37,11 +39,18 @@ public final class PassThrough {
    * @param defaultToken for requests without a token (Consul: {@code acl.tokens.default})
    * @param catalogWrites whether {@code /v1/catalog/register} and {@code deregister} are passed
    *     through too. Sessions, transactions and prepared queries refer to the nodes that they write
+   * @param sessionNode the node of a session that names none: the agent's, if it has {@code
+   *     serfHealth} in Consul. Otherwise the server takes its own
    */
-  public PassThrough(ConsulProxy proxy, ConsulToken defaultToken, boolean catalogWrites) {
+  public PassThrough(
+      ConsulProxy proxy,
+      ConsulToken defaultToken,
+      boolean catalogWrites,
+      Optional<String> sessionNode) {
     this.proxy = proxy;
     this.defaultToken = defaultToken;
     this.catalogWrites = catalogWrites;
+    this.sessionNode = sessionNode;
   }
 
   boolean takesCatalogWrites() {
@@ -50,11 +59,21 @@ public final class PassThrough {
 
   void addTo(Router.Builder routes) {
     STORE_PATHS.forEach(path -> routes.any(path, this::forward));
+    sessionNode.ifPresent(
+        node -> routes.put("/v1/session/create", call -> forward(withNode(call, node))));
     if (catalogWrites) {
       routes
           .put("/v1/catalog/register", this::forward)
           .put("/v1/catalog/deregister", this::forward);
     }
+  }
+
+  private static HttpCall withNode(HttpCall call, String node) {
+    JsonObject session = call.body().isEmpty() ? new JsonObject() : JsonInput.object(call.body());
+    if (JsonInput.text(session, "Node").isEmpty()) {
+      session.addProperty("Node", node);
+    }
+    return call.withBody(Bytes.utf8(session.toString()));
   }
 
   /** How long the request may be held; zero unless it is a blocking query. */

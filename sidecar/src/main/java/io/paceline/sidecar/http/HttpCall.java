@@ -44,7 +44,8 @@ public record HttpCall(
     return new HttpCall(method, path, value, query, body, caller);
   }
 
-  HttpCall withBody(Bytes value) {
+  /** The same request with another body. */
+  public HttpCall withBody(Bytes value) {
     return new HttpCall(method, path, rest, query, value, caller);
   }
 

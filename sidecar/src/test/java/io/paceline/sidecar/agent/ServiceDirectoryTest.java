@@ -57,6 +57,16 @@ class ServiceDirectoryTest {
     assertThat(service(read, "db").instance().attributes().toString()).contains("secure");
   }
 
+  @Test
+  void an_empty_file_is_an_error_only_if_it_had_services() throws IOException {
+    write("a.yaml", "");
+    assertThat(directory.read()).isEmpty();
+    write("a.yaml", "{service: {name: web}}");
+    assertThat(directory.read()).containsOnlyKeys("web");
+    write("a.yaml", "");
+    assertThatThrownBy(directory::read).hasMessageContaining("must have");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

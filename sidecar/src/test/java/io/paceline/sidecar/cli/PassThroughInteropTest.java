@@ -225,4 +225,16 @@ class PassThroughInteropTest {
       held.cancel(true);
     }
   }
+
+  @Test
+  void session_of_an_agent_in_the_lan_pool_belongs_to_its_node() throws Exception {
+    String options =
+        "--consul-lan --consul " + consul.http() + " --join 127.0.0.1:" + consul.gossipPort();
+    try (Agent member = agent("member", options)) {
+      await().until(() -> consul.get("/v1/health/node/member").contains("passing"));
+      String id =
+          id(send(request(member, "PUT", "session/create", "").header("X-Consul-Token", ROOT)));
+      assertThat(asRoot("GET", "session/node/member", "").body()).contains(id, "serfHealth");
+    }
+  }
 }
