@@ -85,7 +85,8 @@ class OperatorIT {
       eventually(() -> people.out().matches("(?s).* gone +s1 +b\n.*"));
       assertThat(people.out()).doesNotContain("unseen");
     }
-    assertThat(CommandHere.run(a, "watch", "zork").err()).contains("refused (400)", "zork");
+    assertThat(CommandHere.run(a, "watch", "zork").err())
+        .contains("rejected the request (400)", "zork");
     assertThat(CommandHere.run(a, "watch", "members", "web").exitCode()).isEqualTo(2);
   }
 
@@ -164,7 +165,7 @@ class OperatorIT {
     assertThat(list).containsPattern("KEY +MEMBERS +ENCRYPTING\n[0-9a-f]{12} +2 of 2 +2\n");
     assertThat(list).doesNotContain(NEXT);
     assertThat(CommandHere.run(a, "keys", "remove", next).err())
-        .contains("refused (500)")
+        .contains("rejected the request (500)")
         .doesNotContain(NEXT);
     for (String[] step : new String[][] {{"install", old}, {"use", old}, {"remove", next}}) {
       succeed(CommandHere.run(a, "keys", step[0], step[1]));
