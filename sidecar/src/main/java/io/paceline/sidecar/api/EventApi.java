@@ -6,7 +6,6 @@ import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,11 +19,13 @@ final class EventApi {
   private static final long DELIVERY_SECONDS_MAX = 10;
 
   private final LocalAgent agent;
+  private final BlockingQueries blocking;
   private final EventLog log;
 
-  EventApi(LocalAgent agent) {
+  EventApi(LocalAgent agent, BlockingQueries blocking) {
     this.agent = agent;
-    this.log = new EventLog(topic -> topic.isFor(agent));
+    this.blocking = blocking;
+    this.log = new EventLog(topic -> topic.isFor(agent), blocking::onChange);
     agent.node().listen(log, ForkJoinPool.commonPool());
   }
 
@@ -48,22 +49,9 @@ final class EventApi {
   /** Held with {@code ?index=} of the latest event seen, until there is another one. */
   private CompletionStage<HttpReply> list(HttpCall call) {
     String name = call.parameter("name").orElse("");
-    long seen = BlockingQueries.index(call);
-    Duration wait = BlockingQueries.wait(call);
-    long deadline = System.nanoTime() + wait.toNanos();
-    return listAfter(call, name, seen, deadline);
-  }
-
-  private CompletionStage<HttpReply> listAfter(
-      HttpCall call, String name, long seen, long deadline) {
-    long left = deadline - System.nanoTime();
-    CompletableFuture<Void> next = log.next(Duration.ofNanos(left)); // before the list is read
-    List<EventLog.Entry> entries = log.list(name);
-    if (seen != 0 && seen == index(entries) && left > 0) {
-      return next.thenComposeAsync(arrived -> listAfter(call, name, seen, deadline));
-    }
-    next.complete(null);
-    return CompletableFuture.completedStage(reply(call, entries));
+    String seen = Long.toUnsignedString(BlockingQueries.index(call));
+    return blocking.holdWhile(
+        QueryIndexes.HEADER, seen, call, asked -> reply(asked, log.list(name)), now -> log.added());
   }
 
   /** Never 0, which would mean that the client has seen nothing. */
@@ -82,7 +70,7 @@ final class EventApi {
                   }
                   out.endArray();
                 }))
-        .withHeader("X-Consul-Index", Long.toUnsignedString(index(entries)));
+        .withHeader(QueryIndexes.HEADER, Long.toUnsignedString(index(entries)));
   }
 
   private static void event(JsonWriter out, EventLog.Entry entry) throws IOException {

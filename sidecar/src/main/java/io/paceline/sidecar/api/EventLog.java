@@ -6,17 +6,13 @@ import io.paceline.gossip.UserEvent;
 import io.paceline.service.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** The last {@value #EVENTS_MAX} user events, oldest first. Safe for use by many threads. */
@@ -24,16 +20,18 @@ final class EventLog implements MembershipListener {
   static final int EVENTS_MAX = 256; // Consul's
 
   private final Deque<Entry> entries = new ArrayDeque<>(); // guarded by this
-  private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
 
   private final List<Expected> expected = new CopyOnWriteArrayList<>();
   private final Predicate<EventTopic> listed;
+  private final Runnable onAdded;
+  private long added; // guarded by this
 
   private record Expected(String name, Bytes payload, CompletableFuture<Entry> entry) {}
 
   /** Lists only the events whose topic passes the test on arrival. */
-  EventLog(Predicate<EventTopic> listed) {
+  EventLog(Predicate<EventTopic> listed, Runnable onAdded) {
     this.listed = listed;
+    this.onAdded = onAdded;
   }
 
   /** An event, under an id that is the same at each member. */
@@ -89,8 +87,9 @@ final class EventLog implements MembershipListener {
         entries.removeFirst();
       }
       entries.addLast(entry);
+      added++;
     }
-    waiting.forEach(waiter -> waiter.complete(null)); // not locked: who waits answers a request
+    onAdded.run();
   }
 
   /** Those of one name, or all if it is empty. */
@@ -104,15 +103,8 @@ final class EventLog implements MembershipListener {
     return listed;
   }
 
-  /**
-   * Done with the next event of any name, or when the time is over. Who no longer waits completes
-   * it; otherwise it is kept until then.
-   */
-  @SuppressWarnings("CollectionUndefinedEquality") // that each is equal to itself alone is meant
-  CompletableFuture<Void> next(Duration wait) {
-    CompletableFuture<Void> waiter = new CompletableFuture<>();
-    waiting.add(waiter);
-    waiter.whenComplete((arrived, failure) -> waiting.remove(waiter));
-    return waiter.completeOnTimeout(null, wait.toMillis(), TimeUnit.MILLISECONDS);
+  /** The number of events that were ever listed. */
+  synchronized long added() {
+    return added;
   }
 }

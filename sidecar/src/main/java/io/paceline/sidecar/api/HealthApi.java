@@ -1,7 +1,6 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.service.HealthStatus;
-import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceFilter;
 import io.paceline.sidecar.http.HttpCall;
@@ -93,7 +92,7 @@ final class HealthApi {
         read.catalog()
             .node(call.rest())
             .filter(read::admits)
-            .map(node -> new ShownChecks(agent).ofNode(node.name(), read.catalog()))
+            .map(node -> new ShownChecks(agent).ofNodes(List.of(node), read.catalog()))
             .orElse(List.of());
     return checks(
         read, checks.stream().filter(ConsulFilters.of(call, ConsulFilters.CHECK)).toList());
@@ -107,8 +106,7 @@ final class HealthApi {
     String state = call.rest();
     return checks(
         read,
-        read.nodes().stream()
-            .flatMap((NodeEntry node) -> shown.ofNode(node.name(), read.catalog()).stream())
+        shown.ofNodes(read.nodes(), read.catalog()).stream()
             .filter(check -> state.equals("any") || check.check().status().text().equals(state))
             .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
             .toList());

@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The checks of one moment, in Consul's order: of an instance those of its node first, all else by
@@ -55,23 +56,30 @@ final class ShownChecks {
     return checks;
   }
 
-  /** Everything that is known of one node and its services, each check once. */
-  List<ShownCheck> ofNode(String node, CatalogSnapshot catalog) {
+  /** All checks of these nodes and their services, node by node, each check once. */
+  List<ShownCheck> ofNodes(List<NodeEntry> nodes, CatalogSnapshot catalog) {
+    Map<String, List<ServiceEntry>> byNode =
+        catalog.services().stream()
+            .flatMap(view -> view.entries().stream())
+            .collect(Collectors.groupingBy(entry -> entry.node().name()));
+    return nodes.stream()
+        .flatMap(node -> ofNode(node, byNode.getOrDefault(node.name(), List.of())).stream())
+        .toList();
+  }
+
+  private List<ShownCheck> ofNode(NodeEntry at, List<ServiceEntry> entries) {
+    String node = at.name();
     Map<List<String>, ShownCheck> checks = new LinkedHashMap<>();
     if (members.contains(node)) {
       put(checks, ShownCheck.serfHealth(node));
     }
-    for (Check check : catalog.node(node).map(NodeEntry::checks).orElse(List.of())) {
+    for (Check check : at.checks()) {
       put(checks, ShownCheck.ofNode(node, check));
     }
     if (node.equals(self)) {
       registry.nodeChecks().forEach(check -> put(checks, timed(ShownCheck.ofNode(node, check))));
     }
-    catalog.services().stream()
-        .flatMap(view -> view.entries().stream())
-        .filter(entry -> entry.node().name().equals(node))
-        .flatMap(entry -> of(entry).stream())
-        .forEach(check -> put(checks, check));
+    entries.stream().flatMap(entry -> of(entry).stream()).forEach(check -> put(checks, check));
     List<ShownCheck> sorted = new ArrayList<>(checks.values());
     sorted.sort(BY_ID);
     return sorted;
