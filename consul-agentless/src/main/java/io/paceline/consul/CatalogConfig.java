@@ -12,7 +12,6 @@ public final class CatalogConfig {
   private final Duration maxStale;
   private final List<String> services;
   private final boolean followAll;
-  private final int followedMax;
   private final Duration idle;
 
   private CatalogConfig(Builder builder) {
@@ -20,14 +19,9 @@ public final class CatalogConfig {
     maxStale = builder.maxStale;
     services = builder.services;
     followAll = builder.followAll;
-    followedMax = builder.followedMax;
     idle = builder.idle;
     if (maxStale.isNegative()) {
       throw new IllegalArgumentException("maxStale (" + maxStale + ") must be >= 0");
-    }
-    if (followedMax < Math.max(1, services.size())) {
-      throw new IllegalArgumentException(
-          "followedMax (" + followedMax + ") must be >= " + Math.max(1, services.size()));
     }
     if (idle.isNegative() || idle.isZero()) {
       throw new IllegalArgumentException("idle (" + idle + ") must be > 0");
@@ -46,7 +40,6 @@ public final class CatalogConfig {
     builder.maxStale = maxStale;
     builder.services = services;
     builder.followAll = followAll;
-    builder.followedMax = followedMax;
     builder.idle = idle;
     return builder;
   }
@@ -71,11 +64,6 @@ public final class CatalogConfig {
     return followAll;
   }
 
-  /** See {@link Builder#followedMax}. */
-  public int followedMax() {
-    return followedMax;
-  }
-
   /** See {@link Builder#idle}. */
   public Duration idle() {
     return idle;
@@ -87,7 +75,6 @@ public final class CatalogConfig {
     private Duration maxStale = Duration.ofSeconds(30);
     private List<String> services = List.of();
     private boolean followAll = false;
-    private int followedMax = 256;
     private Duration idle = Duration.ofMinutes(10);
 
     private Builder() {}
@@ -119,12 +106,6 @@ public final class CatalogConfig {
     /** Whether to follow every service of the datacenter, as a DNS server has to. Default: no. */
     public Builder followAll(boolean value) {
       followAll = value;
-      return this;
-    }
-
-    /** The limit of followed services. */
-    public Builder followedMax(int value) {
-      followedMax = value;
       return this;
     }
 

@@ -35,7 +35,7 @@ final class ConnectionPools implements AutoCloseable {
   /** Together they stay below Consul's default {@code http_max_conns_per_client} of 200. */
   enum Pool {
     CONTROL(8),
-    WATCHES(ConsulConfig.WATCHES_PER_SERVER_MAX),
+    WATCHES(ConsulCatalog.SINGLE_QUERIES_MAX + 4),
     FORWARDED(ConsulProxy.BLOCKING_MAX + ConsulProxy.RUNNING_MAX);
 
     private final int perServer;

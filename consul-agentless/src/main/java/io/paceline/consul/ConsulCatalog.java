@@ -6,6 +6,8 @@ import com.github.benmanes.caffeine.cache.RemovalCause;
 import com.github.benmanes.caffeine.cache.Scheduler;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceCatalog;
+import io.paceline.service.ServiceCatalog.ServiceListener;
+import io.paceline.service.ServiceCatalog.Subscription;
 import io.paceline.service.ServiceView;
 import java.time.Duration;
 import java.util.Comparator;
@@ -16,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -29,56 +30,58 @@ import org.slf4j.LoggerFactory;
  * from memory, so what was known is served on while no server can be reached; {@link #freshness}
  * tells how far behind that may be.
  *
- * <p>It shows the services that it follows: those of its configuration, those that somebody
- * watches, and for a while those that were looked up. The first lookup of another one finds nothing
- * and starts to follow it; use {@link #fetch} where that will not do, or {@code followAll}.
+ * <p>It shows the services that it follows: those of its configuration, those that are watched, and
+ * for a while those that were looked up. The first lookup of another one finds nothing and starts
+ * to follow it; use {@link #fetch} where that will not do, or {@code followAll}.
+ *
+ * <p>Up to 32 services have a query and a thread each. With more, or with {@code followAll}, one
+ * query follows the whole datacenter until the catalog is closed.
  *
  * <p>Safe for use by many threads; no method blocks.
  */
 public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConsulCatalog.class);
 
-  private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
-  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
+  /** Each takes one of the 200 connections that a server allows a client. */
+  static final int SINGLE_QUERIES_MAX = 32;
 
   private final ConsulServers servers;
   private final CatalogConfig config;
   private final ConsulNames names;
   private final SnapshotPublisher publisher = new SnapshotPublisher();
-  private final Semaphore blockingPermits;
+
   private final ReconnectJitter jitter;
 
-  /** Followed for good, or while somebody watches. */
+  /** Followed because they are configured or watched. */
   private final Map<String, Pinned> pinned = new ConcurrentHashMap<>();
 
-  /** Followed because somebody asked lately. */
-  private final Cache<String, ServiceFollower> lookedUp;
+  /** Followed because they were looked up recently. */
+  private final Cache<String, QueryFollower> lookedUp;
 
-  private final AtomicBoolean full = new AtomicBoolean();
-  private final @Nullable ServiceListFollower listFollower;
+  /** Replaces all other followers with its first result. */
+  private final QueryFollower all;
+
+  private final AtomicBoolean followingAll = new AtomicBoolean();
   private volatile boolean closed;
 
-  /** A follower and the number of those who want it. */
-  private record Pinned(ServiceFollower follower, int wanted) {}
+  /** A follower and the number of its users. */
+  private record Pinned(QueryFollower follower, int wanted) {}
 
   private ConsulCatalog(ConsulServers servers, CatalogConfig config, ServiceNameStore store) {
     this.servers = servers;
     this.config = config;
     this.names = new ConsulNames(store);
-    // The list of services is followed by a blocking query too.
-    this.blockingPermits =
-        new Semaphore(ConsulConfig.WATCHES_PER_SERVER_MAX - (config.followAll() ? 1 : 0));
+
     this.jitter = new ReconnectJitter(servers.random());
     this.lookedUp =
         Caffeine.newBuilder()
-            .maximumSize(config.followedMax())
             .expireAfterAccess(config.idle())
             .scheduler(Scheduler.systemScheduler())
-            .<String, ServiceFollower>evictionListener(
+            .<String, QueryFollower>evictionListener(
                 (name, follower, cause) -> end(name, follower, cause))
             .build();
-    this.listFollower =
-        config.followAll() ? new ServiceListFollower(servers, config, this, names) : null;
+    this.all =
+        new QueryFollower(servers, config, new AllServices(servers, publisher, names), jitter);
   }
 
   /** Begins to follow. The servers stay the caller's to close, after this. */
@@ -94,10 +97,10 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   public static ConsulCatalog start(
       ConsulServers servers, CatalogConfig config, ServiceNameStore store) {
     ConsulCatalog catalog = new ConsulCatalog(servers, config, store);
-    config.services().forEach(catalog::follow);
-    if (catalog.listFollower != null) {
-      catalog.listFollower.start();
+    if (config.followAll()) {
+      catalog.followAll();
     }
+    config.services().forEach(catalog::follow);
     return catalog;
   }
 
@@ -106,6 +109,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     return publisher.current();
   }
 
+  /** Empty until the first response for this service has arrived; see {@link #fetch}. */
   @Override
   public ServiceView lookup(String service) {
     follower(service);
@@ -114,17 +118,18 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
 
   /** The view of a service as soon as there has been an answer; at once if it is followed. */
   public CompletableFuture<ServiceView> fetch(String service) {
-    ServiceFollower follower = follower(service);
-    return follower == null
-        ? CompletableFuture.failedFuture(new IllegalStateException("the catalog is closed or full"))
-        : follower.first().thenApply(found -> snapshot().service(service));
+    return closed
+        ? CompletableFuture.failedFuture(new IllegalStateException("the catalog is closed"))
+        : follower(service).first().thenApply(done -> snapshot().service(service));
   }
 
   /** How far behind a service's view may be; one that is not followed is not known. */
   public Freshness freshness(String service) {
     Pinned entry = pinned.get(key(service));
-    ServiceFollower follower =
-        entry != null ? entry.follower() : lookedUp.asMap().get(key(service));
+    QueryFollower follower = entry != null ? entry.follower() : lookedUp.asMap().get(key(service));
+    if (follower == null && followingAll.get()) {
+      return all.freshness();
+    }
     return follower != null
         ? follower.freshness()
         : new Freshness(false, Duration.ZERO, true, Optional.of("not followed"));
@@ -133,9 +138,8 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   /** That of the followed service which is furthest behind. */
   @Override
   public Duration staleness() {
-    return Stream.concat(
-            pinned.values().stream().map(Pinned::follower), lookedUp.asMap().values().stream())
-        .map(ServiceFollower::freshness)
+    return Stream.concat(singles(), followingAll.get() ? Stream.of(all) : Stream.empty())
+        .map(QueryFollower::freshness)
         .filter(Freshness::stale)
         .map(Freshness::age)
         .max(Comparator.naturalOrder())
@@ -152,22 +156,27 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     return names;
   }
 
-  /** Follows a service until {@link #unfollow}; each call needs one of its own. */
-  ServiceFollower follow(String service) {
-    return pinned
-        .compute(
-            key(service),
-            (name, entry) -> {
-              if (entry != null) {
-                return new Pinned(entry.follower(), entry.wanted() + 1);
-              }
-              ServiceFollower known = lookedUp.asMap().remove(name);
-              return new Pinned(known != null ? known : newFollower(service), 1);
-            })
-        .follower();
+  /**
+   * Follows a service until {@link #unfollow}; returns false if the query for all services covers
+   * it.
+   */
+  private boolean follow(String service) {
+    if (follower(service) == all) {
+      return false;
+    }
+    pinned.compute(
+        key(service),
+        (name, entry) -> {
+          if (entry != null) {
+            return new Pinned(entry.follower(), entry.wanted() + 1);
+          }
+          QueryFollower known = lookedUp.asMap().remove(name);
+          return new Pinned(known != null ? known : newFollower(service), 1);
+        });
+    return true;
   }
 
-  void unfollow(String service) {
+  private void unfollow(String service) {
     pinned.computeIfPresent(
         key(service),
         (name, entry) -> {
@@ -182,9 +191,9 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
 
   @Override
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
-    follow(service);
+    AtomicBoolean open = new AtomicBoolean(follow(service));
     Subscription watch = publisher.watches().watch(service, listener, executor);
-    AtomicBoolean open = new AtomicBoolean(true);
+
     return () -> {
       watch.close();
       if (open.getAndSet(false)) {
@@ -203,40 +212,49 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     return publisher.watches().watchAll(listener, executor);
   }
 
-  /** The follower of a service, a new one if need be and if there is room. */
-  private @Nullable ServiceFollower follower(String service) {
+  /** The follower that covers a service; starts one if there is none. */
+  private QueryFollower follower(String service) {
+    if (closed || all.first().isDone()) {
+      return all;
+    }
     Pinned entry = pinned.get(key(service));
-    if (entry != null) {
-      return entry.follower();
+    QueryFollower known = entry != null ? entry.follower() : lookedUp.getIfPresent(key(service));
+    if (known != null) {
+      return known;
     }
-    ServiceFollower known = lookedUp.getIfPresent(key(service));
-    return known != null || closed || !hasRoom()
-        ? known
-        : lookedUp.get(key(service), name -> newFollower(service));
-  }
-
-  /** Whoever looks up invented names must not push out what is in use. */
-  boolean hasRoom() {
-    boolean room = pinned.size() + lookedUp.estimatedSize() < config.followedMax();
-    if (!room && !full.getAndSet(true)) {
-      log.warn("more than {} services: the others are not followed", config.followedMax());
+    if (followingAll.get() || pinned.size() + lookedUp.estimatedSize() >= SINGLE_QUERIES_MAX) {
+      followAll();
+      return all;
     }
-    return room;
+    return lookedUp.get(key(service), name -> newFollower(service));
   }
 
-  private ServiceFollower newFollower(String service) {
-    FollowedService state =
-        new FollowedService(
-            service,
-            config.consistency(),
-            config.maxStale(),
-            servers.config().timeouts(),
-            new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random()),
-            servers.nanoTime());
-    return new ServiceFollower(servers, state, blockingPermits, jitter, publisher).start();
+  private QueryFollower newFollower(String service) {
+    return new QueryFollower(servers, config, new OneService(service, servers, publisher), jitter)
+        .start();
   }
 
-  private void end(@Nullable String name, @Nullable ServiceFollower follower, RemovalCause cause) {
+  private Stream<QueryFollower> singles() {
+    return Stream.concat(
+        pinned.values().stream().map(Pinned::follower), lookedUp.asMap().values().stream());
+  }
+
+  private void followAll() {
+    if (!followingAll.getAndSet(true)) {
+      all.start().first().thenRun(this::endSingles);
+    }
+  }
+
+  private void endSingles() {
+    for (QueryFollower single : singles().toList()) {
+      single.first().complete(null); // a pending fetch is answered from the whole catalog
+      single.close();
+    }
+    pinned.clear();
+    lookedUp.invalidateAll();
+  }
+
+  private void end(@Nullable String name, @Nullable QueryFollower follower, RemovalCause cause) {
     if (follower != null && name != null) {
       log.debug("service {} is no longer followed: {}", name, cause);
       follower.close();
@@ -253,11 +271,8 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    if (listFollower != null) {
-      listFollower.close();
-    }
-    pinned.values().forEach(entry -> entry.follower().close());
-    lookedUp.asMap().values().forEach(ServiceFollower::close);
+    all.close();
+    singles().forEach(QueryFollower::close);
     publisher.watches().close();
   }
 }

@@ -8,7 +8,6 @@ import javax.net.ssl.SSLContext;
 
 /** Which Consul servers to connect to, and how. Immutable. */
 public final class ConsulConfig {
-  static final int WATCHES_PER_SERVER_MAX = 64;
 
   private final List<ConsulAddress> servers;
   private final ConsulToken token;

@@ -39,7 +39,7 @@ final class HealthAnswer {
       try {
         entries.add(entry(Json.object(element)));
       } catch (IllegalArgumentException e) {
-        // Anybody may register anything; one nonsensical instance must not hide the others.
+        // Consul validates little. One invalid instance must not hide the others.
         log.debug("an instance in Consul's catalog is left out: {}", e.getMessage());
       }
     }
@@ -48,20 +48,23 @@ final class HealthAnswer {
 
   private static ServiceEntry entry(JsonObject element) {
     NodeEntry node = node(Json.object(element, "Node"));
-    JsonObject service = Json.object(element, "Service");
+    ServiceInstance.Builder instance = instance(Json.object(element, "Service"));
+    return new ServiceEntry(instance.node(node.name()).checks(checks(element)).build(), node);
+  }
+
+  /** Without its node and checks. */
+  static ServiceInstance.Builder instance(JsonObject service) {
     ServiceInstance.Builder instance =
         ServiceInstance.builder(Json.text(service, "Service"))
             .id(Json.text(service, "ID"))
-            .node(node.name())
             .address(Json.text(service, "Address"))
             .port(Math.toIntExact(Math.min(Json.number(service, "Port", 0), Integer.MAX_VALUE)))
             .tags(Json.list(service, "Tags"))
             .taggedAddresses(taggedAddresses(Json.object(service, "TaggedAddresses")))
             .enableTagOverride(String.valueOf(service.get("EnableTagOverride")).equals("true"))
-            .weights(weights(Json.object(service, "Weights")))
-            .checks(checks(element));
+            .weights(weights(Json.object(service, "Weights")));
     ServiceMeta.read(Json.texts(service, "Meta"), instance);
-    return new ServiceEntry(instance.build(), node);
+    return instance;
   }
 
   static NodeEntry node(JsonObject node) {
@@ -102,7 +105,7 @@ final class HealthAnswer {
     return checks;
   }
 
-  private static Check check(JsonObject check) {
+  static Check check(JsonObject check) {
     return new Check(
         Json.text(check, "CheckID"),
         Json.text(check, "Name"),
@@ -112,7 +115,7 @@ final class HealthAnswer {
         "");
   }
 
-  /** A status that we do not know is no reason to send anybody there. */
+  /** An unknown status counts as critical. */
   private static HealthStatus status(String text) {
     for (HealthStatus status : HealthStatus.values()) {
       if (status.text().equals(text)) {

@@ -39,7 +39,7 @@ final class Json {
     return element == null ? "" : text(element);
   }
 
-  private static String text(JsonElement element) {
+  static String text(JsonElement element) {
     return element.isJsonPrimitive() ? element.getAsString() : "";
   }
 

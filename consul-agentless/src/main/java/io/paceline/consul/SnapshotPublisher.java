@@ -5,6 +5,7 @@ import io.paceline.service.CatalogWatches;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.SnapshotBuilder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ final class SnapshotPublisher {
       new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private final Map<String, Integer> instancesOfNode = new HashMap<>();
 
+  private boolean whole;
+
   CatalogWatches watches() {
     return watches;
   }
@@ -30,16 +33,38 @@ final class SnapshotPublisher {
     return watches.current();
   }
 
-  /** As {@link #publish(String, List)}, unless the one who found them has been closed meanwhile. */
+  /** As {@link #publish(String, List)}, unless their follower has been closed meanwhile. */
   synchronized void publish(String service, List<ServiceEntry> entries, BooleanSupplier wanted) {
     if (wanted.getAsBoolean()) {
       publish(service, entries);
     }
   }
 
-  /** These are all instances of the service now. */
+  /** These are all instances of the service now. Ignored after {@link #publishAll}. */
   synchronized void publish(String service, List<ServiceEntry> entries) {
+    if (!whole) {
+      replace(service, entries);
+      watches.publish(builder.snapshot());
+    }
+  }
+
+  /** These are all instances of all services now. */
+  synchronized void publishAll(List<ServiceEntry> entries) {
+    whole = true;
+    Map<String, List<ServiceEntry>> byService = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    for (ServiceEntry entry : entries) {
+      byService.computeIfAbsent(entry.instance().service(), name -> new ArrayList<>()).add(entry);
+    }
+    services.keySet().forEach(name -> byService.putIfAbsent(name, List.of()));
+    byService.forEach(this::replace);
+    watches.publish(builder.snapshot());
+  }
+
+  private void replace(String service, List<ServiceEntry> entries) {
     List<ServiceEntry> before = services.getOrDefault(service, List.of());
+    if (before.equals(entries)) {
+      return;
+    }
     entries.forEach(entry -> count(entry.node(), 1));
     before.forEach(entry -> count(entry.node(), -1));
     if (entries.isEmpty()) {
@@ -48,7 +73,6 @@ final class SnapshotPublisher {
       services.put(service, entries);
     }
     builder.replace(service, entries);
-    watches.publish(builder.snapshot());
   }
 
   private void count(NodeEntry node, int change) {

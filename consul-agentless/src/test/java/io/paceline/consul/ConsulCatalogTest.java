@@ -8,8 +8,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,50 +125,27 @@ final class ConsulCatalogTest {
   }
 
   @Test
-  void one_process_holds_at_most_64_queries_and_one_of_them_is_for_the_list() throws Exception {
-    int services = ConsulConfig.WATCHES_PER_SERVER_MAX + 6;
-    String names =
-        IntStream.range(0, services)
-            .mapToObj(i -> "\"s" + i + "\":[]")
-            .collect(Collectors.joining(",", "{", "}"));
+  void invalid_dump_leaves_the_catalog_as_it_was() throws Exception {
+    String dump =
+        """
+    [{"Node":"n","Address":"10.0.0.1","Checks":null,
+      "Services":[{"ID":"w","Service":"web"},{"ID":"x","Service":"web","Port":70000}]},
+     {"Node":"m","Address":"10.0.0.2","PeerName":"other","Services":[{"ID":"w","Service":"web"}]}]
+    """;
     server.script(
         (request, out) ->
-            request.path().contains("index=") // held for ever
-                || ScriptedServer.write(
-                    out,
-                    200,
-                    request.path().startsWith("/v1/catalog/services")
-                        ? names
-                        : ONE.replace("web", request.path().replaceAll(".*/|\\?.*", "")),
-                    "X-Consul-Index: 5"));
-    CatalogConfig all = CatalogConfig.builder().followAll(true).build();
-    try (ConsulCatalog everything = ConsulCatalog.start(servers, all)) {
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> everything.snapshot().services().size() == services && held() == 63);
-    }
-  }
-
-  /** How many services are asked for by a query that blocks. */
-  private long held() {
-    return server.received().stream()
-        .map(ScriptedServer.Received::path)
-        .filter(path -> path.startsWith("/v1/health/service/s") && path.contains("index="))
-        .distinct()
-        .count();
-  }
-
-  @Test
-  void invented_names_do_not_push_out_what_is_in_use() throws Exception {
-    CatalogConfig small = CatalogConfig.builder().followedMax(3).build();
-    try (ConsulCatalog other = ConsulCatalog.start(servers, small)) {
-      other.fetch("web").get(30, TimeUnit.SECONDS);
-      for (int i = 0; i < 100; i++) {
-        other.lookup("invented-" + i);
+            ScriptedServer.write(
+                out, 200, request.path().contains("datacenters") ? "[\"dc1\"]" : dump));
+    try (ConsulCatalog all =
+        ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build())) {
+      ServiceView web = all.fetch("web").get(30, TimeUnit.SECONDS);
+      assertThat(web.entries()).as("neither the invalid nor the imported instance").hasSize(1);
+      for (String invalid : List.of("[]", "{}", dump.substring(0, 60))) {
+        var before = all.freshness("web").problem();
+        server.script(ScriptedServer.always(200, invalid));
+        await().until(() -> !all.freshness("web").problem().equals(before));
+        assertThat(all.lookup("web")).isSameAs(web);
       }
-      assertThat(other.lookup("web").entries()).hasSize(1);
-      assertThat(other.freshness("invented-99").known()).isFalse();
-      assertThat(other.freshness("web").known()).isTrue();
     }
   }
 }

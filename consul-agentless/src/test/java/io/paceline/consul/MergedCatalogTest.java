@@ -72,28 +72,26 @@ final class MergedCatalogTest {
     if (down) {
       return ScriptedServer.write(out, 500, "No cluster leader");
     }
-    String path = request.path().replaceFirst("[?].*", "");
-    String name = path.substring(path.lastIndexOf('/') + 1);
+
     String acls = "X-Consul-Results-Filtered-By-ACLs: " + filtered;
     return ScriptedServer.write(
-        out, 200, name.equals("services") ? list() : health(name), "X-Consul-Index: 5", acls);
+        out,
+        200,
+        request.path().contains("datacenters") ? "[\"dc1\"]" : dump(),
+        "X-Consul-Index: 5",
+        acls);
   }
 
-  private String list() {
-    return consulHas.keySet().stream()
-        .map(name -> "\"" + name + "\":[]")
-        .collect(Collectors.joining(",", "{", "}"));
-  }
-
-  private String health(String service) {
-    int port = consulHas.getOrDefault(service, 0);
-    return port == 0
-        ? "[]"
-        : """
-          [{"Node": {"Node": "ext", "Address": "10.9.9.9"},
-            "Service": {"ID": "one", "Service": "%s", "Port": %d}, "Checks": []}]
-          """
-            .formatted(service, port);
+  private String dump() {
+    return consulHas.entrySet().stream()
+        .filter(service -> service.getValue() != 0)
+        .map(
+            service ->
+                "{\"ID\":\"%1$s\",\"Service\":\"%1$s\",\"Port\":%2$d}"
+                    .formatted(service.getKey(), service.getValue()))
+        .collect(
+            Collectors.joining(
+                ",", "[{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Services\":[", "]}]"));
   }
 
   private CatalogSnapshot shown() {

@@ -32,9 +32,6 @@ final class ConsulArguments {
   static final String TOKEN_VARIABLE = "CONSUL_HTTP_TOKEN";
   static final String TOKEN_FILE_VARIABLE = "CONSUL_HTTP_TOKEN_FILE";
 
-  /** Each service followed takes a thread; all but 64 are asked every 15 s. */
-  private static final int SERVICES_MAX = 1_024;
-
   private static final List<AgentOption> DEPENDENT =
       Arrays.stream(AgentOption.values())
           .filter(option -> option.flag().startsWith("--consul-"))
@@ -88,7 +85,7 @@ final class ConsulArguments {
     Optional<ConsulTls> files = tls();
     Optional<String> serverName = arguments.value(AgentOption.CONSUL_TLS_SERVER_NAME);
     boolean tls = files.isPresent() || serverName.isPresent();
-    // who speaks of certificates means HTTPS by "host:port"
+    // With TLS options, "host:port" means HTTPS.
     String[] servers =
         addresses.stream()
             .map(address -> address.contains("://") || !tls ? address : "https://" + address)
@@ -169,11 +166,7 @@ final class ConsulArguments {
             .value(AgentOption.CONSUL_MAX_STALE)
             .map(text -> TimeValue.parse(AgentOption.CONSUL_MAX_STALE.flag(), text))
             .orElse(CatalogConfig.DEFAULT.maxStale());
-    return CatalogConfig.builder()
-        .consistency(consistency(consistency))
-        .maxStale(maxStale)
-        .followedMax(SERVICES_MAX)
-        .build();
+    return CatalogConfig.builder().consistency(consistency(consistency)).maxStale(maxStale).build();
   }
 
   private static ReadConsistency consistency(String text) {

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** The rules of blocking queries, in virtual time. */
-final class FollowedServiceTest {
+final class BlockingQueryTest {
   private static final ConsulAddress A = ConsulAddress.parse("a");
   private static final ConsulAddress B = ConsulAddress.parse("b");
   private static final List<ServiceEntry> ONE = List.of(entry("web-1"));
@@ -26,11 +26,11 @@ final class FollowedServiceTest {
   }
 
   private final VirtualClock clock = new VirtualClock();
-  private final FollowedService web = followed(ReadConsistency.STALE);
+  private final BlockingQuery web = followed(ReadConsistency.STALE);
 
-  private FollowedService followed(ReadConsistency consistency) {
-    return new FollowedService(
-        "web",
+  private BlockingQuery followed(ReadConsistency consistency) {
+    return new BlockingQuery(
+        List.of("health", "service", "web"),
         consistency,
         Duration.ofSeconds(30),
         ConsulConfig.Timeouts.DEFAULT,
@@ -65,54 +65,54 @@ final class FollowedServiceTest {
 
   @Test
   void first_query_does_not_block_and_later_ones_go_on_at_the_index() throws ConsulException {
-    assertThat(web.next(A, true).target()).isEqualTo("/v1/health/service/web?stale");
+    assertThat(web.next(A).target()).isEqualTo("/v1/health/service/web?stale");
     answer(index(42), ONE);
-    assertThat(web.next(A, true).target())
+    assertThat(web.next(A).target())
         .isEqualTo("/v1/health/service/web?stale&index=42&wait=55000ms");
-    assertThat(web.next(A, true).deadline()).isGreaterThan(Duration.ofMillis(55_000 * 17 / 16));
+    assertThat(web.next(A).deadline()).isGreaterThan(Duration.ofMillis(55_000 * 17 / 16));
   }
 
   @Test
   void index_that_goes_backwards_is_missing_or_zero_does_not_block_for_ever()
       throws ConsulException {
-    web.next(A, true);
+    web.next(A);
     answer(index(42), ONE);
     answer(index(7), ONE);
-    assertThat(web.next(A, true).isBlocking()).isFalse();
+    assertThat(web.next(A).isBlocking()).isFalse();
     answer(index(0), ONE);
-    assertThat(web.next(A, true).target()).contains("index=1&");
+    assertThat(web.next(A).target()).contains("index=1&");
     answer(headers(-1, true, 0, false), ONE);
-    assertThat(web.next(A, true).isBlocking()).isFalse();
+    assertThat(web.next(A).isBlocking()).isFalse();
   }
 
   @Test
   void index_of_one_server_is_never_shown_to_another() throws ConsulException {
-    web.next(A, true);
+    web.next(A);
     answer(index(42), ONE);
-    assertThat(web.next(B, true).isBlocking()).isFalse();
+    assertThat(web.next(B).isBlocking()).isFalse();
   }
 
   @Test
   void failure_loses_nothing_that_was_known_and_starts_over() throws ConsulException {
-    web.next(A, true);
+    web.next(A);
     assertThat(answer(index(42), ONE)).isTrue();
     web.onFailure(0, broken());
-    assertThat(web.next(A, true).isBlocking()).isFalse();
+    assertThat(web.next(A).isBlocking()).isFalse();
     assertThat(answer(index(50), ONE)).as("the same content is no news").isFalse();
   }
 
   @Test
   void overloaded_server_is_asked_on_where_it_was() throws ConsulException {
-    web.next(A, true);
+    web.next(A);
     answer(index(42), ONE);
     web.onFailure(0, new ConsulException(Kind.OVERLOADED, "503"));
-    assertThat(web.next(A, true).target()).contains("index=42");
+    assertThat(web.next(A).target()).contains("index=42");
   }
 
   @Test
   void no_fault_whatever_makes_more_than_two_requests_a_second() {
     for (Kind kind : Kind.values()) {
-      FollowedService failing = followed(ReadConsistency.STALE);
+      BlockingQuery failing = followed(ReadConsistency.STALE);
       long end = clock.getAsLong() + Duration.ofMinutes(5).toNanos();
       int requests = 0;
       while (clock.getAsLong() - end < 0) {
@@ -127,18 +127,37 @@ final class FollowedServiceTest {
   @Test
   void list_that_becomes_empty_at_once_is_believed_when_the_leader_says_the_same()
       throws ConsulException {
-    web.next(A, true);
+    web.next(A);
     answer(index(1), ONE);
     assertThat(answer(index(2), List.of())).isFalse();
-    assertThat(web.next(A, true).target()).isEqualTo("/v1/health/service/web?consistent");
+    assertThat(web.next(A).target()).isEqualTo("/v1/health/service/web?consistent");
     assertThat(answer(index(9), ONE)).as("a false alarm").isFalse();
-    assertThat(web.next(A, true).target()).as("where this server is").contains("stale&index=2&");
+    assertThat(web.next(A).target()).as("where this server is").contains("stale&index=2&");
 
     assertThat(answer(index(3), List.of())).isFalse();
     web.onFailure(0, new ConsulException(Kind.SERVER_ERROR, "No cluster leader"));
-    assertThat(web.next(A, true).target()).as("from the start").endsWith("stale");
+    assertThat(web.next(A).target()).as("from the start").endsWith("stale");
     assertThat(answer(index(3), List.of())).isFalse();
     assertThat(answer(index(9), List.of())).as("confirmed").isTrue();
+  }
+
+  @Test
+  void older_state_of_another_server_is_not_shown_without_the_leader() throws ConsulException {
+    answer(index(42), List.of(entry("web-1"), entry("web-2")));
+    web.next(B);
+    assertThat(answer(index(7), ONE)).isFalse();
+    assertThat(web.next(B).target()).endsWith("consistent");
+    assertThat(answer(index(7), ONE)).as("a snapshot was restored").isTrue();
+  }
+
+  @Test
+  void changes_of_check_output_do_not_slow_the_query_down() throws ConsulException {
+    for (int index = 1; index < 100; index++) {
+      Duration wait = Duration.ofNanos(web.reserve(clock.getAsLong()));
+      assertThat(wait).isLessThan(Duration.ofMillis(1_001));
+      clock.advance(wait);
+      answer(index(index), ONE);
+    }
   }
 
   @Test
@@ -162,7 +181,7 @@ final class FollowedServiceTest {
     int inFirstMinute = 0;
     while (clock.elapsed().compareTo(Duration.ofMinutes(3)) < 0) {
       clock.advance(Duration.ofNanos(web.reserve(clock.getAsLong())));
-      web.next(A, true);
+      web.next(A);
       answer(index(7), ONE);
       requests++;
       inFirstMinute += clock.elapsed().compareTo(Duration.ofMinutes(1)) < 0 ? 1 : 0;
@@ -175,28 +194,28 @@ final class FollowedServiceTest {
   void connection_cut_twice_after_the_same_time_shortens_the_wait() throws ConsulException {
     Duration cut = Duration.ofSeconds(30);
     for (int i = 0; i < 2; i++) {
-      web.next(A, true);
+      web.next(A);
       answer(index(42), ONE);
-      assertThat(web.next(A, true).target()).contains("wait=55000ms");
+      assertThat(web.next(A).target()).contains("wait=55000ms");
       web.onFailure(cut.toNanos(), broken());
     }
-    web.next(A, true);
+    web.next(A);
     answer(index(42), ONE);
-    assertThat(web.next(A, true).target()).contains("wait=24000ms");
+    assertThat(web.next(A).target()).contains("wait=24000ms");
   }
 
   @Test
   void wait_is_not_shortened_below_10_s_nor_by_a_server_that_just_goes_down()
       throws ConsulException {
     for (long seconds : new long[] {6, 6, 6, 6, 1, 1, 0, 0}) {
-      web.next(A, true);
+      web.next(A);
       answer(index(42), ONE);
-      web.next(A, true);
+      web.next(A);
       web.onFailure(Duration.ofSeconds(seconds).toNanos(), broken());
     }
-    web.next(A, true);
+    web.next(A);
     answer(index(42), ONE);
-    assertThat(web.next(A, true).target()).contains("wait=10000ms");
+    assertThat(web.next(A).target()).contains("wait=10000ms");
   }
 
   @Test
@@ -212,7 +231,7 @@ final class FollowedServiceTest {
 
   @Test
   void known_leader_means_nothing_on_a_default_read() throws ConsulException {
-    FollowedService fresh = followed(ReadConsistency.DEFAULT);
+    BlockingQuery fresh = followed(ReadConsistency.DEFAULT);
     fresh.onAnswer(clock.getAsLong(), headers(1, false, 0, false), ONE);
     assertThat(fresh.freshness(clock.getAsLong()).stale()).isFalse();
   }

@@ -9,33 +9,36 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one service, and what to ask next: the rules of a blocking query without the
- * asking. Time is a parameter; safe for use by many threads.
+ * The state and the rules of one blocking query, without I/O. Time is a parameter; safe for use by
+ * many threads.
  *
  * <p>The rules, and where they come from:
  *
  * <ol>
  *   <li>An index belongs to one server. With another server, and after every failure, the query
  *       starts over at 0 and its content decides whether anything changed.
- *   <li>An answer is no news: servers wake up for changes nearby and at the end of the wait. So
- *       contents are compared, and never the index of a check, which stays as it is when a session
- *       ends (seen on a live 1.22.7).
+ *   <li>A response need not mean a change: servers wake up for changes nearby and at the end of the
+ *       wait. So contents are compared, and never the index of a check, which stays as it is when a
+ *       session ends (seen on a live 1.22.7).
  *   <li>However quickly a server answers, it is asked at the pace of a token bucket: 1/s with a
- *       burst of 2, and 1 per 15 s once more than 10 answers within a minute changed nothing.
+ *       burst of 2, and 1 per 15 s once more than 10 answers within a minute had neither a new
+ *       index nor new content.
  *   <li>What was known stays when an answer fails. A list that becomes empty at once is believed
  *       when the next request, a consistent read, says the same; and one that ACLs have emptied is
  *       no answer.
+ *   <li>Different content with a lower index than the known one is confirmed in the same way: the
+ *       server may be behind.
  *   <li>A connection that breaks twice in a row after a similar time was cut by a time-out on the
  *       way: the wait shrinks to 0.8 of that, but not below 10 s.
  * </ol>
  */
-final class FollowedService {
+final class BlockingQuery {
   private static final Duration WAIT_MIN = Duration.ofSeconds(10);
   private static final long CUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int IDLE_ANSWERS_MAX = 10;
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
-  private final String service;
+  private final List<String> path;
   private final ReadConsistency consistency;
   private final Duration maxStale;
   private final ConsulConfig.Timeouts timeouts;
@@ -54,19 +57,20 @@ final class FollowedService {
   private long lastCutNanos;
 
   private @Nullable List<ServiceEntry> entries;
+  private long entriesIndex;
   private long answeredAt;
   private long lastContactNanos;
   private boolean leaderKnown = true;
   private @Nullable String problem;
 
-  FollowedService(
-      String service,
+  BlockingQuery(
+      List<String> path,
       ReadConsistency consistency,
       Duration maxStale,
       ConsulConfig.Timeouts timeouts,
       Backoff backoff,
       long nowNanos) {
-    this.service = service;
+    this.path = path;
     this.consistency = consistency;
     this.maxStale = maxStale;
     this.timeouts = timeouts;
@@ -87,30 +91,24 @@ final class FollowedService {
     return idleAnswers > IDLE_ANSWERS_MAX ? slowPace.reserve(nowNanos) : pace.reserve(nowNanos);
   }
 
-  /**
-   * The next request to this server.
-   *
-   * @param mayBlock whether the server may hold it; else it is answered at once
-   */
-  synchronized ConsulRequest next(ConsulAddress at, boolean mayBlock) {
+  /** The next request to this server. */
+  synchronized ConsulRequest next(ConsulAddress at) {
     if (!at.equals(server)) {
       server = at;
       index = ConsulIndex.START;
     }
-    blocking = mayBlock && !doubtful && !index.isStart();
+    blocking = !doubtful && !index.isStart();
     ConsulRequest request =
         ConsulRequest.get(
                 blocking ? timeouts.blocking(wait) : timeouts.request(),
-                "health",
-                "service",
-                service)
+                path.toArray(String[]::new))
             .with(doubtful ? ReadConsistency.CONSISTENT : consistency);
     return !blocking
         ? request
         : request.with("index", Long.toString(index.value())).with("wait", wait.toMillis() + "ms");
   }
 
-  /** Whether the next request decides if a service is really gone, and should not wait. */
+  /** Whether the next request has to confirm the last response. */
   synchronized boolean isDoubtful() {
     return doubtful;
   }
@@ -126,10 +124,13 @@ final class FollowedService {
       throws ConsulException {
     if (found.isEmpty() && headers.filteredByAcls()) {
       throw new ConsulException(
-          Kind.DENIED, "the token may not read service " + service + " or its nodes");
+          Kind.DENIED, "the token may not read the services or nodes of " + this);
     }
     boolean confirmed = doubtful;
-    doubtful = found.isEmpty() && entries != null && !entries.isEmpty() && !confirmed;
+    boolean changed = !found.equals(entries);
+    long foundIndex = headers.index().orElse(entriesIndex);
+    doubtful =
+        !confirmed && changed && entries != null && (found.isEmpty() || foundIndex < entriesIndex);
     if (!confirmed) { // that one is the leader's: this server may not be as far
       index = index.next(headers.index());
     }
@@ -142,9 +143,9 @@ final class FollowedService {
     problem = null;
     lastCutNanos = blocking ? 0 : lastCutNanos;
     backoff.reset();
-    boolean changed = !found.equals(entries);
+    idleAnswers = changed || foundIndex > entriesIndex ? 0 : idleAnswers + 1;
     entries = found;
-    idleAnswers = changed ? 0 : idleAnswers + 1;
+    entriesIndex = foundIndex;
     return changed;
   }
 
@@ -161,7 +162,7 @@ final class FollowedService {
       noticeCut(tookNanos);
     }
     if (e.kind() != Kind.OVERLOADED) {
-      index = ConsulIndex.START; // of no use elsewhere; and a restored server counts anew
+      index = ConsulIndex.START; // of no use elsewhere; and a restored server counts again
     }
     return backoff.nextNanos();
   }
@@ -195,7 +196,8 @@ final class FollowedService {
         entries != null, Duration.ofNanos(age), stale, Optional.ofNullable(problem));
   }
 
-  String service() {
-    return service;
+  @Override
+  public String toString() {
+    return String.join("/", path);
   }
 }

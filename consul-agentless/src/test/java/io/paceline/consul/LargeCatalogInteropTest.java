@@ -1,0 +1,120 @@
+package io.paceline.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.service.ServiceEntry;
+import io.paceline.service.ServiceView;
+import java.time.Duration;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * 5,000 services with a check each, on 100 nodes of a real Consul with its default connection
+ * limit. Prints how long each change took to arrive.
+ */
+final class LargeCatalogInteropTest {
+  private static final int NODES = 100;
+  private static final int SERVICES = 5_000;
+  private static final String NODE =
+      """
+    {"Node":{"Verb":"set","Node":{"Node":"n%d","Address":"%s","Meta":{"rack":"r"}}}}""";
+  private static final String SERVICE =
+      """
+    {"Service":{"Verb":"%s","Node":"n%d","Service":{"ID":"s%3$d","Service":"s%3$d","Port":%4$d,
+     "Tags":["v1"],"Meta":{"k":"v"},"Weights":{"Passing":3,"Warning":1}}}}""";
+  private static final String CHECK =
+      """
+    {"Check":{"Verb":"set","Check":{"Node":"n%d","CheckID":"c%2$s","Name":"c",
+     "ServiceID":"%2$s","Status":"%3$s"}}}""";
+
+  private static ConsulServer consul;
+
+  @BeforeAll
+  static void start() throws Exception {
+    consul = ConsulServer.start("-hcl=limits{http_max_conns_per_client=200}", "-log-level=info");
+    for (int node = 0; node < NODES; node++) {
+      StringJoiner operations = new StringJoiner(",", "[", "]");
+      operations
+          .add(NODE.formatted(node, "10.0.0." + node))
+          .add(CHECK.formatted(node, "", "passing"));
+      for (int i = node; i < SERVICES; i += NODES) {
+        operations
+            .add(SERVICE.formatted("set", node, i, 80))
+            .add(CHECK.formatted(node, "s" + i, "passing"));
+      }
+      consul.put(operations.toString(), "txn");
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    if (consul != null) {
+      consul.close();
+    }
+  }
+
+  private static ConsulServers servers() {
+    return ConsulServers.of(ConsulConfig.of(consul.address().toString()));
+  }
+
+  private static long followerThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().startsWith("paceline-consul-watch"))
+        .count();
+  }
+
+  /** Waits until the catalog shows what Consul's health endpoint shows after the change. */
+  private static void change(ConsulCatalog catalog, String what, String service, String operation)
+      throws Exception {
+    consul.put("[" + operation + "]", "txn");
+    long written = System.nanoTime();
+    List<ServiceEntry> expected = HealthAnswer.parse(consul.get("health", "service", service));
+    await()
+        .atMost(Duration.ofSeconds(40))
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> catalog.lookup(service).entries().equals(expected));
+    System.out.printf("%s: %d ms%n", what, (System.nanoTime() - written) / 1_000_000);
+  }
+
+  @Test
+  void one_query_follows_every_kind_of_change() throws Exception {
+    try (ConsulServers servers = servers();
+        ConsulCatalog catalog =
+            ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build())) {
+      ServiceView untouched = catalog.fetch("s0").get(60, TimeUnit.SECONDS);
+      assertThat(catalog.snapshot().services()).as("with the service consul").hasSize(SERVICES + 1);
+
+      change(catalog, "port", "s4999", SERVICE.formatted("set", 99, 4999, 81));
+      change(catalog, "service check", "s4998", CHECK.formatted(98, "s4998", "critical"));
+      change(catalog, "node check", "s4997", CHECK.formatted(97, "", "warning"));
+      change(catalog, "node address", "s4996", NODE.formatted(96, "10.1.1.1"));
+      change(catalog, "new service", "s5095", SERVICE.formatted("set", 95, 5095, 80));
+      change(catalog, "removed service", "s5095", SERVICE.formatted("delete", 95, 5095, 80));
+
+      assertThat(catalog.lookup("s0")).isSameAs(untouched);
+      assertThat(servers.requests()).as("about one for each change").isLessThan(20);
+      assertThat(followerThreads()).isOne();
+    }
+  }
+
+  @Test
+  void many_lookups_switch_to_one_query() throws Exception {
+    try (ConsulServers servers = servers();
+        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {
+      var watch = catalog.watch("s1", event -> {}, Runnable::run);
+      for (var view : IntStream.range(0, 300).mapToObj(i -> catalog.fetch("s" + i)).toList()) {
+        assertThat(view.get(60, TimeUnit.SECONDS).entries()).hasSize(1);
+      }
+      await().until(() -> followerThreads() == 1);
+      watch.close();
+      assertThat(catalog.lookup("s1").entries()).hasSize(1);
+      change(catalog, "port after the switch", "s1", SERVICE.formatted("set", 1, 1, 82));
+    }
+  }
+}
