@@ -1,10 +1,9 @@
 package io.paceline.consul;
 
-import io.paceline.gossip.GossipCatalog;
-import io.paceline.gossip.GossipNode;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceCatalog.Subscription;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.checks.ServiceRegistry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +31,7 @@ public final class CatalogMirror implements AutoCloseable {
   /** Catalogs tell when they change; this is for members that come, go or change their tags. */
   private static final long TICK_MILLIS = 1_000;
 
-  private final GossipNode node;
+  private final Cluster cluster;
   private final AgentlessRegistration registration;
   private final @Nullable ConsulCatalog source;
   private final MirrorConfig config;
@@ -45,43 +44,43 @@ public final class CatalogMirror implements AutoCloseable {
   private final Map<String, ServiceInstance> imported = new LinkedHashMap<>();
 
   private CatalogMirror(
-      GossipNode node,
+      Cluster cluster,
       AgentlessRegistration registration,
       @Nullable ConsulCatalog source,
       MirrorConfig config) {
-    this.node = node;
+    this.cluster = cluster;
     this.registration = registration;
     this.source = source;
     this.config = config;
   }
 
   /**
-   * Begins. Node, registration and catalog stay the caller's to close, after this.
+   * Begins. Registration and catalog stay the caller's to close, after this.
    *
    * @param source where imports come from: a catalog that follows all services
    */
   public static CatalogMirror start(
-      GossipNode node,
+      Cluster cluster,
       AgentlessRegistration registration,
       ConsulCatalog source,
       MirrorConfig config) {
     boolean imports = !config.shared().isEmpty();
-    return start(new CatalogMirror(node, registration, imports ? source : null, config));
+    return start(new CatalogMirror(cluster, registration, imports ? source : null, config));
   }
 
   /** Begins to register this member's own services. */
   public static CatalogMirror start(
-      GossipNode node, AgentlessRegistration registration, MirrorConfig config) {
+      Cluster cluster, AgentlessRegistration registration, MirrorConfig config) {
     if (!config.shared().isEmpty()) {
       throw new IllegalArgumentException("imports need a catalog to come from");
     }
-    return start(new CatalogMirror(node, registration, null, config));
+    return start(new CatalogMirror(cluster, registration, null, config));
   }
 
   private static CatalogMirror start(CatalogMirror mirror) {
     mirror.recover();
     mirror.watches.add(
-        mirror.node.services().watchAll(snapshot -> mirror.reconcile(), mirror.loop));
+        mirror.cluster.catalog().watchAll(snapshot -> mirror.reconcile(), mirror.loop));
     if (mirror.source != null) {
       mirror.watches.add(mirror.source.watchAll(snapshot -> mirror.reconcile(), mirror.loop));
     }
@@ -90,9 +89,9 @@ public final class CatalogMirror implements AutoCloseable {
     return mirror;
   }
 
-  /** What an earlier life of this member imported, and its data directory kept. */
+  /** What an earlier run of this member imported, and its data directory kept. */
   private void recover() {
-    for (ServiceInstance instance : node.services().registrations()) {
+    for (ServiceInstance instance : cluster.registry().registrations()) {
       if (Origin.isFromConsul(instance)) {
         imported.put(instance.id(), instance.toBuilder().node("").build());
       }
@@ -108,11 +107,11 @@ public final class CatalogMirror implements AutoCloseable {
   }
 
   private void reconcile() {
-    GossipCatalog gossip = node.services();
-    MirrorPlan plan = new MirrorPlan(config, node.name(), node.members());
+    ServiceRegistry gossip = cluster.registry();
+    MirrorPlan plan = new MirrorPlan(config, cluster.localName(), cluster.members());
     become(
         exported,
-        plan.toConsul(gossip.registrations(), gossip.snapshot()),
+        plan.toConsul(gossip.registrations(), cluster.catalog().snapshot()),
         registration::register,
         registration::deregister);
     if (source == null) {

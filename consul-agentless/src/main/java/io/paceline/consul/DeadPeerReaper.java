@@ -1,11 +1,10 @@
 package io.paceline.consul;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.MembershipListener;
+import io.paceline.consul.Cluster.Member;
+import io.paceline.service.ServiceCatalog.Subscription;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,27 +12,27 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets the gossip cluster's failure detector stand in for the health check of a Consul agent: when
  * a peer is declared dead, the survivors with access to Consul turn its services critical, long
- * before its session ends, and remove its node later. It never makes anybody healthy: only the
+ * before its session ends, and remove its node later. It never makes a member healthy: only the
  * member itself does that.
  *
- * <p>Hand it the news by {@code node.listen(reaper, executor)}. Safe for use by many threads; one
- * thread of its own does the work.
+ * <p>Safe for use by many threads; one thread of its own does the work.
  */
-public final class DeadPeerReaper implements MembershipListener, AutoCloseable {
+public final class DeadPeerReaper implements AutoCloseable {
   /** Tag by which a member says which Consul datacenter it can write to. */
   public static final String ACCESS_TAG = "pl_c";
 
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
 
-  /** News beyond this are dropped; the session ends without us. */
-  private static final int NEWS_MAX = 100_000;
+  /** Further events are dropped; the sessions of these members still expire. */
+  private static final int EVENTS_MAX = 100_000;
 
   private final ConsulServers servers;
   private final ReaperLoop loop;
+  private final Subscription membership;
   private final Thread thread = Threads.daemon("paceline-consul-reaper", this::run);
 
   // guarded by this
-  private final Queue<MembershipEvent> news = new ArrayDeque<>();
+  private final Queue<Member> events = new ArrayDeque<>();
   private boolean closed;
   private Counts counts = new Counts(0, 0);
 
@@ -45,29 +44,22 @@ public final class DeadPeerReaper implements MembershipListener, AutoCloseable {
    */
   public record Counts(int turnedCritical, int removed) {}
 
-  private DeadPeerReaper(
-      ConsulServers servers, ReaperConfig config, String self, List<Member> members) {
+  private DeadPeerReaper(ConsulServers servers, ReaperConfig config, Cluster cluster) {
     this.servers = servers;
-    this.loop = new ReaperLoop(servers, config, self, members);
+    this.loop = new ReaperLoop(servers, config, cluster.localName(), cluster.members());
+    this.membership = cluster.listen(this::onMembership, ForkJoinPool.commonPool());
   }
 
-  /**
-   * Begins.
-   *
-   * @param self the local member's name
-   * @param members all members at the moment; later ones come as news
-   */
-  public static DeadPeerReaper start(
-      ConsulServers servers, ReaperConfig config, String self, List<Member> members) {
-    DeadPeerReaper reaper = new DeadPeerReaper(servers, config, self, members);
+  /** Starts to follow the cluster's members. The caller closes the servers, after the reaper. */
+  public static DeadPeerReaper start(ConsulServers servers, ReaperConfig config, Cluster cluster) {
+    DeadPeerReaper reaper = new DeadPeerReaper(servers, config, cluster);
     reaper.thread.start();
     return reaper;
   }
 
-  @Override
-  public synchronized void onMembership(MembershipEvent event) {
-    if (!closed && news.size() < NEWS_MAX) {
-      news.add(event);
+  private synchronized void onMembership(Member event) {
+    if (!closed && events.size() < EVENTS_MAX) {
+      events.add(event);
       notifyAll();
     }
   }
@@ -80,7 +72,7 @@ public final class DeadPeerReaper implements MembershipListener, AutoCloseable {
   private void run() {
     try {
       long next = servers.nanoTime();
-      while (takeNews(next)) {
+      while (takeEvents(next)) {
         next = loop.tick(servers.nanoTime());
       }
     } catch (RuntimeException | Error e) {
@@ -89,27 +81,30 @@ public final class DeadPeerReaper implements MembershipListener, AutoCloseable {
     }
   }
 
-  /** Waits for news or for the time; returns whether to go on. */
-  private synchronized boolean takeNews(long until) {
+  /** Waits for events or for the time; returns whether to go on. */
+  private synchronized boolean takeEvents(long until) {
     counts = new Counts(loop.marked(), loop.removed());
     try {
-      while (news.isEmpty() && !closed && until - servers.nanoTime() > 0) {
+      while (events.isEmpty() && !closed && until - servers.nanoTime() > 0) {
         TimeUnit.NANOSECONDS.timedWait(this, until - servers.nanoTime() + 1_000_000);
       }
     } catch (InterruptedException e) {
       closed = true;
     }
-    while (!news.isEmpty()) {
-      loop.onEvent(servers.nanoTime(), news.remove());
+    while (!events.isEmpty()) {
+      loop.onEvent(servers.nanoTime(), events.remove());
     }
     return !closed;
   }
 
   /** Ends; dead peers are left to their sessions and to the other reapers. */
   @Override
-  public synchronized void close() {
-    closed = true;
-    news.clear();
-    notifyAll();
+  public void close() {
+    membership.close();
+    synchronized (this) {
+      closed = true;
+      events.clear();
+      notifyAll();
+    }
   }
 }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
- * Doubts the messenger when too many die at once: then it is more likely that this member is cut
+ * Suspends reaping when many members fail at once: then it is more likely that this member is cut
  * off than that the others are dead. Not safe for use by many threads.
  */
 final class MassFailureGuard {
@@ -27,7 +27,7 @@ final class MassFailureGuard {
    *
    * @param alive how many members are; those that died before the last minute tell nothing of now
    */
-  boolean isShut(long nowNanos, int alive) {
+  boolean isTripped(long nowNanos, int alive) {
     while (!deaths.isEmpty() && nowNanos - deaths.getFirst() > WINDOW_NANOS) {
       deaths.removeFirst();
     }

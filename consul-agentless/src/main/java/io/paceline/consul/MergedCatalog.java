@@ -1,11 +1,12 @@
 package io.paceline.consul;
 
-import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.consul.Cluster.Status;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.CatalogWatches;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceCatalog;
+import io.paceline.service.ServiceCatalog.ServiceListener;
+import io.paceline.service.ServiceCatalog.Subscription;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceView;
 import io.paceline.service.SnapshotBuilder;
@@ -64,13 +65,13 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private Set<String> nodes = Set.of();
 
   private MergedCatalog(
-      GossipNode node, ConsulCatalog consul, SharedServices shared, String cluster) {
-    this.gossip = node.services();
+      Cluster peers, ConsulCatalog consul, SharedServices shared, String cluster) {
+    this.gossip = peers.catalog();
     this.consul = consul;
     this.shared = shared;
     this.cluster = cluster;
-    this.gone = name -> isGone(node, name);
-    this.inPool = name -> node.member(name).map(Origin::isOfPool).orElse(false);
+    this.gone = name -> isGone(peers, name);
+    this.inPool = name -> peers.member(name).map(Origin::isOfPool).orElse(false);
   }
 
   /**
@@ -82,24 +83,23 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
    * @throws IllegalArgumentException if the catalog does not follow all services
    */
   public static MergedCatalog start(
-      GossipNode node, ConsulCatalog consul, SharedServices shared, String cluster) {
+      Cluster peers, ConsulCatalog consul, SharedServices shared, String cluster) {
     if (!consul.followsAll()) {
       throw new IllegalArgumentException("merging needs a catalog that follows all services");
     }
-    MergedCatalog merged = new MergedCatalog(node, consul, shared, cluster);
+    MergedCatalog merged = new MergedCatalog(peers, consul, shared, cluster);
     Runnable again = merged::mergeSoon;
     consul.names().listen(again);
     merged.sources.add(() -> consul.names().unlisten(again));
-    merged.sources.add(node.services().watchAll(snapshot -> merged.merge(), merged.merging));
+    merged.sources.add(peers.catalog().watchAll(snapshot -> merged.merge(), merged.merging));
     merged.sources.add(consul.watchAll(snapshot -> merged.merge(), merged.merging));
     return merged;
   }
 
-  private static boolean isGone(GossipNode node, String name) {
-    return node.member(name)
-        .map(
-            member ->
-                member.status() == MemberStatus.FAILED || member.status() == MemberStatus.LEFT)
+  private static boolean isGone(Cluster peers, String name) {
+    return peers
+        .member(name)
+        .map(member -> member.status() == Status.FAILED || member.status() == Status.LEFT)
         .orElse(false);
   }
 
@@ -157,8 +157,8 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Looks at everything: who is gone may matter to any service. A service that comes out as it was
-   * keeps its view, and changes that come while this runs are one more run.
+   * Looks at everything: a failed member may matter to any service. A service that comes out as it
+   * was keeps its view, and changes that come while this runs are one more run.
    */
   private void merge() {
     CatalogSnapshot ours = gossip.snapshot();

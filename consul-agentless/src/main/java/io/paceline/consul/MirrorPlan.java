@@ -1,6 +1,7 @@
 package io.paceline.consul;
 
-import io.paceline.gossip.Member;
+import io.paceline.consul.Cluster.Member;
+import io.paceline.consul.Cluster.Status;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -31,7 +32,7 @@ final class MirrorPlan {
     this.self = self;
     for (Member member : members) {
       this.members.put(member.name(), member);
-      if (member.status().isUp() && hasAccess(member)) {
+      if (member.status() == Status.ALIVE && hasAccess(member)) {
         withAccess.add(member.name());
       }
     }
@@ -78,7 +79,7 @@ final class MirrorPlan {
   private boolean isCarriedToConsul(ServiceEntry entry) {
     Member owner = members.get(entry.instance().node());
     return owner != null
-        && owner.status().isUp()
+        && owner.status() == Status.ALIVE
         && !hasAccess(owner)
         && !Origin.isFromConsul(entry.instance())
         && carries(owner.name());

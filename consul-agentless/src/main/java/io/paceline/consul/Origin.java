@@ -1,6 +1,6 @@
 package io.paceline.consul;
 
-import io.paceline.gossip.Member;
+import io.paceline.consul.Cluster.Member;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import java.util.LinkedHashMap;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness) {
   /**
    * What is written back of a check as it was read. A transaction refuses other fields that a read
-   * shows; the definition is not among those, and the member writes it anew when it comes back.
+   * shows; the definition is not among those, and the member writes it again when it comes back.
    */
   private static final List<String> CHECK_FIELDS =
       List.of(
@@ -68,7 +68,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
     return liveness.map(check -> Json.text(check, "Status").equals("critical")).orElse(true);
   }
 
-  /** Turns the liveness critical unless somebody has written it since it was read. */
+  /** Turns the liveness critical unless it was written since it was read. */
   void turnCritical(ConsulServers servers) throws ConsulException {
     JsonObject read = liveness.orElseThrow();
     JsonObject check = new JsonObject();

@@ -1,9 +1,8 @@
 package io.paceline.consul;
 
+import io.paceline.consul.Cluster.Member;
+import io.paceline.consul.Cluster.Status;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.MembershipEvent;
 import io.paceline.service.internal.TokenBucket;
 import io.paceline.service.selection.RendezvousRank;
 import java.time.Duration;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each death is a case with three steps. The record is read at once, to remember the incarnation
  * of the registration that is to be turned critical: a member that comes back registers under a
  * higher one, and that is left alone. After {@code 1 s + 3 s · rank} the record is read again, from
- * the leader, and turned critical by compare-and-set; whoever comes later finds it done. After
+ * the leader, and turned critical by compare-and-set; the next member in rank finds it done. After
  * {@code reapAfter} the node is removed, by compare-and-set again.
  *
  * <p>A member that was declared dead and came back twice within 5 minutes has a bad connection to
@@ -99,21 +98,22 @@ final class ReaperLoop {
     return removed;
   }
 
-  void onEvent(long now, MembershipEvent event) {
-    Member member = event.member();
-    if (event instanceof MembershipEvent.Failed) {
-      members.put(member.name(), member);
-      onDeath(now, member.name());
-    } else if (event instanceof MembershipEvent.Reaped) {
-      members.remove(member.name()); // its case stays: the node is to be removed all the same
-    } else if (event instanceof MembershipEvent.Left) {
-      members.put(member.name(), member);
-      cases.remove(member.name()); // it takes its node away itself
-    } else {
-      Member before = members.put(member.name(), member);
-      if (before != null && before.status() == MemberStatus.FAILED && member.status().isUp()) {
-        onReturn(now, member.name());
+  void onEvent(long now, Member member) {
+    Member before = members.put(member.name(), member);
+    boolean wasFailed = before != null && before.status() == Status.FAILED;
+    switch (member.status()) {
+      case ALIVE -> {
+        if (wasFailed) {
+          onReturn(now, member.name());
+        }
       }
+      case FAILED -> {
+        if (!wasFailed) {
+          onDeath(now, member.name());
+        }
+      }
+      case LEFT -> cases.remove(member.name()); // it removes its node itself
+      case REAPED -> members.remove(member.name()); // its node still has to be removed
     }
   }
 
@@ -128,7 +128,9 @@ final class ReaperLoop {
     }
   }
 
-  /** Counted by all, whoever of them acted: else the next in rank would take over. */
+  /**
+   * Counted by every member, not only the one that acted: else the next in rank would take over.
+   */
   private void onReturn(long now, String member) {
     cases.remove(member);
     Returns before = returns.get(member);
@@ -142,12 +144,12 @@ final class ReaperLoop {
     return entry != null && entry.count() >= RETURNS_MAX;
   }
 
-  /** Those who may write to Consul: this member, and who says so. */
+  /** The alive members whose tag says that they may write to Consul. */
   private List<String> candidates(String dead) {
     List<String> candidates = new ArrayList<>();
     for (Member member : members.values()) {
       boolean access = config.datacenter().equals(member.tags().get(DeadPeerReaper.ACCESS_TAG));
-      if (member.status().isUp() && access && !member.name().equals(dead)) {
+      if (member.status() == Status.ALIVE && access && !member.name().equals(dead)) {
         candidates.add(member.name());
       }
     }
@@ -175,7 +177,7 @@ final class ReaperLoop {
     try {
       step(now, open);
     } catch (ConsulException e) {
-      log.debug("about the dead member {}: {}", open.member, e.getMessage());
+      log.debug("could not update the node of failed member {}: {}", open.member, e.getMessage());
       open.at = now + open.backoff.nextNanos();
       if (e.kind() == Kind.DENIED) { // the next in rank may have a better token
         cases.remove(open.member);
@@ -187,8 +189,8 @@ final class ReaperLoop {
 
   /** Whether this step has to wait, for the guard or for the rate. */
   private boolean isHeld(long now, Case open) {
-    int alive = (int) members.values().stream().filter(m -> m.status().isUp()).count();
-    if (guard.isShut(now, alive)) {
+    int alive = (int) members.values().stream().filter(m -> m.status() == Status.ALIVE).count();
+    if (guard.isTripped(now, alive)) {
       log.info("too many members died at once: {} is left to its session for now", open.member);
       open.at = now + 10 * SECOND;
       return true;
@@ -241,9 +243,9 @@ final class ReaperLoop {
       try {
         record.remove(servers);
         removed++;
-        log.info("{} is dead for good: its node is gone", open.member);
+        log.info("removed the node of failed member {} from Consul", open.member);
       } catch (ConsulException e) {
-        if (e.kind() != Kind.CONFLICT) { // which means that somebody has done it, or it is back
+        if (e.kind() != Kind.CONFLICT) { // a peer has removed it, or the member is back
           cases.put(open.member, open);
           throw e;
         }

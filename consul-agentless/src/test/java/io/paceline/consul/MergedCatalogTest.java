@@ -3,6 +3,7 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.CatalogSnapshot;
@@ -112,7 +113,9 @@ final class MergedCatalogTest {
     ConsulCatalog catalog =
         ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build(), store);
     consul = catalog;
-    merged = MergedCatalog.start(node, catalog, SharedServices.of(List.of(shared)), "");
+    merged =
+        MergedCatalog.start(
+            GossipCluster.of(node), catalog, SharedServices.of(List.of(shared)), "");
   }
 
   private List<Integer> ports(String service) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
+import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.MemberStatus;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,13 +52,12 @@ final class MirrorInteropTest {
       catalog = ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build());
       mirror =
           CatalogMirror.start(
-              node,
+              GossipCluster.of(node),
               registration,
               catalog,
               MirrorConfig.builder("dc1").cluster("blue").shared(SHARED).build());
       ReaperConfig house = ReaperConfig.builder("dc1").cluster("blue").build();
-      reaper = DeadPeerReaper.start(servers, house, name, node.members());
-      ServiceCatalog.Subscription unused = node.listen(reaper, ForkJoinPool.commonPool());
+      reaper = DeadPeerReaper.start(servers, house, GossipCluster.of(node));
     }
 
     /** As if killed: nobody is told anything. */
@@ -135,7 +134,7 @@ final class MirrorInteropTest {
 
   @Test
   void each_service_is_seen_once_on_both_sides_and_goes_with_its_owner() throws Exception {
-    MergedCatalog merged = MergedCatalog.start(a.node, a.catalog, SHARED, "blue");
+    MergedCatalog merged = MergedCatalog.start(GossipCluster.of(a.node), a.catalog, SHARED, "blue");
     running.add(0, merged);
     a.node.services().register(ServiceInstance.builder("own").port(1).build()).get();
 
@@ -166,7 +165,7 @@ final class MirrorInteropTest {
 
   @Test
   void member_without_access_adds_nothing_to_a_service_that_is_not_shared() throws Exception {
-    MergedCatalog merged = MergedCatalog.start(a.node, a.catalog, SHARED, "blue");
+    MergedCatalog merged = MergedCatalog.start(GossipCluster.of(a.node), a.catalog, SHARED, "blue");
     running.add(0, merged);
     consul.put(
         "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\","

@@ -2,16 +2,13 @@ package io.paceline.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Versions;
+import io.paceline.consul.Cluster.Member;
+import io.paceline.consul.Cluster.Status;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.SnapshotBuilder;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,15 +18,8 @@ final class MirrorPlanTest {
   private static final NodeEntry B = new NodeEntry("b", "10.0.0.2", "dc1", Map.of(), Map.of());
   private static final NodeEntry EXT = new NodeEntry("ext", "10.9.9.9", "dc1", Map.of(), Map.of());
 
-  private static Member member(String name, Map<String, String> tags) throws Exception {
-    return new Member(
-        name,
-        new PeerAddress(InetAddress.getByName("10.0.0.1"), 7946),
-        tags,
-        MemberStatus.ALIVE,
-        false,
-        Versions.SERF,
-        1);
+  private static Member member(String name, Map<String, String> tags) {
+    return new FakeMember(name, tags, Status.ALIVE);
   }
 
   private static MirrorPlan plan(String... shared) throws Exception {

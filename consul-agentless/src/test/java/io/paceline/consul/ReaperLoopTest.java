@@ -2,14 +2,10 @@ package io.paceline.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Versions;
+import io.paceline.consul.Cluster.Member;
+import io.paceline.consul.Cluster.Status;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.selection.RendezvousRank;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +28,7 @@ final class ReaperLoopTest {
   ReaperLoopTest() {
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
-      members.add(member("m" + i, MemberStatus.ALIVE));
+      members.add(member("m" + i, Status.ALIVE));
     }
     for (Member member : members) {
       String name = member.name();
@@ -48,15 +44,8 @@ final class ReaperLoopTest {
     run(Duration.ofSeconds(2));
   }
 
-  private static Member member(String name, MemberStatus status) {
-    return new Member(
-        name,
-        new PeerAddress(InetAddress.getLoopbackAddress(), 7946),
-        Map.of(DeadPeerReaper.ACCESS_TAG, "dc1"),
-        status,
-        false,
-        Versions.SERF,
-        1);
+  private static Member member(String name, Status status) {
+    return new FakeMember(name, Map.of(DeadPeerReaper.ACCESS_TAG, "dc1"), status);
   }
 
   /** Every living process ticks five times a second. */
@@ -74,21 +63,21 @@ final class ReaperLoopTest {
     }
   }
 
-  private void tell(MembershipEvent event) {
+  private void tell(Member event) {
     reapers.forEach(
         (name, reaper) -> {
-          if (!silent.contains(name) && !name.equals(event.member().name())) {
+          if (!silent.contains(name) && !name.equals(event.name())) {
             reaper.onEvent(clock.getAsLong(), event);
           }
         });
   }
 
   private void declareDead(String name) {
-    tell(new MembershipEvent.Failed(member(name, MemberStatus.FAILED)));
+    tell(member(name, Status.FAILED));
   }
 
   private void declareAlive(String name) {
-    tell(new MembershipEvent.Joined(member(name, MemberStatus.ALIVE)));
+    tell(member(name, Status.ALIVE));
   }
 
   private void kill(String name) {
@@ -215,7 +204,7 @@ final class ReaperLoopTest {
   @Test
   void member_that_left_is_nobodys_business() {
     declareDead("m3");
-    tell(new MembershipEvent.Left(member("m3", MemberStatus.LEFT)));
+    tell(member("m3", Status.LEFT));
     run(Duration.ofSeconds(30));
     assertThat(transactions()).isZero();
   }

@@ -8,11 +8,10 @@ import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.ReaperConfig;
 import io.paceline.consul.RegistrationConfig;
+import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceInstance;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 
 /** A process that registers straight at Consul's servers; it runs until it is ended by a signal. */
 public final class ConsulExample {
@@ -29,18 +28,16 @@ public final class ConsulExample {
     ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT);
     catalog.fetch("db").thenAccept(view -> System.out.println(view.entries()));
     // endregion
-    keepHouse(servers);
+    reapDeadPeers(servers);
     Thread.currentThread().join();
   }
 
-  private static void keepHouse(ConsulServers servers) throws Exception {
-    Executor executor = Executors.newSingleThreadExecutor();
+  private static void reapDeadPeers(ConsulServers servers) throws Exception {
     // region reaper
     GossipNode node =
         GossipNode.start(GossipConfig.lan("web-1").tag(DeadPeerReaper.ACCESS_TAG, "dc1").build());
-    DeadPeerReaper reaper =
-        DeadPeerReaper.start(servers, ReaperConfig.of("dc1"), node.name(), node.members());
-    node.listen(reaper, executor);
+
+    DeadPeerReaper.start(servers, ReaperConfig.of("dc1"), GossipCluster.of(node));
     // endregion
     joinPool(servers);
   }

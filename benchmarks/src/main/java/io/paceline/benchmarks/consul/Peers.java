@@ -6,6 +6,7 @@ import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.ReaperConfig;
 import io.paceline.consul.RegistrationConfig;
+import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceInstance;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 
 /**
  * Members with LAN defaults, each with its own gossip node, connections and registration, as in a
@@ -78,8 +78,7 @@ public final class Peers {
         AgentlessRegistration.start(own, RegistrationConfig.of(node.name(), "127.0.0.1"));
     registered.add(
         registration.register(ServiceInstance.builder("web").id(node.name()).port(80).build()));
-    DeadPeerReaper reaper =
-        DeadPeerReaper.start(own, ReaperConfig.of("dc1"), node.name(), node.members());
-    var unused = node.listen(reaper, ForkJoinPool.commonPool());
+
+    DeadPeerReaper.start(own, ReaperConfig.of("dc1"), GossipCluster.of(node));
   }
 }

@@ -13,6 +13,7 @@ import io.paceline.consul.RegistrationConfig;
 import io.paceline.consul.ServerDiscovery;
 import io.paceline.consul.ServiceNameStore;
 import io.paceline.consul.SharedServices;
+import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.Figure;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceCatalog;
@@ -22,15 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * All that an agent has to do with Consul's servers: it reads their catalog, registers its services
- * there, and keeps house for dead peers. Servers that are away delay this and stop nothing. Safe
- * for use by many threads.
+ * there, and reports dead peers. Servers that are away delay this and stop nothing. Safe for use by
+ * many threads.
  */
 final class ConsulSide implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConsulSide.class);
@@ -91,7 +91,10 @@ final class ConsulSide implements AutoCloseable {
       case GOSSIP -> {}
       case CONSUL -> shown = started;
       case BOTH -> {
-        shown = parts.add(MergedCatalog.start(node, started, settings.shared(), config.cluster()));
+        shown =
+            parts.add(
+                MergedCatalog.start(
+                    GossipCluster.of(node), started, settings.shared(), config.cluster()));
       }
     }
   }
@@ -117,21 +120,20 @@ final class ConsulSide implements AutoCloseable {
     ConsulCatalog source = catalog;
     CatalogMirror carrying =
         source == null
-            ? CatalogMirror.start(node, started, carried)
-            : CatalogMirror.start(node, started, source, carried);
+            ? CatalogMirror.start(GossipCluster.of(node), started, carried)
+            : CatalogMirror.start(GossipCluster.of(node), started, source, carried);
     mirror = parts.add(carrying);
     if (!config.consulLan()) { // there the servers see for themselves who is dead
-      keepHouse();
+      reapDeadPeers();
     }
   }
 
-  private void keepHouse() {
+  private void reapDeadPeers() {
     ReaperConfig peers =
         ReaperConfig.builder(config.datacenter()).cluster(config.cluster()).build();
     DeadPeerReaper started =
-        parts.add(DeadPeerReaper.start(servers, peers, node.name(), node.members()));
+        parts.add(DeadPeerReaper.start(servers, peers, GossipCluster.of(node)));
     reaper = started;
-    parts.add(node.listen(started, ForkJoinPool.commonPool()));
   }
 
   /** The one catalog that DNS and HTTP answer from. */

@@ -1,0 +1,75 @@
+package io.paceline.consul.gossip;
+
+import io.paceline.consul.Cluster;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.MembershipEvent;
+import io.paceline.service.ServiceCatalog;
+import io.paceline.service.ServiceCatalog.Subscription;
+import io.paceline.service.checks.ServiceRegistry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** A {@link GossipNode}'s view of its cluster. Thread-safe. */
+public final class GossipCluster implements Cluster {
+  private record Snapshot(String name, Map<String, String> tags, Status status) implements Member {}
+
+  private final GossipNode node;
+
+  private GossipCluster(GossipNode node) {
+    this.node = node;
+  }
+
+  /** The cluster of a node that the caller closes. */
+  public static Cluster of(GossipNode node) {
+    return new GossipCluster(node);
+  }
+
+  @Override
+  public String localName() {
+    return node.name();
+  }
+
+  @Override
+  public List<Member> members() {
+    return node.members().stream().map(GossipCluster::snapshot).toList();
+  }
+
+  @Override
+  public Optional<Member> member(String name) {
+    return node.member(name).map(GossipCluster::snapshot);
+  }
+
+  @Override
+  public Subscription listen(Consumer<Member> listener, Executor executor) {
+    return node.listen(event -> listener.accept(after(event)), executor);
+  }
+
+  @Override
+  public ServiceCatalog catalog() {
+    return node.services();
+  }
+
+  @Override
+  public ServiceRegistry registry() {
+    return node.services();
+  }
+
+  private static Member after(MembershipEvent event) {
+    return event instanceof MembershipEvent.Reaped
+        ? new Snapshot(event.member().name(), event.member().tags(), Status.REAPED)
+        : snapshot(event.member());
+  }
+
+  private static Member snapshot(io.paceline.gossip.Member member) {
+    Status status =
+        switch (member.status()) {
+          case ALIVE, LEAVING -> Status.ALIVE;
+          case FAILED -> Status.FAILED;
+          case LEFT -> Status.LEFT;
+        };
+    return new Snapshot(member.name(), member.tags(), status);
+  }
+}
