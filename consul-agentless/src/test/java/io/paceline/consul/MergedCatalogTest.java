@@ -88,7 +88,7 @@ final class MergedCatalogTest {
         .filter(service -> service.getValue() != 0)
         .map(
             service ->
-                "{\"ID\":\"%1$s\",\"Service\":\"%1$s\",\"Port\":%2$d}"
+                "{\"ID\":\"%1$s-1\",\"Service\":\"%1$s\",\"Port\":%2$d}"
                     .formatted(service.getKey(), service.getValue()))
         .collect(
             Collectors.joining(
