@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -32,12 +34,6 @@ final class BlockingQueries {
   static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
   /**
-   * Enough for a query on each of the server's connections. A query outlives a connection that its
-   * client closes, so beyond this the oldest are answered early.
-   */
-  static final int HELD_BYTES_MAX = 12 << 20;
-
-  /**
    * An index beyond Consul's, with which a client waits for the next change. No agent issues it.
    */
   private static final long NEXT_CHANGE = Integer.MAX_VALUE;
@@ -49,7 +45,7 @@ final class BlockingQueries {
   private final Executor executor;
   private final ResponseCache cache;
   private final QueryIndexes indexes = new QueryIndexes();
-  private final BoundedMap<Held, Held> held = new BoundedMap<>(HELD_BYTES_MAX);
+  private final Set<Held> held = ConcurrentHashMap.newKeySet(); // at most one for each connection
 
   /**
    * Holds no query yet.
@@ -101,7 +97,8 @@ final class BlockingQueries {
       return CompletableFuture.completedStage(current.reply());
     }
     Held query = new Held(call, read, inputs, isSeen, current);
-    held.put(query, query, QueryKey.bytes(call)).forEach(Held::expire);
+    held.add(query);
+    call.caller().onDisconnect(query::abandon);
     if (query.isOutdated()) { // a change since the read did not find it in the map
       readAgain(List.of(query));
     }
@@ -110,7 +107,7 @@ final class BlockingQueries {
 
   /** Answers the held queries whose response has changed. To be called after any input changes. */
   void onChange() {
-    held.values().stream()
+    held.stream()
         .filter(Held::isOutdated)
         .collect(Collectors.groupingBy(query -> QueryKey.of(query.call)))
         .values()
@@ -171,8 +168,8 @@ final class BlockingQueries {
       }
     }
 
-    void expire() {
-      changed.complete(Optional.empty());
+    void abandon() {
+      changed.complete(Optional.of(HttpReply.text(499, "the client closed the connection")));
     }
 
     Response current() {

@@ -1,9 +1,7 @@
 package io.paceline.sidecar.api;
 
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,31 +27,23 @@ final class BoundedMap<K, V> {
     return entry == null ? null : entry.value();
   }
 
-  /** Returns the evicted values. A value above the limit evicts only itself. */
-  synchronized List<V> put(K key, V value, int size) {
+  /** A value above the limit is not kept, and evicts no other. */
+  synchronized void put(K key, V value, int size) {
     remove(key);
     if (size > bytesMax) {
-      return List.of(value);
+      return;
     }
     entries.put(key, new Sized<>(value, size));
     bytes += size;
-    List<V> evicted = new ArrayList<>();
     for (Iterator<Sized<V>> eldest = entries.values().iterator();
         bytes > bytesMax;
         eldest.remove()) {
-      Sized<V> entry = eldest.next();
-      bytes -= entry.bytes();
-      evicted.add(entry.value());
+      bytes -= eldest.next().bytes();
     }
-    return evicted;
   }
 
-  synchronized void remove(K key) {
+  private void remove(K key) {
     Sized<V> entry = entries.remove(key);
     bytes -= entry == null ? 0 : entry.bytes();
-  }
-
-  synchronized List<V> values() {
-    return entries.values().stream().map(Sized::value).toList();
   }
 }

@@ -24,9 +24,9 @@ record QueryKey(String path, Map<String, List<String>> parameters) {
     return new QueryKey(call.path(), parameters);
   }
 
-  /** An estimate of the memory that keeping a call or its key takes. */
+  /** An estimate of the memory that the key of this call takes. */
   static int bytes(HttpCall call) {
-    int bytes = OVERHEAD_BYTES + 2 * call.path().length() + call.body().size();
+    int bytes = OVERHEAD_BYTES + 2 * call.path().length();
     for (Map.Entry<String, List<String>> parameter : call.query().entrySet()) {
       for (String value : parameter.getValue()) {
         bytes += PARAMETER_OVERHEAD_BYTES + 2 * (parameter.getKey().length() + value.length());

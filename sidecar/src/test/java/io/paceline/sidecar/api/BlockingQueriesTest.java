@@ -6,6 +6,8 @@ import io.paceline.service.Check;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.sidecar.http.Disconnect;
+import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.time.Duration;
@@ -119,13 +121,13 @@ class BlockingQueriesTest {
   }
 
   @Test
-  void answers_the_oldest_query_early_when_too_many_are_held() {
-    String large = WEB + "&token=" + "x".repeat(8_000);
-    var held =
-        Stream.generate(() -> watch(large)).limit(BlockingQueries.HELD_BYTES_MAX / 16_000).toList();
+  void drops_a_query_when_its_client_disconnects() {
+    HttpCall call = TestAgent.call("GET", WEB + "&index=" + index(get(WEB)), "");
+    CompletableFuture<HttpReply> held = router.handle(call).toCompletableFuture();
+    assertThat(held).isNotDone();
 
-    assertThat(held.get(0)).isCompleted();
-    assertThat(held.get(held.size() / 2)).isNotDone();
+    Disconnect.of(call);
+    assertThat(held).isDone();
   }
 
   @Test
