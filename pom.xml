@@ -26,6 +26,7 @@
     <module>adapters/grpc-resolver</module>
     <module>adapters/jdk-resolver</module>
     <module>adapters/spring-cloud-discovery</module>
+    <module>adapters/spring-cloud-consul</module>
     <module>examples</module>
     <module>examples/grpc-example</module>
     <module>examples/spring-cloud-example</module>
@@ -53,6 +54,9 @@
     <!-- Spring Cloud 2025.0 is the release train for Spring Boot 3.5. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-cloud-commons.version>4.3.3</spring-cloud-commons.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <!-- The release train for that Spring Boot. -->
+    <spring-cloud-5.version>2026.0.0</spring-cloud-5.version>
     <failOnWarnings>false</failOnWarnings>
     <!-- Tests of real programs wait most of their time: so many classes at once. With three, two cores are no faster. -->
     <test.processes>2</test.processes>
@@ -623,6 +627,10 @@
                     <!-- jcl-over-slf4j stands in for it. -->
                     <exclude>commons-logging:commons-logging</exclude>
                   </excludes>
+                  <includes>
+                    <!-- Spring 7 needs it; from 1.3 on it logs through SLF4J itself. -->
+                    <include>commons-logging:commons-logging:[1.3,)</include>
+                  </includes>
                 </bannedDependencies>
               </rules>
             </configuration>
@@ -805,6 +813,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <profile>
+      <id>test-only-modules</id>
+      <activation>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <modules>
+        <module>adapters/spring-cloud-discovery/boot-4</module>
+      </modules>
     </profile>
 
     <profile>

@@ -62,6 +62,11 @@
         <artifactId>spring-cloud-discovery</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>spring-cloud-consul</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

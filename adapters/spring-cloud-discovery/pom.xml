@@ -11,7 +11,7 @@
 
   <artifactId>spring-cloud-discovery</artifactId>
   <name>Paceline spring-cloud-discovery</name>
-  <description>Spring Cloud's DiscoveryClient and ServiceRegistry, with auto-configuration for Spring Boot 3</description>
+  <description>Spring Cloud's DiscoveryClient and ServiceRegistry, with auto-configuration for Spring Boot 3 and 4</description>
 
   <properties>
     <module.name>io.paceline.spring</module.name>
@@ -60,7 +60,20 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- Actuator's class files name its annotations: javac wants to see them, nobody needs them at run time. -->
+      <!-- Spring Boot 4 has the health classes here, in other packages. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <version>${spring-boot-4.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Actuator's class files name its annotations: only javac needs them. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
       <scope>provided</scope>
@@ -115,6 +128,13 @@
               <version>${spring-boot.version}</version>
             </path>
           </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The tests run on Spring Boot 3 here, and on Spring Boot 4 in boot-4. -->
+          <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
         </configuration>
       </plugin>
     </plugins>

@@ -1,8 +1,6 @@
 package io.paceline.spring;
 
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +20,8 @@ final class GossipNodeFactory implements FactoryBean<GossipNode>, DisposableBean
   private final GossipNode node;
   private final Duration leaveTimeout;
 
-  GossipNodeFactory(GossipConfig config, Duration leaveTimeout) throws IOException {
-    this.node = GossipNode.start(config);
+  GossipNodeFactory(GossipNode node, Duration leaveTimeout) {
+    this.node = node;
     this.leaveTimeout = leaveTimeout;
   }
 
@@ -42,7 +40,7 @@ final class GossipNodeFactory implements FactoryBean<GossipNode>, DisposableBean
     try {
       node.leave().get(leaveTimeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("peers may take {} for failed: they did not hear that it leaves", node.name(), e);
+      LOG.warn("could not broadcast the leave of {}; peers may declare it dead", node.name(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
+import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import java.io.IOException;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -23,9 +23,9 @@ public class PacelineAutoConfiguration {
   @ConditionalOnMissingBean(GossipNode.class)
   GossipNodeFactory gossipNode(
       PacelineProperties properties,
-      @Value("${spring.application.name:application}") String application)
-      throws IOException {
+      @Value("${spring.application.name:application}") String application) {
     return new GossipNodeFactory(
-        NodeSettings.of(properties, application), properties.leaveTimeout());
+        NodeStarter.start(properties, application, GossipConfig.DEFAULT_PORT),
+        properties.leaveTimeout());
   }
 }

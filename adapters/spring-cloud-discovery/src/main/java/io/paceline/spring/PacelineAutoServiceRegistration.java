@@ -6,55 +6,89 @@ import io.paceline.service.Weights;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cloud.client.serviceregistry.AbstractAutoServiceRegistration;
-import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationProperties;
-import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.context.event.EventListener;
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.SmartLifecycle;
 
 /**
- * Registers the application when its web server has started, and deregisters it when its context
- * begins to close: before the web server stops taking requests, so that peers send none in vain.
+ * Registers the application after its web server has started, and deregisters it before the web
+ * server stops taking requests: the default phase of a lifecycle starts last and stops first.
+ *
+ * <p>It does not extend {@code AbstractAutoServiceRegistration}, whose constructors and event type
+ * differ between Spring Boot 3 and 4.
  */
-final class PacelineAutoServiceRegistration
-    extends AbstractAutoServiceRegistration<PacelineRegistration> {
+final class PacelineAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle {
+  private final PacelineServiceRegistry registry;
+  private final ApplicationContext context;
   private final GossipNode node;
   private final PacelineProperties properties;
   private final String application;
 
+  private volatile @Nullable PacelineRegistration registered;
+
   PacelineAutoServiceRegistration(
       PacelineServiceRegistry registry,
-      AutoServiceRegistrationProperties autoRegistration,
+      ApplicationContext context,
       GossipNode node,
       PacelineProperties properties,
       String application) {
-    super(registry, autoRegistration);
+    this.registry = registry;
+    this.context = context;
     this.node = node;
     this.properties = properties;
     this.application = application;
   }
 
-  @EventListener
-  void onContextClosed(ContextClosedEvent event) {
-    if (event.getApplicationContext() == getContext()) { // not that of a child
-      stop();
+  @Override
+  public void start() {
+    if (port() == 0) {
+      return; // an application without a server is a client only
+    }
+    try {
+      PacelineRegistration registration = registration();
+      context.publishEvent(new InstancePreRegisteredEvent(this, registration));
+      registry.register(registration);
+      registered = registration;
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(
+          "could not register the application",
+          e,
+          "Correct spring.application.name or the paceline.registration.* properties.");
+    }
+    context.publishEvent(new InstanceRegisteredEvent<>(this, properties.registration()));
+  }
+
+  @Override
+  public void stop() {
+    PacelineRegistration registration = registered;
+    if (registration != null) {
+      registered = null;
+      registry.deregister(registration);
     }
   }
 
   @Override
-  protected boolean isEnabled() {
-    return true; // else there is no bean of this class
+  public boolean isRunning() {
+    return registered != null;
   }
 
-  @Override
-  @SuppressWarnings("deprecation") // Spring keeps the web server's port behind it
-  protected PacelineRegistration getRegistration() {
+  private int port() {
+    int configured = properties.registration().port();
+    return configured != 0
+        ? configured
+        : Math.max(0, context.getEnvironment().getProperty("local.server.port", Integer.class, 0));
+  }
+
+  PacelineRegistration registration() {
     PacelineProperties.Registration what = properties.registration();
     String service = what.service().isEmpty() ? application : what.service();
     ServiceInstance instance =
         ServiceInstance.builder(service)
             .id(what.id().isEmpty() ? service : what.id())
             .address(what.address())
-            .port(what.port() == 0 ? getPort().get() : what.port())
+            .port(port())
             .tags(what.tags())
             .meta(metadata(what))
             .weights(new Weights(what.weight(), what.weight()))
@@ -72,17 +106,5 @@ final class PacelineAutoServiceRegistration
       metadata.put(PacelineServiceInstance.SECURE, "true");
     }
     return metadata;
-  }
-
-  /** The management port is no service of its own. */
-  @Override
-  protected @Nullable PacelineRegistration getManagementRegistration() {
-    return null;
-  }
-
-  @Override
-  @Deprecated
-  protected Object getConfiguration() {
-    return properties;
   }
 }

@@ -12,7 +12,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled whether there is a node at all
  * @param name unique in the cluster; by default the application's name and a random number
  * @param profile the pace of failure detection and gossip, which must be that of the cluster
- * @param bind where to listen, HOST[:PORT], UDP and TCP; port 0 takes any free one
+ * @param bind where to listen, HOST[:PORT], UDP and TCP; port 0 takes any free one. By default
+ *     127.0.0.1:7946; if that is in use, a free port, with 127.0.0.1:7946 as the default seed
  * @param advertise what peers are told to talk to, HOST[:PORT]; by default what is bound
  * @param seeds members to join through, HOST or HOST:PORT
  * @param tags what the node says of itself, at most 512 bytes
@@ -30,7 +31,7 @@ public record PacelineProperties(
     @DefaultValue("true") boolean enabled,
     @DefaultValue("") String name,
     @DefaultValue("lan") Profile profile,
-    @DefaultValue("127.0.0.1:7946") String bind,
+    @DefaultValue("") String bind,
     @DefaultValue("") String advertise,
     @DefaultValue List<String> seeds,
     @DefaultValue Map<String, String> tags,

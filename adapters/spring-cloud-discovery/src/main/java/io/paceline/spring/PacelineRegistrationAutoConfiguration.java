@@ -8,8 +8,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationAutoConfiguration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationConfiguration;
-import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationProperties;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
@@ -36,11 +36,10 @@ public class PacelineRegistrationAutoConfiguration {
       matchIfMissing = true)
   PacelineAutoServiceRegistration pacelineAutoServiceRegistration(
       PacelineServiceRegistry registry,
-      AutoServiceRegistrationProperties autoRegistration,
+      ApplicationContext context,
       GossipNode node,
       PacelineProperties properties,
       @Value("${spring.application.name:application}") String application) {
-    return new PacelineAutoServiceRegistration(
-        registry, autoRegistration, node, properties, application);
+    return new PacelineAutoServiceRegistration(registry, context, node, properties, application);
   }
 }

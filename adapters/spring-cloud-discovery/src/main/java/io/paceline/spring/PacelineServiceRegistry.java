@@ -13,7 +13,7 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
  * Registers services at the application's node. A status other than {@code UP} is a critical check
- * beside the instance's own, so that nobody sends it new work. Safe for use by many threads.
+ * beside the instance's own, so that clients send it no new work. Safe for use by many threads.
  */
 public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRegistration> {
   static final String UP = "UP";

@@ -1,15 +1,19 @@
 package io.paceline.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceFilter;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -26,7 +30,8 @@ class PacelineAutoConfigurationTest {
                   PacelineDiscoveryAutoConfiguration.class,
                   PacelineReactiveAutoConfiguration.class,
                   PacelineRegistrationAutoConfiguration.class,
-                  PacelineHealthAutoConfiguration.class))
+                  PacelineBoot3HealthAutoConfiguration.class,
+                  PacelineBoot4HealthAutoConfiguration.class))
           .withPropertyValues("paceline.bind=127.0.0.1:0", "paceline.profile=local");
 
   @Test
@@ -48,7 +53,9 @@ class PacelineAutoConfigurationTest {
     runner
         .withClassLoader(
             new FilteredClassLoader(
-                Flux.class.getPackageName(), "org.springframework.boot.actuate"))
+                Flux.class.getPackageName(),
+                "org.springframework.boot.actuate",
+                "org.springframework.boot.health"))
         .run(
             context ->
                 assertThat(context)
@@ -85,24 +92,41 @@ class PacelineAutoConfigurationTest {
   }
 
   @Test
-  void a_malformed_property_is_named_with_its_value_and_a_key_is_not_shown() {
+  void an_application_without_a_web_server_is_registered_only_with_a_configured_port() {
+    runner.run(
+        context -> assertThat(context.getBean(DiscoveryClient.class).getServices()).isEmpty());
     runner
-        .withPropertyValues("paceline.bind=10.0.0.1:x")
+        .withPropertyValues("paceline.registration.port=9090")
         .run(
             context ->
-                assertThat(context.getStartupFailure())
-                    .rootCause()
-                    .hasMessage(
-                        "paceline.bind: address \"10.0.0.1:x\" cannot be used: its port must be a"
-                            + " number up to 65535"));
-    runner
-        .withPropertyValues("paceline.keys=se-cret!")
-        .run(
-            context ->
-                assertThat(context.getStartupFailure())
-                    .rootCause()
-                    .hasMessageContaining("paceline.keys")
-                    .hasMessageNotContaining("se-cret"));
+                assertThat(context.getBean(DiscoveryClient.class).getServices())
+                    .containsExactly("application"));
+  }
+
+  /** The label keeps both out of a cluster that a developer runs on this host. */
+  @Test
+  void two_applications_start_side_by_side_without_a_configured_address() {
+    ApplicationContextRunner defaults =
+        new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(PacelineAutoConfiguration.class))
+            .withPropertyValues("paceline.label=side-by-side", "paceline.profile=local");
+    defaults.run(
+        first ->
+            defaults.run(
+                second ->
+                    assertThat(second.getBean(GossipNode.class).address())
+                        .isNotEqualTo(first.getBean(GossipNode.class).address())));
+  }
+
+  @Test
+  void a_node_without_a_configured_address_joins_the_node_that_has_the_shared_port() {
+    PacelineProperties defaults =
+        new Binder(new MapConfigurationPropertySource())
+            .bindOrCreate("paceline", PacelineProperties.class);
+    try (GossipNode first = NodeStarter.start(defaults, "shop", 0);
+        GossipNode second = NodeStarter.start(defaults, "orders", first.address().getPort())) {
+      await().atMost(Duration.ofSeconds(60)).until(() -> first.member(second.name()).isPresent());
+    }
   }
 
   @Test

@@ -12,28 +12,29 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.web.servlet.context.ServletWebServerApplicationContext;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.web.client.RestClient;
 
 /** Two applications as a user writes them, each with a web server and a node on loopback. */
 @Timeout(180)
 class SpringApplicationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private final List<ServletWebServerApplicationContext> contexts = new ArrayList<>();
+  private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
 
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
@@ -55,28 +56,28 @@ class SpringApplicationTest {
 
   @AfterEach
   void close() {
-    contexts.forEach(ServletWebServerApplicationContext::close);
+    contexts.forEach(ConfigurableApplicationContext::close);
   }
 
-  private ServletWebServerApplicationContext start(String application, String... properties) {
+  private ConfigurableApplicationContext start(String application, String... properties) {
     var context =
-        (ServletWebServerApplicationContext)
-            new SpringApplicationBuilder(App.class)
-                .properties(
-                    "spring.application.name=" + application,
-                    "spring.main.banner-mode=off",
-                    "spring.jmx.enabled=false",
-                    "server.port=0",
-                    "paceline.profile=local",
-                    "paceline.bind=127.0.0.1:0")
-                .properties(properties)
-                .run();
+        new SpringApplicationBuilder(App.class)
+            .properties(
+                "spring.application.name=" + application,
+                "spring.main.banner-mode=off",
+                "spring.jmx.enabled=false",
+                "server.port=0",
+                "management.endpoint.health.show-details=always",
+                "paceline.profile=local",
+                "paceline.bind=127.0.0.1:0")
+            .properties(properties)
+            .run();
     contexts.add(context);
     return context;
   }
 
-  private ServletWebServerApplicationContext joined(
-      ServletWebServerApplicationContext first, String application, String... properties) {
+  private ConfigurableApplicationContext joined(
+      ConfigurableApplicationContext first, String application, String... properties) {
     List<String> all = new ArrayList<>(List.of(properties));
     int port = first.getBean(GossipNode.class).address().getPort();
     all.add("paceline.seeds=127.0.0.1:" + port);
@@ -84,12 +85,12 @@ class SpringApplicationTest {
   }
 
   private static List<ServiceInstance> instances(
-      ServletWebServerApplicationContext context, String service) {
+      ConfigurableApplicationContext context, String service) {
     return context.getBean(DiscoveryClient.class).getInstances(service);
   }
 
   private static void awaitInstances(
-      ServletWebServerApplicationContext context, String service, int count) {
+      ConfigurableApplicationContext context, String service, int count) {
     await(count + " of " + service)
         .atMost(PATIENCE)
         .until(() -> instances(context, service).size() == count);
@@ -97,8 +98,8 @@ class SpringApplicationTest {
 
   @Test
   void an_application_is_found_with_its_port_and_metadata_and_leaves_when_it_stops() {
-    ServletWebServerApplicationContext shop = start("shop");
-    ServletWebServerApplicationContext orders =
+    ConfigurableApplicationContext shop = start("shop");
+    ConfigurableApplicationContext orders =
         joined(
             shop,
             "orders",
@@ -110,7 +111,7 @@ class SpringApplicationTest {
 
     ServiceInstance instance = instances(shop, "orders").get(0);
     assertThat(instance.getHost()).isEqualTo("127.0.0.1");
-    assertThat(instance.getPort()).isEqualTo(orders.getWebServer().getPort());
+    assertThat(instance.getPort()).isEqualTo(port(orders));
     assertThat(instance.getUri()).hasToString("http://127.0.0.1:" + instance.getPort());
     assertThat(instance.getMetadata())
         .containsEntry("team", "blue")
@@ -126,7 +127,7 @@ class SpringApplicationTest {
     assertThat(member.status()).isEqualTo(MemberStatus.LEFT);
   }
 
-  private static List<ServiceInstance> reactive(ServletWebServerApplicationContext context) {
+  private static @Nullable List<ServiceInstance> reactive(ConfigurableApplicationContext context) {
     return context
         .getBean("pacelineReactiveDiscoveryClient", ReactiveDiscoveryClient.class)
         .getInstances("orders")
@@ -136,12 +137,12 @@ class SpringApplicationTest {
 
   @Test
   void heartbeats_tell_of_a_service_and_health_tells_of_members() {
-    ServletWebServerApplicationContext shop = start("shop");
+    ConfigurableApplicationContext shop = start("shop");
     AtomicInteger heard = shop.getBean(Heartbeats.class).heard;
     await("the first heartbeat").atMost(PATIENCE).until(() -> heard.get() > 0);
-    assertThat(health(shop).getDetails()).containsEntry("up", 1L);
+    assertThat(health(shop)).contains("\"up\":1");
 
-    ServletWebServerApplicationContext orders = joined(shop, "orders");
+    ConfigurableApplicationContext orders = joined(shop, "orders");
     awaitInstances(shop, "orders", 1);
     int before = heard.get();
     PacelineServiceRegistry registry = orders.getBean(PacelineServiceRegistry.class);
@@ -151,26 +152,26 @@ class SpringApplicationTest {
     await("a heartbeat for admin").atMost(PATIENCE).until(() -> heard.get() > before);
     awaitInstances(shop, "admin", 1);
 
-    assertThat(health(shop).getStatus()).isEqualTo(Status.UP);
-    assertThat(health(shop).getDetails()).containsEntry("up", 2L).containsEntry("services", 3);
+    assertThat(health(shop)).contains("\"status\":\"UP\"", "\"up\":2", "\"services\":3");
     shop.close();
-    await("orders sees nobody").atMost(PATIENCE).until(() -> isUnknown(orders));
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(health(orders)).contains("UNKNOWN"));
   }
 
-  private static Health health(ServletWebServerApplicationContext context) {
-    return context.getBean(PacelineHealthIndicator.class).health();
+  private static @Nullable String health(ConfigurableApplicationContext context) {
+    String url = "http://127.0.0.1:" + port(context) + "/actuator/health/paceline";
+    return RestClient.create(url).get().retrieve().body(String.class);
   }
 
-  private static boolean isUnknown(ServletWebServerApplicationContext context) {
-    return health(context).getStatus().equals(Status.UNKNOWN);
+  private static int port(ConfigurableApplicationContext context) {
+    return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
   }
 
   @Test
-  void an_application_that_is_out_of_service_is_shown_to_nobody_until_it_is_up_again() {
-    ServletWebServerApplicationContext orders = start("orders");
+  void an_application_that_is_out_of_service_is_hidden_until_it_is_up_again() {
+    ConfigurableApplicationContext orders = start("orders");
     PacelineServiceRegistry registry = orders.getBean(PacelineServiceRegistry.class);
     PacelineRegistration registration =
-        orders.getBean(PacelineAutoServiceRegistration.class).getRegistration();
+        orders.getBean(PacelineAutoServiceRegistration.class).registration();
     awaitInstances(orders, "orders", 1);
 
     registry.setStatus(registration, "OUT_OF_SERVICE");
@@ -190,23 +191,24 @@ class SpringApplicationTest {
 
   @Test
   void instances_of_the_own_zone_are_preferred_if_wanted() {
-    ServletWebServerApplicationContext shop =
+    ConfigurableApplicationContext shop =
         start("shop", "paceline.zone=eu-1", "paceline.discovery.prefer-zone=true");
-    ServletWebServerApplicationContext near = joined(shop, "orders", "paceline.zone=eu-1");
+    ConfigurableApplicationContext near = joined(shop, "orders", "paceline.zone=eu-1");
     joined(shop, "orders", "paceline.zone=eu-2");
     await("both are known").atMost(PATIENCE).until(() -> entries(shop).size() == 2);
     assertThat(instances(shop, "orders"))
         .extracting(ServiceInstance::getPort)
-        .containsExactly(near.getWebServer().getPort());
+        .containsExactly(port(near));
   }
 
-  private static List<ServiceEntry> entries(ServletWebServerApplicationContext context) {
+  private static List<ServiceEntry> entries(ConfigurableApplicationContext context) {
     return context.getBean(GossipNode.class).services().lookup("orders").entries();
   }
 
   /** See docs/adr/0007: the whole of this class ran on it. */
   @Test
   void the_netty_here_is_the_one_that_spring_boot_pins() {
-    assertThat(Version.identify().get("netty-transport")).asString().contains("-4.1.");
+    String pinned = SpringBootVersion.getVersion().startsWith("3.") ? "-4.1." : "-4.2.";
+    assertThat(Version.identify().get("netty-transport")).asString().contains(pinned);
   }
 }

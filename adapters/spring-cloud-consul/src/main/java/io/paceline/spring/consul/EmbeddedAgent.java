@@ -1,0 +1,103 @@
+package io.paceline.spring.consul;
+
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.paceline.gossip.Cidr;
+import io.paceline.gossip.GossipNode;
+import io.paceline.service.Bytes;
+import io.paceline.sidecar.agent.AgentConfig;
+import io.paceline.sidecar.agent.AgentVersion;
+import io.paceline.sidecar.api.HttpApi;
+import io.paceline.sidecar.api.LocalAgent;
+import io.paceline.sidecar.checks.CheckTargets;
+import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpReply;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
+
+/**
+ * Answers the requests of a Spring HTTP client with the sidecar's HTTP API, called in this process
+ * without a socket (ADR 41). Safe for use by many threads.
+ */
+final class EmbeddedAgent implements ClientHttpRequestInterceptor {
+  /** Only the application registers checks, and it can connect to any address itself. */
+  private static final CheckTargets ANY_ADDRESS =
+      new CheckTargets(List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")));
+
+  private final HttpApi api;
+
+  EmbeddedAgent(GossipNode node) {
+    String datacenter =
+        node.localMember().tags().getOrDefault("dc", AgentConfig.DEFAULT_DATACENTER);
+    LocalAgent agent =
+        new LocalAgent(
+            node,
+            node.services(),
+            datacenter,
+            InetAddress.getLoopbackAddress(),
+            AgentVersion.text(),
+            node.services()::roundTrips,
+            /* metrics= */ List::of,
+            /* onReload= */ () -> CompletableFuture.completedFuture(List.of()),
+            node::leave);
+    api = new HttpApi(agent, ANY_ADDRESS, /* diagnostics= */ false, /* consul= */ Optional.empty());
+  }
+
+  @Override
+  public ClientHttpResponse intercept(
+      HttpRequest request, byte[] body, ClientHttpRequestExecution network) throws IOException {
+    QueryStringDecoder uri = new QueryStringDecoder(request.getURI());
+    if (uri.path().startsWith("/v1/kv/")) {
+      throw new UnsupportedOperationException(
+          "could not access "
+              + uri.path()
+              + ": the embedded Paceline node has no key/value store, which needs Consul servers");
+    }
+    // Spring Cloud Consul 5.1 fires events with POST, which Consul's API does not accept.
+    HttpMethod method =
+        request.getMethod().equals(HttpMethod.POST) ? HttpMethod.PUT : request.getMethod();
+    HttpCall call = new HttpCall(method.name(), uri.path(), "", uri.parameters(), Bytes.wrap(body));
+    try {
+      return Response.of(api.handle(call).toCompletableFuture().get());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for " + uri.path());
+    } catch (ExecutionException e) {
+      throw new IOException("could not answer " + uri.path(), e);
+    }
+  }
+
+  /** The components are named after the methods that they implement. */
+  private record Response(HttpStatus getStatusCode, HttpHeaders getHeaders, InputStream getBody)
+      implements ClientHttpResponse {
+    static Response of(HttpReply reply) {
+      HttpHeaders headers = new HttpHeaders();
+      headers.setAll(reply.headers());
+      return new Response(
+          HttpStatus.valueOf(reply.status()),
+          headers,
+          new ByteArrayInputStream(reply.body().toByteArray()));
+    }
+
+    @Override
+    public String getStatusText() {
+      return getStatusCode.getReasonPhrase();
+    }
+
+    @Override
+    public void close() {}
+  }
+}

@@ -1,0 +1,41 @@
+package io.paceline.spring;
+
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.Member;
+import io.paceline.gossip.MemberStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The node's health, without the types of either generation of Actuator. Failed peers are counted
+ * in the details and do not change the status.
+ *
+ * @param status DOWN if the node lost its name to another member; UNKNOWN if it has seeds and no
+ *     alive peer; UP otherwise
+ */
+record NodeHealth<S>(S status, Map<String, Object> details) {
+  /** Takes Actuator's constants, because Spring Cloud Consul compares a status by identity. */
+  static <S> NodeHealth<S> of(
+      GossipNode node, PacelineProperties properties, S up, S unknown, S down) {
+    List<Member> members = node.members();
+    long alive = members.stream().filter(member -> member.status().isUp()).count();
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("name", node.name());
+    details.put("up", alive);
+    details.put("suspect", members.stream().filter(Member::suspect).count());
+    details.put("failed", members.stream().filter(m -> m.status() == MemberStatus.FAILED).count());
+    details.put("services", node.services().snapshot().services().size());
+    var keeper = node.nameKeeper();
+    if (keeper.isPresent()) {
+      details.put(
+          "reason", "the name " + node.name() + " belongs to the process at " + keeper.get());
+      return new NodeHealth<>(down, details);
+    }
+    if (!properties.seeds().isEmpty() && alive <= 1) {
+      details.put("reason", "no peer is alive");
+      return new NodeHealth<>(unknown, details);
+    }
+    return new NodeHealth<>(up, details);
+  }
+}

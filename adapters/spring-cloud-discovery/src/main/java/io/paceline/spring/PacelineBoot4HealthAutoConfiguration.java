@@ -1,0 +1,30 @@
+package io.paceline.spring;
+
+import io.paceline.gossip.GossipNode;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.annotation.Bean;
+
+/** The node's health under {@code /actuator/health}, with the Actuator of Spring Boot 4. */
+@AutoConfiguration(after = PacelineAutoConfiguration.class)
+@ConditionalOnClass(
+    name =
+        "org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator")
+@ConditionalOnBean(GossipNode.class)
+public class PacelineBoot4HealthAutoConfiguration {
+  @Bean
+  @ConditionalOnEnabledHealthIndicator("paceline")
+  @ConditionalOnMissingBean(name = "pacelineHealthIndicator")
+  HealthIndicator pacelineHealthIndicator(GossipNode node, PacelineProperties properties) {
+    return () -> {
+      var health = NodeHealth.of(node, properties, Status.UP, Status.UNKNOWN, Status.DOWN);
+      return Health.status(health.status()).withDetails(health.details()).build();
+    };
+  }
+}

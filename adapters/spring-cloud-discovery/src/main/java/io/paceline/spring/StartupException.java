@@ -1,0 +1,22 @@
+package io.paceline.spring;
+
+/** A failure to start the node or to register the application, with what the user can do. */
+final class StartupException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final String action;
+
+  StartupException(String problem, String action) {
+    super(problem);
+    this.action = action;
+  }
+
+  StartupException(String problem, Exception cause, String action) {
+    super(problem + ": " + cause.getMessage(), cause);
+    this.action = action;
+  }
+
+  String action() {
+    return action;
+  }
+}

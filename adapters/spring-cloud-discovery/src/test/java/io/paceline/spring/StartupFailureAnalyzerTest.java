@@ -1,0 +1,66 @@
+package io.paceline.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** What Spring Boot prints when the application cannot start. */
+@ExtendWith(OutputCaptureExtension.class)
+class StartupFailureAnalyzerTest {
+  @ImportAutoConfiguration({
+    PacelineAutoConfiguration.class,
+    PacelineRegistrationAutoConfiguration.class
+  })
+  static class App {}
+
+  @ParameterizedTest
+  @CsvSource({
+    "paceline.bind=10.0.0.1:x, 10.0.0.1:x, paceline.bind",
+    "paceline.bind=0.0.0.0:0, unencrypted, paceline.keys",
+    "paceline.seeds=203.0.113.1, 203.0.113.1, paceline.bind",
+    "paceline.data-directory=pom.xml, pom.xml, paceline.data-directory",
+    "paceline.registration.port=70000, 70000, paceline.registration"
+  })
+  void names_the_problem_and_the_property_to_change(
+      String property, String description, String action, CapturedOutput output) {
+    failToStart(property);
+    assertThat(output).containsSubsequence("Description:", description, "Action:", action);
+  }
+
+  @Test
+  void a_configured_port_that_is_in_use_is_not_replaced(CapturedOutput output) throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String address = "127.0.0.1:" + taken.getLocalPort();
+      failToStart("paceline.bind=" + address);
+      assertThat(output).containsSubsequence("Description:", address, "Action:", "free port");
+    }
+  }
+
+  @Test
+  void a_malformed_key_is_not_printed(CapturedOutput output) {
+    failToStart("paceline.keys=se-cret!");
+    assertThat(output)
+        .containsSubsequence("Description:", "paceline.keys")
+        .doesNotContain("se-cret");
+  }
+
+  private static void failToStart(String property) {
+    SpringApplicationBuilder application =
+        new SpringApplicationBuilder(App.class)
+            .web(WebApplicationType.NONE)
+            .properties("paceline.bind=127.0.0.1:0", "paceline.profile=local");
+    assertThatRuntimeException().isThrownBy(() -> application.run("--" + property).close());
+  }
+}
