@@ -3,6 +3,7 @@ package io.paceline.sidecar.api;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.service.HealthStatus;
+import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.HealthCheck;
 import io.paceline.service.checks.RegisteredCheck;
 import io.paceline.sidecar.checks.CheckTargets;
@@ -48,8 +49,10 @@ final class CheckJson {
 
   /** A check that comes with its service; the defaults are for what it does not say. */
   static HealthCheck ofService(
-      JsonObject json, String idDefault, String nameDefault, CheckTargets targets) {
+      JsonObject json, ServiceInstance service, String idDefault, CheckTargets targets) {
     CheckJson check = new CheckJson(json, targets);
+    check.probe.resolvePath(service);
+    String nameDefault = "Service '" + service.service() + "' check";
     return check.read(check.id.isEmpty() ? idDefault : check.id, check.orElse(nameDefault));
   }
 

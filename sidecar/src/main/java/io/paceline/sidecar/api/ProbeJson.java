@@ -3,6 +3,7 @@ package io.paceline.sidecar.api;
 import com.google.gson.JsonElement;
 import io.netty.util.NetUtil;
 import io.paceline.service.HostAndPort;
+import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.CheckTls;
 import io.paceline.service.checks.HealthCheck;
 import io.paceline.sidecar.checks.CheckTargets;
@@ -65,6 +66,17 @@ final class ProbeJson {
   private void addHeader(String name, JsonElement values) {
     for (JsonElement value : JsonInput.array("Header", values)) {
       headers.merge(name, JsonInput.string("Header", value), (a, b) -> a + ", " + b);
+    }
+  }
+
+  /**
+   * Completes a URL that is only a path with the address and port of the service. Quarkus 3.33
+   * registers {@code /q/health/live}, and does not start if that is rejected.
+   */
+  void resolvePath(ServiceInstance service) {
+    if (http.startsWith("/") && service.port() > 0) {
+      String host = service.address().isEmpty() ? "localhost" : service.address();
+      http = "http://" + new HostAndPort(host, service.port()) + http;
     }
   }
 

@@ -159,11 +159,7 @@ final class RegistrationJson {
     for (JsonObject check : checks) {
       String number = checks.size() == 1 ? "" : ":" + (definitions.size() + 1);
       definitions.add(
-          CheckJson.ofService(
-              check,
-              "service:" + instance.id() + number,
-              "Service '" + instance.service() + "' check",
-              targets));
+          CheckJson.ofService(check, instance, "service:" + instance.id() + number, targets));
     }
     return definitions;
   }

@@ -3,8 +3,11 @@ package io.paceline.sidecar.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonParser;
 import io.paceline.gossip.Cidr;
 import io.paceline.service.Bytes;
+import io.paceline.service.ServiceInstance;
+import io.paceline.service.checks.HealthCheck;
 import io.paceline.service.checks.RegisteredCheck;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpProblem;
@@ -40,6 +43,26 @@ class CheckJsonTest {
     assertThat(check.id()).isEqualTo("c");
     assertThat(check.serviceId()).isEqualTo("web");
     assertThat(check.check().isTtl()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', localhost", "127.0.0.2, 127.0.0.2", "::1, [::1]"})
+  void a_path_is_requested_from_the_address_and_port_of_the_service(String address, String host) {
+    assertThat(pathCheck(address).definition().orElseThrow())
+        .containsValue("http://" + host + ":8080/q/health");
+  }
+
+  @Test
+  void a_path_does_not_bypass_the_allowed_addresses() {
+    assertThatThrownBy(() -> pathCheck("169.254.169.254")).hasMessageContaining("--check-allow");
+  }
+
+  private static HealthCheck pathCheck(String address) {
+    return CheckJson.ofService(
+        JsonParser.parseString("{'HTTP':'/q/health','Interval':'1s'}").getAsJsonObject(),
+        ServiceInstance.builder("web").address(address).port(8080).build(),
+        "service:web",
+        CheckTargets.THIS_HOST);
   }
 
   @Test
