@@ -24,6 +24,8 @@ public enum RealProgram {
   CONSUL_TEMPLATE("consul-template", "0.41.1", "CONSUL_TEMPLATE_BIN"),
   /** A bare member of the library that serf is built on; the program is in {@code .ci}. */
   MEMBERLIST("memberlist", "0.5.2", "MEMBERLIST_BIN"),
+  /** A folder: the applications of {@code .ci/frameworks}, built. */
+  FRAMEWORKS("frameworks", "1", "FRAMEWORKS_DIR"),
   DIG("dig", "any", "DIG_BIN"),
   KDIG("kdig", "any", "KDIG_BIN"),
   DNSMASQ("dnsmasq", "any", "DNSMASQ_BIN"),

@@ -1,0 +1,61 @@
+package io.paceline.sidecar.e2e;
+
+import io.paceline.testing.RealProgram;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** The applications in {@code .ci/frameworks}, and the properties that point each at an agent. */
+enum Framework {
+  SPRING_BOOT_3,
+  SPRING_BOOT_4,
+  QUARKUS,
+  MICRONAUT;
+
+  /** The name of its service and of its folder. */
+  String service() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  Path jar() {
+    String jar = this == QUARKUS ? "quarkus-app/quarkus-run.jar" : "app/app.jar";
+    return RealProgram.FRAMEWORKS.path().resolve(Path.of(service(), "target", jar));
+  }
+
+  List<String> properties(int port, int agentPort) {
+    return switch (this) {
+      case SPRING_BOOT_3, SPRING_BOOT_4 ->
+          List.of(
+              "spring.application.name=" + service(),
+              "server.port=" + port,
+              "spring.cloud.consul.port=" + agentPort,
+              "spring.config.import=optional:consul:");
+      case MICRONAUT ->
+          List.of(
+              "micronaut.application.name=" + service(),
+              "micronaut.server.port=" + port,
+              "consul.client.registration.enabled=true",
+              "consul.client.default-zone=localhost:" + agentPort);
+      case QUARKUS -> stork(port, agentPort);
+    };
+  }
+
+  /** Stork is configured for each service that it is to find. */
+  private static List<String> stork(int port, int agentPort) {
+    String registrar = "quarkus.stork.quarkus.service-registrar.";
+    List<String> properties =
+        new ArrayList<>(
+            List.of(
+                "quarkus.http.port=" + port,
+                registrar + "type=consul",
+                registrar + "consul-port=" + agentPort,
+                registrar + "health-check-interval=2s"));
+    for (Framework framework : values()) {
+      String discovery = "quarkus.stork." + framework.service() + ".service-discovery.";
+      properties.add(discovery + "type=consul");
+      properties.add(discovery + "consul-port=" + agentPort);
+    }
+    return properties;
+  }
+}

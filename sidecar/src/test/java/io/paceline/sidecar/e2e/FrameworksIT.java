@@ -1,0 +1,148 @@
+package io.paceline.sidecar.e2e;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.testing.ConsulProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Unmodified applications of Spring Cloud Consul 4 and 5, Quarkus Stork and Micronaut, each in a
+ * process of its own and with an agent of its own in place of Consul's.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(300)
+class FrameworksIT {
+  private static final ConditionFactory EVENTUALLY =
+      await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(250));
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private static final List<RunningAgent> agents = new ArrayList<>();
+  private static final Map<Framework, Application> applications = new EnumMap<>(Framework.class);
+
+  private record Application(Process process, int port, RunningAgent agent, Path output) {
+    String log() throws IOException {
+      return PacelineJar.text(output);
+    }
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    for (Framework framework : Framework.values()) {
+      applications.put(framework, start(framework, directory));
+    }
+    for (Framework framework : Framework.values()) {
+      awaitPassingCheck(framework);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    applications.values().forEach(application -> application.process().destroyForcibly());
+    agents.forEach(RunningAgent::close);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void calls_the_service_of_every_framework_by_name(Framework caller) throws Exception {
+    Application application = application(caller);
+    for (Framework called : Framework.values()) {
+      assertThat(get("127.0.0.1:" + application.port() + "/call/" + called.service()))
+          .as("%s", application.log())
+          .isEqualTo(called.service());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SPRING_BOOT_3", "SPRING_BOOT_4"})
+  void starts_without_its_optional_configuration_and_the_agent_logs_why(Framework spring)
+      throws Exception {
+    Application application = application(spring);
+    assertThat(get("127.0.0.1:" + application.port() + "/actuator/health")).contains("UP");
+    assertThat(application.agent().log().lines())
+        .anyMatch(line -> line.matches(".*/v1/kv/.*no configuration.*--consul.*"));
+  }
+
+  /** The shutdown task of Quarkus 3.33 fails before its request if it also discovers services. */
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUARKUS")
+  @Order(Integer.MAX_VALUE)
+  void deregisters_when_it_stops(Framework framework) throws Exception {
+    Application application = application(framework);
+    application.process().destroy();
+    application.process().waitFor();
+    assertThat(get(application.agent().http() + "/v1/agent/services"))
+        .as("%s", application.log())
+        .isEqualToIgnoringWhitespace("{}");
+  }
+
+  private static Application start(Framework framework, Path directory) throws IOException {
+    List<String> command = new ArrayList<>(PacelineJar.byJava(framework.jar()));
+    // The timeouts of the local profile are too short beside four JVMs that start on two cores.
+    List<String> options = new ArrayList<>(List.of("--profile", "lan"));
+    agents.forEach(peer -> options.addAll(List.of("--join", peer.gossip())));
+    RunningAgent agent =
+        RunningAgent.start(directory, "agent-" + agents.size(), options.toArray(String[]::new));
+    agents.add(agent);
+
+    int port = ConsulProcess.freePort(); // not 0: Stork registers before the server is bound
+    int agentPort = URI.create("http://" + agent.http()).getPort();
+    framework.properties(port, agentPort).forEach(property -> command.add(1, "-D" + property));
+    command.addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")); // a quicker start
+    Path output = directory.resolve(framework.service() + ".log");
+    Process process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    return new Application(process, port, agent, output);
+  }
+
+  /** At every agent, because the frameworks cache an empty result. */
+  private static void awaitPassingCheck(Framework framework) {
+    Application application = application(framework);
+    for (RunningAgent agent : agents) {
+      EVENTUALLY
+          .failFast(
+              () -> {
+                assertThat(application.process().isAlive()).as("%s", application.log()).isTrue();
+              })
+          .untilAsserted(
+              () ->
+                  assertThat(get(agent.http() + "/v1/health/checks/" + framework.service()))
+                      .as("%s", application.log())
+                      .contains("\"Status\":\"passing\""));
+    }
+  }
+
+  private static Application application(Framework framework) {
+    return requireNonNull(applications.get(framework));
+  }
+
+  private static String get(String url) throws IOException, InterruptedException {
+    HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + url)).build();
+    return HTTP.send(request, BodyHandlers.ofString()).body();
+  }
+}
