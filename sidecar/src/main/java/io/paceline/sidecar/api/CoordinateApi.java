@@ -6,7 +6,6 @@ import com.google.gson.stream.JsonWriter;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Vector;
 import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.NodeRecord;
 import io.paceline.service.ServiceInstance;
@@ -16,9 +15,14 @@ import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * {@code /v1/coordinate/}: the network coordinates that this agent knows. Members measure their
@@ -27,6 +31,12 @@ import java.util.concurrent.CompletionStage;
 final class CoordinateApi {
   private static final String META_KEY = "coordinate";
   private static final int DIMENSIONS = 8;
+
+  /**
+   * A member's first coordinate arrives after its join and wakes no query, so queries return at the
+   * period at which Consul stores coordinates.
+   */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
   private final LocalAgent agent;
   private final BlockingQueries blocking;
@@ -43,10 +53,12 @@ final class CoordinateApi {
         .put("/v1/coordinate/update", this::update);
   }
 
-  /** Coordinates change with each probe, so a blocking query waits only for a change of nodes. */
+  /** Coordinates change with each probe, so the index covers only which nodes have one. */
   private CompletionStage<HttpReply> read(HttpCall call) {
-    return blocking
-        .answer(call, this::nodeNames, CatalogSnapshot::nodes)
+    return agent
+        .node()
+        .coordinates()
+        .thenCompose(members -> awaitOtherNodes(call, Set.copyOf(members.keySet())))
         .thenCompose(
             indexed ->
                 agent
@@ -55,10 +67,24 @@ final class CoordinateApi {
                     .thenApply(members -> reply(call, members).withHeaders(indexed.headers())));
   }
 
-  private HttpReply nodeNames(HttpCall call) {
+  private CompletionStage<HttpReply> awaitOtherNodes(HttpCall call, Set<String> measured) {
+    Map<String, List<String>> query = new LinkedHashMap<>(call.query());
+    if (BlockingQueries.wait(call).compareTo(WAIT_MAX) > 0) {
+      query.put("wait", List.of(WAIT_MAX.toSeconds() + "s"));
+    }
+    return blocking.answer(
+        new HttpCall(call.method(), call.path(), call.rest(), query, call.body(), call.caller()),
+        asked -> nodeNames(asked, measured),
+        catalog -> List.of(catalog.nodes(), measured));
+  }
+
+  private HttpReply nodeNames(HttpCall call, Set<String> measured) {
     CatalogRead read = new CatalogRead(call, agent);
-    return read.reply(
-        out -> out.value(read.nodes().stream().map(NodeEntry::name).toList().toString()));
+    Map<Boolean, List<String>> names =
+        read.nodes().stream()
+            .map(NodeEntry::name)
+            .collect(Collectors.partitioningBy(measured::contains));
+    return read.reply(out -> out.value(names.toString()));
   }
 
   private HttpReply reply(HttpCall call, Map<String, Coordinate> members) {

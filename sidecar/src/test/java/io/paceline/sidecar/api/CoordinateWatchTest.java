@@ -1,0 +1,29 @@
+package io.paceline.sidecar.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.sidecar.http.HttpReply;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class CoordinateWatchTest {
+  private static final String NODES = "/v1/coordinate/nodes";
+
+  @Test
+  void a_watch_gets_the_first_coordinate_of_a_member_with_a_new_index() throws Exception {
+    try (TestAgent a = new TestAgent("a");
+        TestAgent b = new TestAgent("b")) {
+      HttpReply seen = a.get(NODES);
+      a.join(b);
+      while (!seen.body().utf8().contains("\"Node\":\"b\"")) {
+        String index = seen.headers().getOrDefault(QueryIndexes.HEADER, "");
+        HttpReply next = a.send("GET", NODES + "?wait=10m&index=" + index, "").get();
+        assertThat(next.status()).isEqualTo(200);
+        if (!index.equals(next.headers().get(QueryIndexes.HEADER))) {
+          seen = next; // a watch ignores a response with the index that it has seen
+        }
+      }
+    }
+  }
+}
