@@ -23,6 +23,7 @@
     <module>sidecar</module>
     <module>simulator</module>
     <module>adapters/paceline-bom</module>
+    <module>adapters/consul-api</module>
     <module>adapters/grpc-resolver</module>
     <module>adapters/jdk-resolver</module>
     <module>adapters/spring-cloud-discovery</module>
@@ -327,6 +328,11 @@
             <artifactId>error_prone_annotations</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.ecwid.consul</groupId>
+        <artifactId>consul-api</artifactId>
+        <version>1.4.5</version>
       </dependency>
       <dependency>
         <!-- httpclient asks for an old one. consul-agentless names it, so that those who depend on that get this one as well. -->

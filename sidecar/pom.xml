@@ -85,7 +85,6 @@
       <!-- A client of Consul that sees no difference: EcwidClientIT. -->
       <groupId>com.ecwid.consul</groupId>
       <artifactId>consul-api</artifactId>
-      <version>1.4.5</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

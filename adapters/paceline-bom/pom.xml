@@ -49,6 +49,11 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
+        <artifactId>consul-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
         <artifactId>grpc-resolver</artifactId>
         <version>${project.version}</version>
       </dependency>

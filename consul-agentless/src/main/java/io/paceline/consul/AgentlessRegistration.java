@@ -57,7 +57,7 @@ public final class AgentlessRegistration implements AutoCloseable {
    */
   public record State(boolean registered, Optional<String> problem, long incarnation) {}
 
-  /** Somebody who waits for an instance to be there, or to be gone if it is empty. */
+  /** A caller that waits for an instance to be there, or to be gone if it is empty. */
   private record Waiter(
       String id, Optional<ServiceInstance> instance, CompletableFuture<Boolean> done) {}
 
@@ -90,13 +90,22 @@ public final class AgentlessRegistration implements AutoCloseable {
    */
   public CompletableFuture<Void> register(ServiceInstance instance) {
     ServiceInstance ours = instance.toBuilder().node(node()).build();
-    ServiceMeta.write(ours); // says what is wrong with it, here and not later
+    requireValid(ours);
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     synchronized (this) {
       wanted.put(ours.id(), ours);
       await(new Waiter(ours.id(), Optional.of(ours), done));
     }
     return done.thenApply(was -> null);
+  }
+
+  /**
+   * Checks an instance as {@link #register} does.
+   *
+   * @throws IllegalArgumentException if Consul's rules forbid it
+   */
+  public static void requireValid(ServiceInstance instance) {
+    ServiceMeta.write(instance);
   }
 
   /** Wants the instance of this id gone; completed with whether it was wanted before. */

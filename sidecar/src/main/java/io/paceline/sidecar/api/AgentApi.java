@@ -3,7 +3,6 @@ package io.paceline.sidecar.api;
 import io.paceline.gossip.Member;
 import io.paceline.service.HostAndPort;
 import io.paceline.service.ServiceInstance;
-import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
@@ -16,25 +15,19 @@ import java.util.function.Predicate;
 
 /** {@code /v1/agent/}: this agent, its members, and what is registered here. */
 final class AgentApi {
-  private static final String REPLACE = "replace-existing-checks";
 
   private final LocalAgent agent;
-  private final CheckTargets targets;
   private final BlockingQueries blocking;
 
-  AgentApi(LocalAgent agent, CheckTargets targets, BlockingQueries blocking) {
+  AgentApi(LocalAgent agent, BlockingQueries blocking) {
     this.agent = agent;
-    this.targets = targets;
     this.blocking = blocking;
   }
 
   void addTo(Router.Builder routes) {
     routes
         .get("/v1/agent/members", call -> done(members(call)))
-        .get("/v1/agent/services", call -> done(services(call)))
         .get("/v1/agent/service/", this::watchService)
-        .put("/v1/agent/service/register", this::register)
-        .put("/v1/agent/service/deregister/", this::deregister)
         .put("/v1/agent/join/", this::join)
         .put("/v1/agent/leave", this::leave);
   }
@@ -52,21 +45,6 @@ final class AgentApi {
             ConsulJson.member(out, member);
           }
           out.endArray();
-        });
-  }
-
-  HttpReply services(HttpCall call) {
-    Predicate<ServiceInstance> filter = ConsulFilters.of(call, ConsulFilters.SERVICE);
-    List<ServiceInstance> services = agent.registrations().stream().filter(filter).toList();
-    return json(
-        call,
-        out -> {
-          out.beginObject();
-          for (ServiceInstance instance : services) {
-            out.name(instance.id());
-            ConsulJson.agentService(out, instance, agent.datacenter());
-          }
-          out.endObject();
         });
   }
 
@@ -90,35 +68,6 @@ final class AgentApi {
             Json.bytes(false, out -> ConsulJson.agentService(out, instance, datacenter)));
     return json(call, out -> ConsulJson.agentService(out, instance, datacenter, hash))
         .withHeader(ContentHash.HEADER, hash);
-  }
-
-  CompletionStage<HttpReply> register(HttpCall call) {
-    Registration registration = RegistrationJson.read(call.body(), targets);
-    boolean replace = List.of("", "1", "true").contains(call.parameter(REPLACE).orElse("false"));
-    return agent
-        .registry()
-        .change(
-            draft -> {
-              registration.applyTo(draft, replace);
-              return HttpReply.empty();
-            });
-  }
-
-  CompletionStage<HttpReply> deregister(HttpCall call) {
-    String id = call.rest();
-    if (id.isEmpty()) {
-      throw new HttpProblem(400, "Missing service ID");
-    }
-    return agent
-        .registry()
-        .deregister(id)
-        .thenApply(found -> found ? HttpReply.empty() : HttpReply.text(404, unknownId(id)));
-  }
-
-  static String unknownId(String id) {
-    return "Unknown service ID \""
-        + id
-        + "\". Ensure that the service ID is passed, not the service name.";
   }
 
   /** Joins through one more seed. As in Consul, the agent's own address counts as reached. */

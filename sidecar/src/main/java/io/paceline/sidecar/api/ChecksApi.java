@@ -22,13 +22,13 @@ import java.util.stream.Stream;
 
 /** {@code /v1/agent/check/} and maintenance: what changes the health of what is registered here. */
 final class ChecksApi {
-  private final LocalAgent agent;
+  private final String node;
   private final ServiceRegistry registry;
   private final CheckTargets targets;
 
-  ChecksApi(LocalAgent agent, CheckTargets targets) {
-    this.agent = agent;
-    this.registry = agent.registry();
+  ChecksApi(ServiceRegistry registry, String node, CheckTargets targets) {
+    this.node = node;
+    this.registry = registry;
     this.targets = targets;
   }
 
@@ -47,8 +47,8 @@ final class ChecksApi {
 
   HttpReply list(HttpCall call) {
     List<ShownCheck> shown =
-        new ShownChecks(agent)
-            .ofAgent(agent.registrations()).stream()
+        new ShownChecks(registry, node)
+            .ofAgent(RegistryApi.ownServices(registry)).stream()
                 .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
                 .toList();
     return HttpReply.json(
@@ -156,7 +156,7 @@ final class ChecksApi {
     return registry.change(
         draft -> {
           if (draft.service(id).isEmpty()) {
-            throw new HttpProblem(404, AgentApi.unknownId(id));
+            throw new HttpProblem(404, RegistryApi.unknownId(id));
           }
           if (enable) {
             draft.beginMaintenance(id, call.parameter("reason").orElse(""));

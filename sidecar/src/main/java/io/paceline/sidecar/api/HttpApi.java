@@ -33,11 +33,12 @@ public final class HttpApi implements HttpHandler {
     BlockingQueries blocking = new BlockingQueries(agent.services(), executor);
     agent.watch(blocking::onChange, executor);
     Router.Builder routes = Router.builder();
-    new AgentApi(agent, targets, blocking).addTo(routes);
+    new AgentApi(agent, blocking).addTo(routes);
 
     new AgentProcessApi(agent).addTo(routes);
     new AgentHealthApi(agent).addTo(routes);
-    new ChecksApi(agent, targets).addTo(routes);
+    new RegistryApi(agent.registry(), agent.localMember().name(), agent.datacenter(), targets)
+        .addTo(routes);
     new CatalogApi(agent, blocking).addTo(routes);
     consul.ifPresentOrElse(
         servers -> servers.addTo(routes), () -> new MissingStoreApi().addTo(routes));

@@ -71,8 +71,6 @@ public record LocalAgent(
 
   /** The services of this node. */
   List<ServiceInstance> registrations() {
-    return registry().registrations().stream()
-        .filter(service -> service.externalNode().isEmpty())
-        .toList();
+    return RegistryApi.ownServices(registry());
   }
 }

@@ -87,13 +87,14 @@ public final class PassThrough {
 
   private CompletionStage<HttpReply> forward(HttpCall call) {
     CompletableFuture<HttpReply> reply = new CompletableFuture<>();
-    CompletableFuture<HttpReply> sent = proxy.send(request(call), relayTo(reply));
+    CompletableFuture<HttpReply> sent = proxy.send(request(call, defaultToken), relayTo(reply));
     sent.exceptionally(PassThrough::failed).thenAccept(reply::complete);
     call.caller().onDisconnect(() -> sent.cancel(false));
     return reply;
   }
 
-  private ForwardedRequest request(HttpCall call) {
+  /** The call as a request for the servers, with the default token unless the caller has one. */
+  public static ForwardedRequest request(HttpCall call, ConsulToken defaultToken) {
     ForwardedRequest.Builder request =
         ForwardedRequest.builder(call.method(), call.path())
             .headers(call.caller()::header)

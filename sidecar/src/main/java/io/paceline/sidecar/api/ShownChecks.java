@@ -34,9 +34,14 @@ final class ShownChecks {
   private final String self;
   private final Set<String> members = new LinkedHashSet<>();
 
+  /** For {@link #ofAgent}, which needs no members. */
+  ShownChecks(ServiceRegistry registry, String self) {
+    this.registry = registry;
+    this.self = self;
+  }
+
   ShownChecks(LocalAgent agent) {
-    this.registry = agent.registry();
-    this.self = agent.localMember().name();
+    this(agent.registry(), agent.localMember().name());
     for (Member member : agent.members()) {
       members.add(member.name());
     }

@@ -1,0 +1,56 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.paceline</groupId>
+    <artifactId>paceline-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>consul-api</artifactId>
+  <name>Paceline consul-api</name>
+  <description>Ecwid's ConsulClient without a Consul agent</description>
+
+  <properties>
+    <module.name>io.paceline.consul.ecwid</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>consul-agentless</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Consul's agent endpoints, without DNS and the command line. -->
+      <groupId>io.paceline</groupId>
+      <artifactId>sidecar</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.paceline</groupId>
+          <artifactId>dnssd-bridge</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>info.picocli</groupId>
+          <artifactId>picocli</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.ecwid.consul</groupId>
+      <artifactId>consul-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>gossip-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,46 @@
+package io.paceline.consul.ecwid;
+
+import com.ecwid.consul.v1.ConsulClient;
+import com.ecwid.consul.v1.ConsulRawClient;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.RegistrationConfig;
+
+/**
+ * Ecwid's {@link ConsulClient} without a Consul agent. Services and checks that are registered "at
+ * the agent" are kept and checked in this process, and written to the servers' catalog in the
+ * background. All other requests go to the servers, with failover and TLS.
+ *
+ * <p>Thread-safe. Calls block and fail as the library's do: with {@code OperationException} for an
+ * error status, and with {@code TransportException} if no server responds.
+ */
+public final class AgentlessConsul extends ConsulClient implements AutoCloseable {
+  private final InProcessAgent agent;
+
+  private AgentlessConsul(InProcessAgent agent) {
+    super(new ConsulRawClient(new InProcessHttpClient(agent)));
+    this.agent = agent;
+  }
+
+  /**
+   * A client of these servers; nothing is sent yet. The first service creates a node for this
+   * process, {@code paceline-HOST-SERVICEID}, at the local address that reaches the servers.
+   */
+  public static AgentlessConsul client(ConsulConfig config) {
+    return new AgentlessConsul(
+        new InProcessAgent(config, serviceId -> DefaultNode.of(config, serviceId)));
+  }
+
+  /** The same with the given node. No other process may use it. */
+  public static AgentlessConsul client(ConsulConfig config, RegistrationConfig node) {
+    return new AgentlessConsul(new InProcessAgent(config, serviceId -> node));
+  }
+
+  /**
+   * Removes the node from the catalog, unless {@link RegistrationConfig#skipLeaveOnInterrupt()},
+   * and ends all calls. Blocks for at most 5 s. The node is also removed when the JVM exits.
+   */
+  @Override
+  public void close() {
+    agent.close();
+  }
+}

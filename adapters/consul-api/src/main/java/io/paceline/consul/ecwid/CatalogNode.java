@@ -1,0 +1,100 @@
+package io.paceline.consul.ecwid;
+
+import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.CatalogConfig;
+import io.paceline.consul.ConsulCatalog;
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.RegistrationConfig;
+import io.paceline.service.ServiceCatalog;
+import io.paceline.service.ServiceInstance;
+import io.paceline.service.checks.RegisteredService;
+import io.paceline.service.checks.RegistryOwner;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes a registry on a node in Consul's catalog. The first service creates the node, so a
+ * client that only reads needs no write access. Thread-safe.
+ */
+final class CatalogNode implements RegistryOwner, AutoCloseable {
+  private final ConsulServers servers;
+  private final ConsulCatalog catalog;
+  private final Function<String, RegistrationConfig> nodeForService;
+  private final Thread onExit = new Thread(this::leave, "paceline-consul-exit");
+
+  // Guarded by this.
+  private @Nullable RegistrationConfig config;
+  private @Nullable AgentlessRegistration registration;
+
+  CatalogNode(ConsulServers servers, Function<String, RegistrationConfig> nodeForService) {
+    this.servers = servers;
+    this.catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT);
+    this.nodeForService = nodeForService;
+  }
+
+  synchronized RegistrationConfig config() {
+    return config != null ? config : nodeForService.apply("");
+  }
+
+  @Override
+  public ServiceCatalog catalog() {
+    return catalog;
+  }
+
+  @Override
+  public synchronized CompletableFuture<Void> requireRoom(
+      List<ServiceInstance> registered, List<String> deregistered) {
+    try {
+      registered.forEach(AgentlessRegistration::requireValid);
+      if (config == null && !registered.isEmpty()) {
+        config = nodeForService.apply(registered.get(0).id());
+      }
+      return CompletableFuture.completedFuture(null);
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Nothing is stored: the application registers again when it starts. */
+  @Override
+  public CompletableFuture<Void> store(Map<String, RegisteredService> services) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Like an agent, it does not wait for the servers. The registration retries and logs failures.
+   */
+  @Override
+  public synchronized CompletableFuture<Void> publish(
+      List<ServiceInstance> registered, List<String> deregistered) {
+    if (registration == null && !registered.isEmpty()) {
+      Runtime.getRuntime().addShutdownHook(onExit);
+      registration = AgentlessRegistration.start(servers, config());
+    }
+    if (registration != null) {
+      deregistered.forEach(registration::deregister);
+      registered.forEach(registration::register);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private synchronized void leave() {
+    if (registration != null) {
+      registration.onInterrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    leave();
+    catalog.close();
+    try {
+      Runtime.getRuntime().removeShutdownHook(onExit);
+    } catch (IllegalStateException e) {
+      // The JVM is exiting, and the hook has nothing left to do.
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.paceline.consul.ecwid;
+
+import com.ecwid.consul.json.GsonFactory;
+import com.ecwid.consul.v1.agent.model.Self;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.ConsulProxy;
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.RegistrationConfig;
+import io.paceline.gossip.Cidr;
+import io.paceline.service.Bytes;
+import io.paceline.service.checks.LocalRegistry;
+import io.paceline.sidecar.api.PassThrough;
+import io.paceline.sidecar.api.RegistryApi;
+import io.paceline.sidecar.checks.CheckTargets;
+import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpReply;
+import io.paceline.sidecar.http.Router;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Does what a Consul agent does with a request: answers it from the local registry, or forwards it.
+ * Thread-safe.
+ */
+final class InProcessAgent implements AutoCloseable {
+  /** The application defines its own checks, so they need no restriction. */
+  private static final CheckTargets ANYWHERE =
+      new CheckTargets(List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")));
+
+  /** The node of local checks. The catalog's node has no name before the first service. */
+  private static final String LOCAL = "local";
+
+  private static final int SERF_ALIVE = 1;
+
+  private final ConsulConfig config;
+  private final ConsulServers servers;
+  private final ConsulProxy proxy;
+  private final CatalogNode node;
+  private final LocalRegistry registry;
+  private final Router local;
+
+  InProcessAgent(ConsulConfig config, Function<String, RegistrationConfig> nodeForService) {
+    this.config = config;
+    servers = ConsulServers.of(config);
+    proxy = ConsulProxy.to(servers);
+    node = new CatalogNode(servers, nodeForService);
+    registry = new LocalRegistry(LOCAL, node, ANYWHERE::admits);
+    Router.Builder routes = Router.builder();
+    new RegistryApi(registry, LOCAL, "", ANYWHERE).addTo(routes); // the library reads no datacenter
+    HttpReply unsupported = HttpReply.text(501, "this client has no agent to administer");
+    local = routes.any("/v1/agent/", call -> CompletableFuture.completedStage(unsupported)).build();
+  }
+
+  /** Cancelling the future aborts a forwarded request. */
+  CompletableFuture<HttpReply> handle(HttpCall call) {
+    return switch (call.path()) {
+      case "/v1/agent/members" -> forward(call);
+      case "/v1/agent/self" -> forward(call).thenApply(this::self);
+      default ->
+          call.path().startsWith("/v1/agent/")
+              ? local.handle(call).toCompletableFuture()
+              : forward(preferStale(call));
+    };
+  }
+
+  private CompletableFuture<HttpReply> forward(HttpCall call) {
+    return proxy.send(
+        PassThrough.request(call, config.token()),
+        (status, headers, body) -> {
+          byte[] bytes = body.readNBytes(config.bodyBytesMax());
+          if (body.read() >= 0) {
+            throw new IOException("response exceeds bodyBytesMax (" + config.bodyBytesMax() + ")");
+          }
+          return new HttpReply(status, headers, Bytes.wrap(bytes));
+        });
+  }
+
+  /**
+   * Discovery works without a leader (Consul: {@code discovery_max_stale}). Locks must not be read
+   * stale.
+   */
+  private static HttpCall preferStale(HttpCall call) {
+    boolean discovery =
+        call.path().startsWith("/v1/catalog/") || call.path().startsWith("/v1/health/");
+    if (!discovery || !call.method().equals("GET") || call.has("consistent")) {
+      return call;
+    }
+    Map<String, List<String>> query = new LinkedHashMap<>(call.query());
+    query.put("stale", List.of(""));
+    return new HttpCall(call.method(), call.path(), "", query, call.body());
+  }
+
+  /** A server's datacenter and version, with the name and address of this process's node. */
+  private HttpReply self(HttpReply ofServer) {
+    if (ofServer.status() != 200) {
+      return ofServer;
+    }
+    Self.Config server =
+        GsonFactory.getGson().fromJson(ofServer.body().utf8(), Self.class).getConfig();
+    RegistrationConfig own = node.config();
+    Map<String, Object> self =
+        Map.of(
+            "Config",
+                Map.of(
+                    "Datacenter",
+                    server.getDatacenter(),
+                    "Version",
+                    server.getVersion(),
+                    "NodeName",
+                    own.node()),
+            "Member", Map.of("Name", own.node(), "Addr", own.address(), "Status", SERF_ALIVE));
+    return HttpReply.json(Bytes.utf8(GsonFactory.getGson().toJson(self)));
+  }
+
+  @Override
+  public void close() {
+    registry.close();
+    node.close();
+    proxy.close();
+    servers.close();
+  }
+}

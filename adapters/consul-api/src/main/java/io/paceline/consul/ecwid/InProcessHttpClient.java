@@ -1,0 +1,107 @@
+package io.paceline.consul.ecwid;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paceline.service.Bytes;
+import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpReply;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.apache.http.Header;
+import org.apache.http.HttpEntityEnclosingRequest;
+import org.apache.http.HttpHost;
+import org.apache.http.HttpRequest;
+import org.apache.http.HttpVersion;
+import org.apache.http.NameValuePair;
+import org.apache.http.client.methods.CloseableHttpResponse;
+import org.apache.http.client.utils.URLEncodedUtils;
+import org.apache.http.entity.ByteArrayEntity;
+import org.apache.http.impl.EnglishReasonPhraseCatalog;
+import org.apache.http.impl.client.CloseableHttpClient;
+import org.apache.http.message.BasicHttpResponse;
+import org.apache.http.protocol.HttpContext;
+import org.apache.http.util.EntityUtils;
+
+/**
+ * The HTTP client that the library is given. It passes each request to an {@link InProcessAgent}.
+ * Thread-safe.
+ */
+@SuppressWarnings("deprecation") // HttpClient 4 has two deprecated abstract methods
+final class InProcessHttpClient extends CloseableHttpClient {
+  private final InProcessAgent agent;
+
+  InProcessHttpClient(InProcessAgent agent) {
+    this.agent = agent;
+  }
+
+  @Override
+  protected CloseableHttpResponse doExecute(
+      HttpHost target, HttpRequest request, HttpContext context) throws IOException {
+    CompletableFuture<HttpReply> reply = agent.handle(call(request));
+    try {
+      return new Response(reply.get());
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    } catch (InterruptedException e) {
+      reply.cancel(false);
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for Consul");
+    }
+  }
+
+  private static HttpCall call(HttpRequest request) throws IOException {
+    URI uri = URI.create(request.getRequestLine().getUri());
+    Map<String, List<String>> query = new LinkedHashMap<>();
+    for (NameValuePair pair : URLEncodedUtils.parse(uri, UTF_8)) {
+      query
+          .computeIfAbsent(pair.getName(), name -> new ArrayList<>())
+          .add(Objects.requireNonNullElse(pair.getValue(), ""));
+    }
+    Header token = request.getFirstHeader("X-Consul-Token");
+    if (token != null && token.getValue() != null) {
+      query.putIfAbsent("token", List.of(token.getValue()));
+    }
+    Bytes body =
+        request instanceof HttpEntityEnclosingRequest put && put.getEntity() != null
+            ? Bytes.wrap(EntityUtils.toByteArray(put.getEntity()))
+            : Bytes.EMPTY;
+    return new HttpCall(request.getRequestLine().getMethod(), uri.getPath(), "", query, body);
+  }
+
+  @Override
+  public org.apache.http.params.HttpParams getParams() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public org.apache.http.conn.ClientConnectionManager getConnectionManager() {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void close() {}
+
+  /** A response in memory. */
+  private static final class Response extends BasicHttpResponse implements CloseableHttpResponse {
+    Response(HttpReply reply) {
+      super(
+          HttpVersion.HTTP_1_1,
+          reply.status(),
+          EnglishReasonPhraseCatalog.INSTANCE.getReason(reply.status(), Locale.ROOT));
+      reply.headers().forEach(this::addHeader);
+      setEntity(new ByteArrayEntity(reply.body().toByteArray()));
+    }
+
+    @Override
+    public void close() {}
+  }
+}

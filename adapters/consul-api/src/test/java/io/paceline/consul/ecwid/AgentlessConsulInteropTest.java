@@ -1,0 +1,200 @@
+package io.paceline.consul.ecwid;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.ecwid.consul.transport.TransportException;
+import com.ecwid.consul.v1.ConsistencyMode;
+import com.ecwid.consul.v1.ConsulClient;
+import com.ecwid.consul.v1.OperationException;
+import com.ecwid.consul.v1.QueryParams;
+import com.ecwid.consul.v1.agent.model.NewService;
+import com.ecwid.consul.v1.health.HealthServicesRequest;
+import com.ecwid.consul.v1.kv.model.PutParams;
+import com.ecwid.consul.v1.session.model.NewSession;
+import io.paceline.consul.ConsulConfig;
+import io.paceline.consul.ConsulToken;
+import io.paceline.consul.RegistrationConfig;
+import io.paceline.testing.ConsulProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The library's calls against a real Consul with ACLs. One of the configured servers is down. */
+@Timeout(120)
+final class AgentlessConsulInteropTest {
+  private static ConsulProcess server;
+
+  private AgentlessConsul client;
+
+  @BeforeAll
+  static void start() throws IOException {
+    server =
+        ConsulProcess.startDev(
+            "-hcl=acl{enabled=true default_policy=\"deny\" tokens{initial_management=\"root\" default=\"root\"}}");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @BeforeEach
+  void connect() {
+    client = AgentlessConsul.client(config(server.http()));
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  private static ConsulConfig config(String address) {
+    return ConsulConfig.builder("127.0.0.1:1", address).token(ConsulToken.of("root")).build();
+  }
+
+  private static NewService service(String name, String id) {
+    NewService service = new NewService();
+    service.setName(name);
+    service.setId(id);
+    service.setPort(8080);
+    return service;
+  }
+
+  private static void awaitInstances(ConsulClient client, String name, boolean passing, int count) {
+    HealthServicesRequest request = HealthServicesRequest.newBuilder().setPassing(passing).build();
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> client.getHealthServices(name, request).getValue().size() == count);
+  }
+
+  @Test
+  void ttl_reports_maintenance_and_deregistration_reach_the_catalog() throws IOException {
+    NewService web = service("web", "web-1");
+    web.setCheck(new NewService.Check());
+    web.getCheck().setTtl("10m");
+    client.agentServiceRegister(web);
+    assertThat(client.getAgentServices().getValue()).containsOnlyKeys("web-1");
+    awaitInstances(client, "web", false, 1);
+    awaitInstances(client, "web", true, 0);
+    assertThat(server.get("/v1/agent/services")).doesNotContain("web-1");
+
+    client.agentCheckPass("service:web-1", "all is well");
+    assertThat(client.getAgentChecks().getValue().values())
+        .extracting(check -> check.getOutput())
+        .containsExactly("all is well");
+    awaitInstances(client, "web", true, 1);
+    client.agentSetMaintenance(true);
+    awaitInstances(client, "web", true, 0);
+    client.agentServiceDeregister("web-1");
+    awaitInstances(client, "web", false, 0);
+  }
+
+  @Test
+  void http_check_runs_in_this_process_on_the_configured_node() throws IOException {
+    try (var named =
+        AgentlessConsul.client(config(server.http()), RegistrationConfig.of("named", "10.0.0.5"))) {
+      NewService api = service("api", "api-1");
+      api.setCheck(new NewService.Check());
+      api.getCheck().setHttp("http://" + server.http() + "/v1/status/leader");
+      api.getCheck().setInterval("1s");
+      named.agentServiceRegister(api);
+      awaitInstances(client, "api", true, 1);
+      assertThat(server.get("/v1/catalog/node/paceline-named")).contains("api-1", "10.0.0.5");
+      assertThat(named.getAgentSelf().getValue().getMember().getAddress()).isEqualTo("10.0.0.5");
+      assertThat(named.getAgentSelf().getValue().getConfig().getDatacenter()).isEqualTo("dc1");
+    }
+    assertThat(server.get("/v1/catalog/nodes")).doesNotContain("paceline-named");
+  }
+
+  /** An application that never closes its client. */
+  public static void main(String[] address) {
+    ConsulClient client = AgentlessConsul.client(config(address[0]));
+    client.agentServiceRegister(service("twin", "twin-2"));
+    awaitInstances(client, "twin", true, 2);
+  }
+
+  @Test
+  void second_process_on_the_host_has_its_own_node_until_it_exits() throws Exception {
+    client.agentServiceRegister(service("twin", "twin-1"));
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    Process other =
+        new ProcessBuilder(
+                java,
+                "-cp",
+                System.getProperty("java.class.path"),
+                getClass().getName(),
+                server.http())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(other.getInputStream().readAllBytes(), UTF_8);
+    assertThat(other.waitFor()).as("%s", output).isZero();
+    assertThat(server.get("/v1/catalog/service/twin")).contains("twin-1").doesNotContain("twin-2");
+  }
+
+  @Test
+  void keys_locks_and_blocking_queries_work() {
+    byte[] binary = {0, -1, -128};
+    client.setKVBinaryValue("a b", binary);
+    var read = client.getKVBinaryValue("a b");
+    assertThat(read.getValue().getValue()).isEqualTo(binary);
+    var watch =
+        CompletableFuture.supplyAsync(
+            () -> client.getKVValue("a b", new QueryParams(60, read.getConsulIndex())));
+
+    PutParams lock = new PutParams();
+    lock.setAcquireSession(client.sessionCreate(new NewSession(), QueryParams.DEFAULT).getValue());
+    assertThat(client.setKVValue("a b", "ä", lock).getValue()).isTrue();
+    assertThat(watch.join().getValue().getDecodedValue()).isEqualTo("ä");
+    client.deleteKVValue("a b");
+    assertThat(client.getKVValue("a b").getValue()).isNull();
+  }
+
+  @Test
+  void token_of_a_call_is_sent_in_a_header_and_only_discovery_is_stale() {
+    assertThatThrownBy(() -> client.getKVValue("denied", "wrong"))
+        .isInstanceOf(OperationException.class)
+        .hasMessageContaining("ACL not found");
+    client.getHealthChecksForNode("relaxed", QueryParams.DEFAULT);
+    client.getHealthChecksForNode("strict", new QueryParams(ConsistencyMode.CONSISTENT));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(server.log())
+                    .contains("/v1/kv/denied ", "relaxed?stale", "strict?consistent")
+                    .doesNotContain("denied?"));
+  }
+
+  @Test
+  void invalid_and_unsupported_calls_fail_and_change_nothing() {
+    NewService invalid = service("bad", "bad-1");
+    invalid.setMeta(Map.of("no spaces", ""));
+    assertThatThrownBy(() -> client.agentServiceRegister(invalid))
+        .hasMessageContaining("statusCode=400");
+    assertThatThrownBy(() -> client.agentCheckPass("unknown"))
+        .hasMessageContaining("statusCode=404");
+    assertThatThrownBy(client::agentReload).hasMessageContaining("statusCode=501");
+    assertThat(client.getAgentServices().getValue()).isEmpty();
+  }
+
+  @Test
+  void without_servers_reads_fail_and_registrations_are_kept() {
+    try (var alone = AgentlessConsul.client(ConsulConfig.of("127.0.0.1:1"))) {
+      assertThatThrownBy(alone::getStatusLeader).isInstanceOf(TransportException.class);
+      alone.agentServiceRegister(service("web", "web-1"));
+      assertThat(alone.getAgentServices().getValue()).containsOnlyKeys("web-1");
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.service.ServiceInstance;
+import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.sidecar.checks.CheckTargets;
+import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpProblem;
+import io.paceline.sidecar.http.HttpReply;
+import io.paceline.sidecar.http.Router;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * The endpoints below {@code /v1/agent/} that need only a registry: services, checks and
+ * maintenance. Thread-safe.
+ */
+public final class RegistryApi {
+  private static final String REPLACE = "replace-existing-checks";
+
+  private final ServiceRegistry registry;
+  private final String node;
+  private final String datacenter;
+  private final CheckTargets targets;
+
+  /** The endpoints of this node's registry, whose checks may connect to these targets. */
+  public RegistryApi(
+      ServiceRegistry registry, String node, String datacenter, CheckTargets targets) {
+    this.registry = registry;
+    this.node = node;
+    this.datacenter = datacenter;
+    this.targets = targets;
+  }
+
+  /** Adds the endpoints. */
+  public void addTo(Router.Builder routes) {
+    routes
+        .get("/v1/agent/services", call -> CompletableFuture.completedStage(services(call)))
+        .put("/v1/agent/service/register", this::register)
+        .put("/v1/agent/service/deregister/", this::deregister);
+    new ChecksApi(registry, node, targets).addTo(routes);
+  }
+
+  /** Without the services of external nodes. */
+  static List<ServiceInstance> ownServices(ServiceRegistry registry) {
+    return registry.registrations().stream()
+        .filter(service -> service.externalNode().isEmpty())
+        .toList();
+  }
+
+  private HttpReply services(HttpCall call) {
+    Predicate<ServiceInstance> filter = ConsulFilters.of(call, ConsulFilters.SERVICE);
+    List<ServiceInstance> services = ownServices(registry).stream().filter(filter).toList();
+    return HttpReply.json(
+        Json.bytes(
+            call.has("pretty"),
+            out -> {
+              out.beginObject();
+              for (ServiceInstance instance : services) {
+                out.name(instance.id());
+                ConsulJson.agentService(out, instance, datacenter);
+              }
+              out.endObject();
+            }));
+  }
+
+  private CompletionStage<HttpReply> register(HttpCall call) {
+    Registration registration = RegistrationJson.read(call.body(), targets);
+    boolean replace = List.of("", "1", "true").contains(call.parameter(REPLACE).orElse("false"));
+    return registry.change(
+        draft -> {
+          registration.applyTo(draft, replace);
+          return HttpReply.empty();
+        });
+  }
+
+  private CompletionStage<HttpReply> deregister(HttpCall call) {
+    String id = call.rest();
+    if (id.isEmpty()) {
+      throw new HttpProblem(400, "Missing service ID");
+    }
+    return registry
+        .deregister(id)
+        .thenApply(found -> found ? HttpReply.empty() : HttpReply.text(404, unknownId(id)));
+  }
+
+  static String unknownId(String id) {
+    return "Unknown service ID \""
+        + id
+        + "\". Ensure that the service ID is passed, not the service name.";
+  }
+}
