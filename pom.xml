@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.paceline</groupId>
@@ -15,6 +15,17 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <url>${paceline.url}</url>
+  <developers>
+    <developer>
+      <name>The Paceline authors</name>
+    </developer>
+  </developers>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${paceline.url}</connection>
+    <developerConnection>scm:git:${paceline.url}</developerConnection>
+    <url>${paceline.url}</url>
+  </scm>
 
   <modules>
     <module>gossip-core</module>
@@ -37,8 +48,10 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Stamped on every archive entry, so that two builds of one commit are equal byte for byte. Moved at a release. -->
+    <!-- Stamped on every archive entry, so that two builds of one commit are equal byte for byte. A release sets it. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- The project's public address: deploy/central/release sets it. -->
+    <paceline.url />
 
     <!-- The last release that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -842,6 +855,34 @@
       <properties>
         <failOnWarnings>true</failOnWarnings>
       </properties>
+    </profile>
+
+    <profile>
+      <!-- For deploy/central/release: signs, and makes what is published even with -DskipTests. It must come after no-checks. -->
+      <id>release</id>
+      <properties>
+        <maven.source.skip>false</maven.source.skip>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+        <cyclonedx.skip>false</cyclonedx.skip>
+        <!-- paceline.jar is not published there. -->
+        <proguard.skip>true</proguard.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>sign</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

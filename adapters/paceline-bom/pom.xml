@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
 
   <!--
-    No parent: whoever imports a BOM imports what its parent manages too, and the versions of libraries and of test tools are
+    No parent: a project that imports a BOM imports what its parent manages too, and the versions of libraries and of test tools are
     ours to choose, not our users'. BomTest keeps the version and the list right.
   -->
   <groupId>io.paceline</groupId>
@@ -19,6 +19,22 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <url>${paceline.url}</url>
+  <developers>
+    <developer>
+      <name>The Paceline authors</name>
+    </developer>
+  </developers>
+  <scm>
+    <connection>scm:git:${paceline.url}</connection>
+    <developerConnection>scm:git:${paceline.url}</developerConnection>
+    <url>${paceline.url}</url>
+  </scm>
+
+  <properties>
+    <!-- The project's public address: deploy/central/release sets it. -->
+    <paceline.url />
+  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -79,6 +95,14 @@
     <pluginManagement>
       <plugins>
         <plugin>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>3.1.4</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>3.1.4</version>
+        </plugin>
+        <plugin>
           <!-- Nothing is formatted here, but "mvn spotless:apply" at the root wants to know it in every module. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
@@ -87,4 +111,26 @@
       </plugins>
     </pluginManagement>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>sign</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

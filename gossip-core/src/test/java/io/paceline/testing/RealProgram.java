@@ -55,6 +55,8 @@ public enum RealProgram {
   /** Compresses the layers of an image, as its registry would have them. */
   ZSTD("zstd", "any", "ZSTD_BIN"),
   KUBERNETES_VALIDATE("kubernetes-validate", "1.37.0", "KUBERNETES_VALIDATE_BIN"),
+  GPG("gpg", "any", "GPG_BIN"),
+  DPKG_SHLIBDEPS("dpkg-shlibdeps", "any", "DPKG_SHLIBDEPS_BIN"),
   SYSTEMD_ANALYZE("systemd-analyze", "any", "SYSTEMD_ANALYZE_BIN"),
   /** The jar of an earlier Paceline, to be run by {@code java -jar}. */
   PREVIOUS("paceline-previous", RealProgram.PREVIOUS_COMMIT, "PREVIOUS_BIN");

@@ -1,0 +1,73 @@
+package io.paceline.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Runs commands as a user types them in the root of the repository, and ends them when closed. */
+final class Shell implements AutoCloseable {
+  static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+  private static final Duration TIME_MAX = Duration.ofMinutes(10);
+
+  /** A started command; its standard output and error go to one file. */
+  record Job(Process process, Path file) {
+    String output() throws IOException {
+      return Files.readString(file);
+    }
+
+    String awaitOutput(String text) throws IOException {
+      await().atMost(TIME_MAX).until(() -> !process.isAlive() || output().contains(text));
+      assertThat(output()).contains(text);
+      return output();
+    }
+
+    String awaitExit(int status) throws IOException {
+      await().atMost(TIME_MAX).until(() -> !process.isAlive());
+      assertThat(process.exitValue()).as(output()).isEqualTo(status);
+      return output();
+    }
+  }
+
+  private final Path directory;
+  private final Map<String, String> environment;
+  private final List<Process> processes = new ArrayList<>();
+
+  /** The output of commands is stored in the directory. */
+  Shell(Path directory, Map<String, String> environment) {
+    this.directory = directory;
+    this.environment = environment;
+  }
+
+  /** The output of a command that must succeed. */
+  String run(String command) throws IOException {
+    return start(command).awaitExit(0);
+  }
+
+  Job start(String command) throws IOException {
+    Path out = Files.createTempFile(directory, "command", "");
+    ProcessBuilder builder = new ProcessBuilder("bash", "-c", command).directory(ROOT.toFile());
+    builder.environment().putAll(environment);
+    // The Java of this test, whatever the PATH has.
+    String bin = Path.of(System.getProperty("java.home"), "bin").toString();
+    builder.environment().merge("PATH", bin, (path, java) -> java + ":" + path);
+    Process process = builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
+    processes.add(process);
+    return new Job(process, out);
+  }
+
+  @Override
+  public void close() {
+    for (Process process : processes) {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly().onExit().join();
+    }
+  }
+}
