@@ -1,9 +1,9 @@
-# From the root of the repository, after `mvn package`:
+# From the root of the repository, after `mvn verify -pl sidecar -am -DskipTests`:
 #   docker build -f deploy/docker/Dockerfile -t paceline .
 FROM eclipse-temurin:17-jdk AS build
 COPY deploy/launcher /build
 COPY sidecar/target/paceline.jar /build/
-RUN /build/build /build/paceline.jar /opt/paceline
+RUN /build/build /build/paceline.jar /opt/paceline && rm /opt/paceline/lib/classlist /opt/paceline/lib/archive-classes
 # What the runtime asks of a system: the shared libraries that it names, a user, a place for data and one for temporary files. Only libjvm.so
 # cannot be found by ldd: it is loaded before those that name it.
 RUN ldd /opt/paceline/bin/java /opt/paceline/lib/*.so /opt/paceline/lib/server/libjvm.so > /libraries \

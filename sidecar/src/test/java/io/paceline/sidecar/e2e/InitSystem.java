@@ -33,6 +33,20 @@ final class InitSystem implements AutoCloseable {
 
   /** Up, with nothing started yet. Its output goes to a file in the directory. */
   static InitSystem start(Path directory) throws IOException {
+    return start(
+        directory,
+        List.of(
+            PacelineJar.path(),
+            Path.of("..", "deploy", "systemd", "paceline.service").toAbsolutePath(),
+            Path.of(System.getProperty("java.home"), "bin", "java")));
+  }
+
+  /** The same without Paceline; the package is at {@code /opt/paceline.deb}, not installed. */
+  static InitSystem withPackage(Path directory, Path deb) throws IOException {
+    return start(directory, List.of(deb));
+  }
+
+  private static InitSystem start(Path directory, List<Path> files) throws IOException {
     RealProgram.SYSTEMD_ANALYZE.path();
     RealProgram.requireMachine(
         PacelineJar.finish(new ProcessBuilder("unshare", "--mount", "true")).exitCode() == 0,
@@ -45,9 +59,7 @@ final class InitSystem implements AutoCloseable {
     List<String> words = new ArrayList<>(List.of("unshare", "--fork", "--kill-child"));
     words.addAll(NAMESPACES);
     words.addAll(List.of("--propagation", "private", "bash", script.toString()));
-    words.add(PacelineJar.path().toString());
-    words.add(Path.of("..", "deploy", "systemd", "paceline.service").toAbsolutePath().toString());
-    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    files.forEach(file -> words.add(file.toString()));
     Path log = directory.resolve("systemd.log");
     Process process =
         new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile()).start();

@@ -89,6 +89,63 @@ class LauncherIT {
     }
   }
 
+  @Test
+  void debian_package_is_installed_upgraded_and_removed() throws IOException {
+    try (InitSystem host = InitSystem.withPackage(directory, debianPackage())) {
+      assertThat(sh(host, "dpkg -i /opt/paceline.deb")).contains("systemctl enable --now paceline");
+      assertThat(host.property("ActiveState")).isEqualTo("inactive");
+      // -Xshare:on fails unless the class archive is valid at the installed path.
+      sh(host, "JDK_JAVA_OPTIONS=-Xshare:on paceline keygen --file /etc/paceline/keyring.json");
+      sh(host, "chown paceline /etc/paceline/keyring.json");
+      sh(
+          host,
+          "sed -i 's/^join:.*/node: packaged/; s/0.0.0.0/127.0.0.1/' /etc/paceline/paceline.yaml");
+      sh(host, "systemctl enable --now paceline");
+      String first = awaitAgent(host);
+
+      sh(host, "dpkg -i /opt/paceline.deb");
+      assertThat(awaitAgent(host)).isNotEqualTo(first);
+
+      sh(host, "dpkg --remove paceline");
+      assertThat(host.property("ActiveState")).isEqualTo("inactive");
+      assertThat(sh(host, "journalctl -u paceline | tail -n 8")).contains("left the cluster");
+      assertThat(installedFiles(host))
+          .contains("paceline.yaml", "/var/lib/paceline")
+          .doesNotContain("/usr/");
+      sh(host, "dpkg --purge paceline");
+      assertThat(installedFiles(host).lines())
+          .containsExactly("/etc/paceline", "/etc/paceline/keyring.json");
+    }
+  }
+
+  private static Path debianPackage() {
+    RealProgram.DPKG_SHLIBDEPS.path();
+    ProcessBuilder build =
+        new ProcessBuilder("../deploy/debian/build", directory + "/paceline", directory.toString());
+    build.environment().put("DPKG_DEB_COMPRESSOR_TYPE", "none"); // xz is slow
+    Result result = PacelineJar.finish(build);
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    return Path.of(result.out().strip());
+  }
+
+  /** Returns its process ID. */
+  private static String awaitAgent(InitSystem host) {
+    await()
+        .atMost(PATIENCE)
+        .until(() -> host.run("paceline", "members").out().contains("packaged"));
+    return host.property("MainPID");
+  }
+
+  private static String installedFiles(InitSystem host) {
+    return sh(host, "find /etc /usr/bin /usr/lib /var/lib -maxdepth 4 -path '*paceline*'");
+  }
+
+  private static String sh(InitSystem host, String command) {
+    Result result = host.run("sh", "-c", command);
+    assertThat(result.exitCode()).as("%s: %s", command, result.err()).isZero();
+    return result.out();
+  }
+
   private static String debug(RunningAgent agent, String what) throws IOException {
     return HttpExchange.ask(agent.http(), "GET /debug/" + what, "").content().getAsString();
   }
