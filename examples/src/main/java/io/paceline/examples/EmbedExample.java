@@ -5,23 +5,23 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
-import java.util.Base64;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 
-/** Prints where "web" is. Arguments: an address of this host, a key, and any member. */
+/** Prints where "web" is. The argument is any member of the cluster. */
 public final class EmbedExample {
   public static void main(String[] args) throws Exception {
     GossipConfig config =
         GossipConfig.lan("orders-1")
-            .bind(args[0], 7946) // 127.0.0.1 reaches only members on this host
-            .key(Base64.getDecoder().decode(args[1])) // needed beyond 127.0.0.1
-            .seeds(args[2])
+            .bind("0.0.0.0", 7947) // the default, 127.0.0.1, reaches no other host
+            .keyring(Files.readString(Path.of("cluster.key"))) // required beyond loopback
+            .seeds(args)
             .build();
     try (GossipNode node = GossipNode.start(config)) {
       node.services().register(ServiceInstance.builder("orders").port(8080).build()).join();
-
       var web = new CompletableFuture<ServiceEntry>();
       node.services()
           .watchAll(

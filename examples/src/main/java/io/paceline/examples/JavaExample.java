@@ -12,6 +12,7 @@ import io.paceline.gossip.QueryProgress;
 import io.paceline.gossip.QueryRequest;
 import io.paceline.gossip.UserEvent;
 import io.paceline.service.Bytes;
+import io.paceline.service.CatalogEvent;
 import io.paceline.service.ServiceCatalog.Subscription;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.CheckResult;
@@ -45,8 +46,10 @@ public final class JavaExample {
       events(node);
       queries(node);
       tags(node);
+      Subscription watch = watch(node);
       checks(node);
       rotate(node);
+      watch.close();
       listener.close();
       node.leave().join();
     }
@@ -58,8 +61,8 @@ public final class JavaExample {
     // region start
     GossipConfig config =
         GossipConfig.lan("orders-1")
-            .bind("127.0.0.1", 7946) // an address of this host; port 0 takes any free one
-            .seeds(seeds) // HOST or HOST:PORT; names are resolved again and again
+            .bind("0.0.0.0", 7946) // or one address of this host; port 0 takes any free one
+            .seeds(seeds) // HOST or HOST:PORT; names are resolved repeatedly
             .key(key) // 16, 24 or 32 bytes, the same at each member
             .tag("role", "orders")
             .dataDirectory(directory) // services, known peers and keys survive a restart
@@ -114,6 +117,24 @@ public final class JavaExample {
     // region tags
     node.setTags(Map.of("role", "orders", "version", "2")).join(); // replaces all tags
     // endregion
+  }
+
+  private static Subscription watch(GossipNode node) {
+    // region watch
+    Subscription watch =
+        node.services()
+            .watch(
+                "orders",
+                event -> {
+                  if (event instanceof CatalogEvent.Current current) {
+                    System.out.println(current.view().entries().size() + " instances");
+                  } else if (event instanceof CatalogEvent.Registered added) {
+                    System.out.println("new instance at " + added.entry().address());
+                  }
+                },
+                EXECUTOR);
+    // endregion
+    return watch;
   }
 
   private static void checks(GossipNode node) {
