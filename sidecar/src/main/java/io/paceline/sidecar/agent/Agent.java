@@ -164,6 +164,7 @@ public final class Agent implements AutoCloseable {
             catalog(),
             config.datacenter(),
             config.http().bind().getAddress(),
+            config.dns().domain(),
             AgentVersion.text(),
             node.services()::roundTrips,
             () -> otherFigures(side),

@@ -57,6 +57,7 @@ public final class HttpApi implements HttpHandler {
     new MetricsApi(agent).addTo(routes);
     new MonitorApi().addTo(routes);
     new ChangesApi(agent, executor).addTo(routes);
+    new OverviewApi(agent).addTo(routes);
     PageApi.addTo(routes);
     if (diagnostics) {
       new DiagnosticsApi().addTo(routes);

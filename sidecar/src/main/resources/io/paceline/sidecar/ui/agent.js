@@ -59,10 +59,10 @@ function event(block) {
  */
 export class Answers {
   #known = new Map();
-  #onNews;
+  #onChange;
 
-  constructor(onNews) {
-    this.#onNews = onNews;
+  constructor(onChange) {
+    this.#onChange = onChange;
   }
 
   /** The answer, undefined before the first one. It is asked for again when `age` is another. */
@@ -71,10 +71,10 @@ export class Answers {
     if (!known.asking && known.age !== age) {
       this.#known.set(path, { ...known, asking: true });
       get(path)
-        .catch((failure) => ({ failure: failure.message }))
+        .catch((failure) => known.answer ?? { failure: failure.message })
         .then((answer) => {
           this.#known.set(path, { answer, age });
-          this.#onNews();
+          this.#onChange();
         });
     }
     return known.answer;

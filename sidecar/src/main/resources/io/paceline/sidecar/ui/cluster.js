@@ -2,16 +2,17 @@
 
 const HISTORY_MAX = 500;
 
-/** From what needs somebody to what does not. Each has a shape of its own, see status.js. */
-export const ORDER = ['critical', 'failed', 'suspect', 'warning', 'leaving', 'draining', 'passing', 'alive', 'left'];
+/** Worst first. Each has a shape of its own, see status.js. */
+export const ORDER = ['down', 'critical', 'failed', 'suspect', 'warning', 'leaving', 'draining', 'passing', 'alive', 'left'];
 
 const CALM = ['passing', 'draining', 'alive', 'leaving', 'left'];
 export const isTrouble = ({ status }) => !CALM.includes(status);
 
 const SERF_STATUS = { 1: 'alive', 2: 'leaving', 3: 'left', 4: 'failed' };
 
-const byName = (a, b) => a.localeCompare(b, 'en', { numeric: true });
+const byName = new Intl.Collator('en', { numeric: true }).compare;
 export const worstFirst = (a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status) || byName(a.name, b.name);
+const newestFirst = (a, b) => b.at - a.at || b.number - a.number;
 
 export class Cluster {
   members = new Map();
@@ -36,6 +37,7 @@ export class Cluster {
         break;
       case 'happened':
         this.history.unshift(happened(data));
+        this.history.sort(newestFirst); // member events and user events arrive as separate lists
         this.history.length = Math.min(this.history.length, HISTORY_MAX);
         break;
       default: // of a newer agent
@@ -61,9 +63,16 @@ export class Cluster {
     return [...this.members.values()].sort(worstFirst);
   }
 
-  /** Each with its instances and how many of them pass. Its status is what a client would say of it. */
-  serviceList() {
-    return [...this.services].map(([name, instances]) => service(name, [...instances.values()])).sort(worstFirst);
+  /**
+   * Each service with its instances and their combined status.
+   *
+   * @param down the agent's list of services without an instance, which may lag behind the stream
+   */
+  serviceList(down = []) {
+    return [
+      ...[...this.services].map(([name, instances]) => service(name, [...instances.values()])),
+      ...down.filter(({ Service }) => !this.services.has(Service)).map(downService),
+    ].sort(worstFirst);
   }
 
   instancesOn(node) {
@@ -84,6 +93,7 @@ function instance(data) {
     service: data.Service,
     node: data.Node,
     address: address(data.Address, data.Port),
+    transport: data.Transport,
     tags: data.Tags,
     status: data.Status === 'passing' ? restraint(data) : data.Status,
   };
@@ -94,7 +104,7 @@ const restraint = (data) => (data.Suspect ? 'suspect' : data.DrainingUntil ? 'dr
 
 const address = (host, port) => (host.includes(':') ? `[${host}]` : host) + (port ? `:${port}` : '');
 
-/** Critical if nobody serves it, warning if somebody who should does not. */
+/** Critical if all instances are, warning if some are. */
 function service(name, instances) {
   instances.sort(worstFirst);
   const others = instances.filter(({ status }) => status !== 'draining');
@@ -104,6 +114,13 @@ function service(name, instances) {
   const status = serving === 0 ? 'critical' : worst === 'critical' ? 'warning' : worst;
   return { name, instances, serving, status, tags: [...new Set(instances.flatMap(({ tags }) => tags))].sort(byName) };
 }
+
+const downService = ({ Service, Node: lastNode, Since }) => ({
+  ...service(Service, []),
+  status: 'down',
+  lastNode,
+  since: new Date(Since),
+});
 
 function happened({ Time, What, Name, Detail, Number: number }) {
   return { number, at: new Date(Time), what: What, name: Name, detail: What === 'user-event' ? text(Detail) : '' };

@@ -34,7 +34,7 @@ const present = (children) =>
     .map((child) => (child instanceof Node ? child : plain(child)));
 
 /**
- * Makes the children of an element look like these, and touches only what differs: whoever reads,
+ * Makes the children of an element look like these, and touches only what differs: a user who reads,
  * selects or tabs through a table is not disturbed by a change elsewhere in it.
  */
 export function show(parent, ...children) {

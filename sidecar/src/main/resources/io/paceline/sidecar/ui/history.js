@@ -8,14 +8,14 @@ import { ago } from './words.js';
 const WORDS = {
   'member-join': ['alive', 'joined'],
   'member-update': ['alive', 'changed its tags or address'],
-  'member-suspect': ['suspect', 'does not answer, and is suspected'],
-  'member-cleared': ['alive', 'proved to be alive'],
+  'member-suspect': ['suspect', 'became suspect'],
+  'member-cleared': ['alive', 'refuted the suspicion'],
   'member-failed': ['failed', 'failed'],
   'member-leave': ['left', 'left'],
-  'member-reap': ['left', 'was forgotten'],
+  'member-reap': ['left', 'was removed from the member list'],
 };
 
-/** The news that somebody who does not look should hear of. */
+/** Whether a screen reader announces the event. */
 export const isAlarm = ({ what }) => what === 'member-failed';
 
 export const sentence = ({ what, name }) => `${name} ${WORDS[what]?.[1] ?? what}`;

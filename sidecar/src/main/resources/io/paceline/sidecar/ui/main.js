@@ -2,6 +2,7 @@
 
 import { Answers, follow, hasToken, TokenWanted, useToken } from './agent.js';
 import { Cluster } from './cluster.js';
+import { copyName } from './dns.js';
 import { el, plain, show } from './dom.js';
 import { isAlarm, sentence } from './history.js';
 import { place } from './links.js';
@@ -39,6 +40,9 @@ function drawNow() {
     return;
   }
   const seen = new views.Seen(cluster, (path, age) => answers.read(path, age));
+  if (!seen.overview) {
+    return; // without the services that are down, the page would say that all is well
+  }
   const troubles = seen.troubles();
   show(
     nav,
@@ -62,7 +66,7 @@ const tab = (view, title, current, troubles) =>
         'span',
         { class: `troubled ${troubles[0].status}` },
         troubles.length,
-        el('span', { class: 'unseen' }, ' to look at'),
+        el('span', { class: 'unseen' }, ' with problems'),
       ),
   );
 
@@ -153,6 +157,8 @@ main.addEventListener('click', ({ target }) => {
   const on = target.closest('[data-to]');
   if (on) {
     location.hash = on.dataset.to;
+  } else if (target.matches('.copy')) {
+    copyName(target);
   }
 });
 window.addEventListener('hashchange', () => {

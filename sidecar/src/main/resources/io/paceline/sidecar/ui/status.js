@@ -15,6 +15,7 @@ const SHAPES = {
   suspect: HALF,
   critical: CROSS,
   failed: CROSS,
+  down: CROSS,
   leaving: RING,
   draining: RING,
   left: RING,

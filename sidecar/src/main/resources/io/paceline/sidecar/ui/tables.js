@@ -1,9 +1,9 @@
-// Tables of members, services and instances. What needs somebody stands at the top.
+// Tables of members, services and instances. Problems come first.
 
 import { el } from './dom.js';
 import { memberLink, serviceLink } from './links.js';
 import { badge } from './status.js';
-import { milliseconds } from './words.js';
+import { ago, milliseconds } from './words.js';
 
 const ROWS_MAX = 200;
 
@@ -81,13 +81,19 @@ export const memberTags = ({ tags: all }) =>
     .filter(([key]) => key !== 'pl')
     .map(([key, value]) => `${key}=${value}`);
 
+/** Where and when the last instance of a service that is down was seen. */
+export const lastSeen = ({ lastNode, since }) => ['last seen on ', memberLink(lastNode), ' ', ago(since)];
+
+const usable = (service) =>
+  service.status === 'down' ? lastSeen(service) : `${service.serving} of ${service.instances.length}`;
+
 export const serviceTable = (services, all) =>
   table(
     'Services',
     [
       { title: 'Service', cell: ({ name }) => serviceLink(name) },
       STATUS,
-      { title: 'Instances', cell: ({ serving, instances }) => `${serving} of ${instances.length}`, class: 'number' },
+      { title: 'Instances', cell: usable },
       TAGS,
     ],
     services,
@@ -106,7 +112,7 @@ export const instanceTable = (instances) =>
 export const servedTable = (instances) =>
   table('Instances on this member', [INSTANCE, SERVICE, STATUS, ADDRESS, TAGS], instances);
 
-/** Who serves one service. @param checks those of an instance, to be shown */
+/** The instances of one service. @param checks those of an instance, to be shown */
 export const serverTable = (instances, checks) =>
   table(
     'Instances of this service',

@@ -1,19 +1,23 @@
 // What each address of the page shows. Each view is a function of the cluster and of answers of the agent.
 
 import { isTrouble } from './cluster.js';
+import { dnsNames } from './dns.js';
 import { el } from './dom.js';
 import { timeline } from './history.js';
 import { memberLink, serviceLink } from './links.js';
 import { distance, roundTripMap } from './map.js';
 import { badge, shape } from './status.js';
-import { instanceTable, memberTable, memberTags, servedTable, serverTable, serviceTable } from './tables.js';
+import { instanceTable, lastSeen, memberTable, memberTags, servedTable, serverTable, serviceTable } from './tables.js';
 import { ago, count, milliseconds } from './words.js';
 
 const TROUBLES_MAX = 12;
 const SERVICES_MAX = 36;
-const NEWS_MAX = 8;
+const LATEST_MAX = 8;
 const FOUND_MAX = 100;
-const MAP_AGE = 15_000;
+const REFRESH = 15_000;
+
+/** Changes every 15 s: the age of responses that can change without an event. */
+const period = () => Math.floor(Date.now() / REFRESH);
 
 /**
  * What a view is made from.
@@ -25,18 +29,23 @@ export class Seen {
     this.cluster = cluster;
     this.read = read;
     this.members = cluster.memberList();
-    this.services = cluster.serviceList();
+    this.overview = this.#readFresh('/v1/paceline/overview');
+    this.services = cluster.serviceList(this.overview?.Down);
     this.self = read('/v1/agent/self', 0)?.Config ?? {};
+  }
+
+  #readFresh(path) {
+    return this.read(path, `${this.cluster.version} ${period()}`);
   }
 
   /** What was asked about the cluster as it is now. */
   readNow(path) {
-    const answer = this.read(path, this.cluster.version);
+    const answer = this.#readFresh(path);
     return Array.isArray(answer) ? answer : [];
   }
 
   coordinates() {
-    const all = this.read('/v1/coordinate/nodes', Math.floor(Date.now() / MAP_AGE));
+    const all = this.read('/v1/coordinate/nodes', period());
     return new Map(Array.isArray(all) ? all.map(({ Node: name, Coord }) => [name, Coord]) : []);
   }
 
@@ -60,7 +69,7 @@ export function overview(seen) {
     el(
       'div',
       { class: 'columns' },
-      el('div', {}, section('Services', serviceGrid(seen.services)), section('Latest', news(seen))),
+      el('div', {}, section('Services', serviceGrid(seen.services)), section('Latest', latest(seen))),
       section('Round trips', roundTripMap(seen.members, seen.coordinates(), seen.self.NodeName)),
     ),
   ];
@@ -70,23 +79,23 @@ export function overview(seen) {
 function verdict(seen) {
   const { members, services } = seen.troubles();
   const failed = members.filter(({ status }) => status === 'failed').length;
-  const dead = services.filter(({ status }) => status === 'critical').length;
+  const dead = services.filter(({ serving }) => serving === 0).length;
   const worst = failed + dead > 0 ? 'critical' : members.length + services.length > 0 ? 'warning' : 'passing';
   const troubles = [
-    ...services.filter(({ status }) => status === 'critical').map(serviceTrouble),
+    ...services.filter(({ serving }) => serving === 0).map(serviceTrouble),
     ...members.map((member) => memberTrouble(member, seen.cluster.history)),
-    ...services.filter(({ status }) => status !== 'critical').map(serviceTrouble),
+    ...services.filter(({ serving }) => serving > 0).map(serviceTrouble),
   ];
-  const up = seen.members.filter(({ status }) => status === 'alive' || status === 'suspect').length;
+  const alive = seen.members.filter(({ status }) => status === 'alive' || status === 'suspect').length;
   const instances = seen.services.reduce((sum, service) => sum + service.instances.length, 0);
   return el(
     'section',
     { class: `verdict ${worst}` },
-    el('h1', {}, shape(worst), troubles.length === 0 ? 'All is well' : `${count(troubles.length, 'thing')} to look at`),
+    el('h1', {}, shape(worst), troubles.length === 0 ? 'All is well' : count(troubles.length, 'problem')),
     el(
       'p',
       { class: 'sums' },
-      `${count(up, 'member')} up · ${count(seen.services.length, 'service')} · ${count(instances, 'instance')}`,
+      `${count(alive, 'member')} alive · ${count(seen.services.length, 'service')} · ${count(instances, 'instance')}`,
     ),
     troubles.length > 0 && el('ul', { class: 'troubles' }, troubles.slice(0, TROUBLES_MAX)),
     troubles.length > TROUBLES_MAX &&
@@ -101,23 +110,20 @@ function verdict(seen) {
   );
 }
 
-function serviceTrouble({ name, status, serving, instances }) {
+function serviceTrouble(service) {
+  const { name, status } = service;
+  const words = status === 'down' ? [' is down: ', lastSeen(service)] : unhealthy(service);
+  return el('li', { key: `service ${name}` }, shape(status), serviceLink(name), words);
+}
+
+function unhealthy({ serving, instances }) {
   const weak = instances.filter(isTrouble);
   const words =
     serving === 0
       ? 'has no healthy instance'
       : `has ${weak.length} of ${count(instances.length, 'instance')} ${weak[0].status}`;
   const where = weak.slice(0, 3).flatMap(({ node }, i) => [i > 0 && ', ', memberLink(node)]);
-  return el(
-    'li',
-    { key: `service ${name}` },
-    shape(status),
-    serviceLink(name),
-    ` ${words} (`,
-    where,
-    weak.length > 3 && ', …',
-    ')',
-  );
+  return [` ${words} (`, where, weak.length > 3 && ', …', ')'];
 }
 
 function memberTrouble({ name, status }, history) {
@@ -126,7 +132,7 @@ function memberTrouble({ name, status }, history) {
   return el('li', { key: `member ${name}` }, shape(status), memberLink(name), words, since && ago(since.at));
 }
 
-/** Who serves X? Every service at a glance, and how many serve it. */
+/** Every service at a glance, with the number of its instances. */
 function serviceGrid(services) {
   if (services.length === 0) {
     return el(
@@ -151,22 +157,22 @@ function serviceGrid(services) {
             el(
               'span',
               { class: 'number', title: `${serving} of ${instances.length} can be used` },
-              serving === instances.length ? serving : `${serving}/${instances.length}`,
+              status === 'down' ? status : serving === instances.length ? serving : `${serving}/${instances.length}`,
             ),
           ),
         ),
     ),
     services.length > SERVICES_MAX &&
-      el('p', { class: 'more' }, el('a', { href: '#/services' }, `All ${services.length} services`)),
+      el('p', { class: 'more' }, el('a', { href: '#/services' }, `All ${count(services.length, 'service')}`)),
   ];
 }
 
-const news = ({ cluster }) =>
+const latest = ({ cluster }) =>
   cluster.history.length === 0
     ? el('p', { class: 'quiet' }, 'Nothing has happened since this agent started.')
     : [
-        timeline(cluster.history.slice(0, NEWS_MAX)),
-        el('p', { class: 'more' }, el('a', { href: '#/history' }, 'All that happened')),
+        timeline(cluster.history.slice(0, LATEST_MAX)),
+        el('p', { class: 'more' }, el('a', { href: '#/history' }, 'Full history')),
       ];
 
 export const members = (seen, { options }) => [
@@ -181,11 +187,7 @@ export const services = (seen, { options }) => [
 
 export const history = ({ cluster }) => [
   el('h1', {}, 'History'),
-  el(
-    'p',
-    { class: 'quiet' },
-    'As this agent saw it, since it started: the last events of members, and those sent by people.',
-  ),
+  el('p', { class: 'sums' }, 'Member events and user events since this agent started, newest first.'),
   timeline(cluster.history),
 ];
 
@@ -196,15 +198,24 @@ export function service(seen, { name }) {
   if (!found) {
     return gone('service', name);
   }
+  const title = el('h1', {}, name, badge(found.status));
+  const domain = seen.overview.DNSDomain;
+  const names = domain && section('DNS names', dnsNames(found, domain));
+  if (found.status === 'down') {
+    return [title, el('p', { class: 'sums' }, 'No instance is left: ', lastSeen(found)), names];
+  }
   const health = seen.readNow(`/v1/health/service/${encodeURIComponent(name)}`);
   const checks = ({ node, name: id }) =>
     (health.find(({ Node: { Node: at }, Service: { ID } }) => at === node && ID === id)?.Checks ?? [])
       .filter(({ CheckID }) => CheckID !== 'serfHealth')
-      .map(({ Name, Status, Output }) => el('div', {}, badge(Status, Name), Output && el('small', {}, Output)));
+      .map(({ CheckID, Name, Status, Output }) =>
+        el('div', {}, badge(Status, Name || CheckID), Output && el('small', {}, Output)),
+      );
   return [
-    el('h1', {}, name, badge(found.status)),
+    title,
     el('p', { class: 'sums' }, `${found.serving} of ${count(found.instances.length, 'instance')} can be used`),
-    serverTable(found.instances, checks),
+    names,
+    section('Instances', serverTable(found.instances, checks)),
   ];
 }
 
@@ -219,9 +230,9 @@ export function member(seen, { name }) {
   return [
     el('h1', {}, name, found && badge(found.status)),
     found && facts(found, seen.distances()(name)),
-    instances.length > 0 && section('Serves', servedTable(instances)),
-    said.length > 0 && section('What was said for and against it', evidence(said)),
-    past.length > 0 && section('What happened to it', timeline(past)),
+    instances.length > 0 && section('Instances', servedTable(instances)),
+    said.length > 0 && section('Suspicions', evidence(said)),
+    past.length > 0 && section('History', timeline(past)),
   ];
 }
 
@@ -265,10 +276,12 @@ export function found(seen, query) {
   const instances = seen.services
     .flatMap((one) => one.instances)
     .filter((one) => matches(one.service, one.name, one.node, one.address, one.status, one.tags));
+  const down = seen.services.filter((one) => one.status === 'down' && matches(one.name, one.lastNode, one.status));
   const members = seen.members.filter((one) => matches(one.name, one.address, one.status, memberTags(one)));
   const past = seen.cluster.history.filter((one) => matches(one.name, one.what, one.detail));
   return [
-    el('h1', {}, count(instances.length + members.length, 'match', 'matches')),
+    el('h1', {}, count(down.length + instances.length + members.length, 'match', 'matches')),
+    down.length > 0 && section('Services', serviceTable(down.slice(0, FOUND_MAX))),
     instances.length > 0 && section('Instances', instanceTable(instances.slice(0, FOUND_MAX))),
     members.length > 0 && section('Members', memberTable(members.slice(0, FOUND_MAX), seen.distances())),
     past.length > 0 && section('History', timeline(past.slice(0, FOUND_MAX))),

@@ -48,6 +48,7 @@ final class TestAgent implements AutoCloseable {
             catalog.apply(node),
             "dc1",
             anyPort.getAddress(),
+            "consul",
             "test",
             member -> roundTrips.apply(member),
             List::of,

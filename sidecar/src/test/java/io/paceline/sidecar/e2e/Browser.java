@@ -24,7 +24,7 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
-/** A headless Chromium that shows the page of an agent. It talks to nobody else. */
+/** A headless Chromium that shows the page of an agent. It contacts no other host. */
 final class Browser implements AutoCloseable {
   private static final Duration SEEN_MAX = Duration.ofSeconds(60);
 
@@ -93,6 +93,16 @@ final class Browser implements AutoCloseable {
 
   @Nullable Object run(String script, Object... arguments) {
     return chromium.executeScript(script, arguments);
+  }
+
+  void click(String selector) {
+    chromium.findElement(By.cssSelector(selector)).click();
+  }
+
+  void resize(int width) {
+    chromium.executeCdpCommand(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
   }
 
   void prefer(String colours) {

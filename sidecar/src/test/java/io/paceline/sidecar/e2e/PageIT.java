@@ -26,7 +26,7 @@ class PageIT {
   @BeforeAll
   static void start() {
     browser = new Browser(directory);
-    agent = RunningAgent.start(directory, "a");
+    agent = RunningAgent.start(directory, "a", "--dns-domain", "lab");
     CommandHere.run(agent, "register", "--name", "web", "--id", "web-1", "--port", "8080");
   }
 
@@ -47,11 +47,11 @@ class PageIT {
   }
 
   @Test
-  void shows_live_who_serves_what_and_who_failed() {
+  void shows_instances_and_failed_members_live() {
     open("#/");
     browser.awaitText("h1", "All is well"::equals);
     try (RunningAgent b = RunningAgent.start(directory, "b", "--join", agent.gossip())) {
-      browser.awaitText(".verdict .sums", text -> text.startsWith("2 members up"));
+      browser.awaitText(".verdict .sums", text -> text.startsWith("2 members alive"));
       CommandHere.run(b, "register", "--name", "web", "--id", "web-2", "--port", "8080");
       browser.go("#/services/web");
       browser.awaitText("main", text -> text.contains("web-2") && text.contains("2 of 2"));
@@ -71,7 +71,7 @@ class PageIT {
   }
 
   @Test
-  void who_drains_is_marked_and_not_counted() {
+  void draining_instance_is_marked_and_not_counted() {
     CatalogApi api = new CatalogApi();
     api.register(agent, "{\"Name\": \"pay\", \"ID\": \"pay-1\", \"Drain\": \"10m\"}");
     api.register(agent, "{\"Name\": \"pay\", \"ID\": \"pay-2\"}");
@@ -79,6 +79,66 @@ class PageIT {
     browser.awaitText("main", text -> text.contains("draining") && text.contains("1 of 2"));
     api.deregister(agent, "pay-1");
     api.deregister(agent, "pay-2");
+  }
+
+  @Test
+  void service_that_vanished_with_its_member_is_down_even_after_force_leave() {
+    open("#/services");
+    try (RunningAgent c = RunningAgent.start(directory, "c", "--join", agent.gossip())) {
+      CommandHere.run(c, "register", "--name", "mail", "--port", "25");
+      CommandHere.run(c, "register", "--name", "retired", "--port", "1");
+      browser.awaitText("main", text -> text.contains("mail") && text.contains("retired"));
+      CommandHere.run(c, "deregister", "retired");
+      browser.awaitText("main", text -> !text.contains("retired"));
+      c.kill();
+    }
+    browser.awaitText("main", text -> text.contains("last seen on c"));
+    assertThat(CommandHere.run(agent, "force-leave", "--prune", "c").exitCode()).isZero();
+    open("#/");
+    browser.awaitText("h1", "1 problem"::equals);
+    assertThat(browser.text(".troubles")).startsWith("mail is down: last seen on c");
+    assertThat(browser.count(".troubles time")).isOne();
+
+    CommandHere.run(agent, "register", "--name", "mail", "--port", "25");
+    browser.awaitText("h1", "All is well"::equals);
+    CommandHere.run(agent, "deregister", "mail");
+  }
+
+  @Test
+  void history_sorts_member_events_and_user_events_together() {
+    open("#/history");
+    CommandHere.run(agent, "event", "deploy");
+    browser.awaitText(".timeline", text -> text.startsWith("event deploy"));
+    CommandHere.run(agent, "tags", "--set", "build=2");
+    browser.awaitText(".timeline", text -> text.startsWith("a changed its tags"));
+    open("#/history");
+    browser.awaitText(".timeline", text -> text.contains("a joined"));
+    assertThat(browser.text(".timeline"))
+        .containsSubsequence("a changed its tags", "event deploy", "a joined");
+  }
+
+  @Test
+  void service_shows_check_output_and_dns_names_to_copy_at_every_width() throws IOException {
+    CatalogApi api = new CatalogApi();
+    api.register(agent, "{\"Name\": \"db\", \"Tags\": [\"v2\"], \"Check\": {\"TTL\": \"1h\"}}");
+    open("#/services/db");
+    HttpExchange.ask(agent.http(), "PUT /v1/agent/check/warn/service:db?note=replicating", "");
+    browser.awaitText("td.checks", text -> text.contains("replicating"));
+    String wide = "x".repeat(300);
+    HttpExchange.ask(agent.http(), "PUT /v1/agent/check/pass/service:db?note=" + wide, "");
+    browser.awaitText("td.checks", text -> text.contains(wide));
+    String clipped =
+        "return [...document.querySelectorAll('html, .table')].some(e => e.scrollWidth > e.clientWidth)";
+    for (int width : List.of(375, 768, 1280)) {
+      browser.resize(width);
+      assertThat(browser.run(clipped)).as("clipped at %d px", width).isEqualTo(false);
+    }
+    assertThat(browser.text(".names")).contains("_db._tcp.service.lab", "v2.db.service.lab");
+    browser.click(".copy");
+    browser.type("/");
+    browser.press(Keys.SHIFT, Keys.INSERT); // pastes
+    assertThat(browser.run("return document.activeElement.value")).isEqualTo("db.service.lab");
+    api.deregister(agent, "db");
   }
 
   @Test
@@ -105,7 +165,7 @@ class PageIT {
   }
 
   @Test
-  void shuts_nobody_out() {
+  void has_no_accessibility_violations() {
     open("#/");
     for (String colours : List.of("light", "dark")) {
       browser.prefer(colours);
@@ -136,6 +196,7 @@ class PageIT {
   }
 
   private static void open(String view) {
+    browser.open("about:blank"); // a change of the fragment alone would not load the page again
     browser.open("http://" + agent.http() + "/ui/" + view);
   }
 }

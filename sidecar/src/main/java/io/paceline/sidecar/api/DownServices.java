@@ -1,0 +1,79 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.service.CatalogSnapshot;
+import io.paceline.service.ServiceEntry;
+import io.paceline.service.ServiceView;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The services whose last instance vanished with its member, which failed or left. An instance that
+ * vanishes while its member stays was deregistered, and does not count (ADR 43). Safe for use by
+ * many threads.
+ */
+final class DownServices {
+  static final Duration RETENTION = Duration.ofHours(24);
+
+  /** Beyond this the oldest is dropped: peers choose the names. */
+  static final int SERVICES_MAX = 1_024;
+
+  /** A service, the node of its last instance, and when this agent saw that instance vanish. */
+  record Down(String service, String node, Instant since) {}
+
+  private final Supplier<CatalogSnapshot> catalog;
+  private final InstantSource clock;
+
+  // Guarded by this.
+  private final Deque<Down> down = new ArrayDeque<>();
+  private CatalogSnapshot previous;
+
+  DownServices(Supplier<CatalogSnapshot> catalog, InstantSource clock) {
+    this.catalog = catalog;
+    this.clock = clock;
+    this.previous = catalog.get();
+  }
+
+  /** Oldest first; includes changes of the catalog whose notification is still pending. */
+  synchronized List<Down> list() {
+    update();
+    return List.copyOf(down);
+  }
+
+  /** To be called when the catalog has changed. */
+  synchronized void update() {
+    CatalogSnapshot current = catalog.get();
+    Instant now = clock.instant();
+    Instant expired = now.minus(RETENTION);
+    down.removeIf(
+        one -> !one.since().isAfter(expired) || !current.service(one.service()).isEmpty());
+    // Most changes remove no node, and there are fewer nodes than services.
+    if (previous.nodes().stream().anyMatch(node -> current.node(node.name()).isEmpty())) {
+      for (ServiceView view : previous.services()) {
+        if (current.service(view.service()).isEmpty()) {
+          view.entries().stream()
+              .filter(entry -> lostItsMember(entry, current))
+              .findFirst()
+              .ifPresent(entry -> add(new Down(view.service(), entry.node().name(), now)));
+        }
+      }
+    }
+    previous = current;
+  }
+
+  /** An external node also vanishes when its last instance is deregistered. */
+  private static boolean lostItsMember(ServiceEntry entry, CatalogSnapshot current) {
+    return entry.instance().externalNode().isEmpty() && current.node(entry.node().name()).isEmpty();
+  }
+
+  private void add(Down service) {
+    if (down.size() == SERVICES_MAX) {
+      down.removeFirst();
+    }
+    down.addLast(service);
+  }
+}

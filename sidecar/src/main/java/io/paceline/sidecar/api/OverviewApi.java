@@ -1,0 +1,47 @@
+package io.paceline.sidecar.api;
+
+import com.google.gson.stream.JsonWriter;
+import io.paceline.service.ServiceCatalog;
+import io.paceline.sidecar.http.HttpReply;
+import io.paceline.sidecar.http.Router;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+
+/** {@code /v1/paceline/overview}: what the page shows besides members, instances and history. */
+final class OverviewApi {
+  private final LocalAgent agent;
+  private final DownServices down;
+
+  OverviewApi(LocalAgent agent) {
+    this.agent = agent;
+    // Not Consul's catalog: there a failed node stays, and a node that vanishes was deregistered.
+    ServiceCatalog gossip = agent.node().services();
+    this.down = new DownServices(gossip::snapshot, InstantSource.system());
+    gossip.watchAll(changed -> down.update(), ForkJoinPool.commonPool());
+  }
+
+  void addTo(Router.Builder routes) {
+    routes.get(
+        "/v1/paceline/overview",
+        call -> CompletableFuture.completedStage(HttpReply.json(Json.bytes(false, this::write))));
+  }
+
+  private void write(JsonWriter out) throws IOException {
+    out.beginObject();
+    out.name("DNSDomain").value(agent.dnsDomain());
+    out.name("Down").beginArray();
+    for (DownServices.Down one : down.list()) {
+      if (agent.catalog().service(one.service()).isEmpty()) { // Consul may have an instance
+        out.beginObject();
+        out.name("Service").value(one.service());
+        out.name("Node").value(one.node());
+        out.name("Since").value(one.since().truncatedTo(ChronoUnit.MILLIS).toString());
+        out.endObject();
+      }
+    }
+    out.endArray().endObject();
+  }
+}

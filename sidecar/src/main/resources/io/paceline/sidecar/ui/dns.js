@@ -1,0 +1,43 @@
+// The DNS names of a service (docs/dns.md), each with a button that copies it.
+
+import { el } from './dom.js';
+
+const LABEL = /^[\w-]{1,63}$/;
+const TAGS_MAX = 8;
+
+export function dnsNames({ name, tags, instances }, domain) {
+  if (!LABEL.test(name)) {
+    return el('p', { class: 'quiet' }, 'None: a DNS label has at most 63 letters, digits and hyphens.');
+  }
+  const transports = [...new Set(instances.map(({ transport }) => transport))].sort();
+  const names = [
+    [name, 'A, AAAA, SRV'],
+    ...transports.map((transport) => [`_${name}._${transport}`, 'SRV (RFC 2782)']),
+    ...tags
+      .filter((tag) => tag.split('.').every((label) => LABEL.test(label)))
+      .slice(0, TAGS_MAX)
+      .map((tag) => [`${tag}.${name}`, `instances tagged ${tag}`]),
+  ];
+  return el(
+    'ul',
+    { class: 'names' },
+    names.map(([prefix, purpose]) => row(`${prefix}.service.${domain}`, purpose)),
+  );
+}
+
+const row = (name, purpose) =>
+  el(
+    'li',
+    { key: name },
+    el('code', {}, name),
+    el('span', { class: 'quiet' }, purpose),
+    el('button', { class: 'copy', 'aria-label': `Copy ${name}` }, 'Copy'),
+  );
+
+/** Copies by selection: navigator.clipboard does not exist on plain HTTP beyond localhost. */
+export function copyName(button) {
+  getSelection().selectAllChildren(button.parentElement.querySelector('code'));
+  if (document.execCommand('copy')) {
+    button.textContent = 'Copied'; // until the next redraw
+  }
+}

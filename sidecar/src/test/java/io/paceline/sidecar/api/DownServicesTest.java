@@ -1,0 +1,89 @@
+package io.paceline.sidecar.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.service.NodeEntry;
+import io.paceline.service.ServiceEntry;
+import io.paceline.service.ServiceInstance;
+import io.paceline.service.SnapshotBuilder;
+import io.paceline.sidecar.api.DownServices.Down;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DownServicesTest {
+  private Instant now = Instant.EPOCH;
+  private final SnapshotBuilder catalog = new SnapshotBuilder();
+  private final DownServices down = new DownServices(catalog::snapshot, () -> now);
+
+  @Test
+  void service_is_down_for_24_hours_after_the_member_of_its_last_instance() {
+    register("web", "a");
+    register("web", "b");
+    removeWithNode("web", "a");
+    assertThat(down.list()).isEmpty();
+    removeWithNode("web", "b");
+    now = now.plus(Duration.ofHours(24).minusSeconds(1));
+    assertThat(down.list()).containsExactly(new Down("web", "b", Instant.EPOCH));
+    now = now.plusSeconds(1);
+    assertThat(down.list()).isEmpty();
+  }
+
+  @Test
+  void deregistered_service_is_not_down_even_if_another_member_fails_at_that_moment() {
+    register("web", "a");
+    register("db", "b");
+    catalog.remove("web", "a", "web");
+    removeWithNode("db", "b");
+    assertThat(down.list()).extracting(Down::service).containsExactly("db");
+  }
+
+  @Test
+  void new_instance_ends_the_state_even_if_it_is_deregistered_again() {
+    register("web", "a");
+    removeWithNode("web", "a");
+    register("WEB", "b");
+    catalog.remove("WEB", "b", "WEB");
+    assertThat(down.list()).isEmpty();
+  }
+
+  @Test
+  void deregistered_service_of_an_external_node_is_not_down() {
+    register(ServiceInstance.builder("db").externalNode(node("rds")).build());
+    removeWithNode("db", "rds");
+    assertThat(down.list()).isEmpty();
+  }
+
+  @Test
+  void oldest_service_is_dropped_at_the_limit() {
+    for (int i = 0; i <= DownServices.SERVICES_MAX; i++) {
+      register("s" + i, "a");
+      removeWithNode("s" + i, "a");
+    }
+    assertThat(down.list())
+        .hasSize(DownServices.SERVICES_MAX)
+        .extracting(Down::service)
+        .startsWith("s1");
+  }
+
+  private static NodeEntry node(String name) {
+    return new NodeEntry(name, "10.0.0.1", "dc1", Map.of(), Map.of());
+  }
+
+  private void register(String service, String node) {
+    register(ServiceInstance.builder(service).node(node).build());
+  }
+
+  private void register(ServiceInstance instance) {
+    catalog.putNode(node(instance.node()));
+    catalog.put(new ServiceEntry(instance, node(instance.node())));
+    down.update();
+  }
+
+  private void removeWithNode(String service, String node) {
+    catalog.remove(service, node, service);
+    catalog.removeNode(node);
+    down.update();
+  }
+}
