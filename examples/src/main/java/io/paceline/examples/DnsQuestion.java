@@ -18,9 +18,10 @@ import org.xbill.DNS.Type;
 
 /** The demo's question, asked with {@code dig} where there is one, else with dnsjava. */
 record DnsQuestion(InetSocketAddress server, String name) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  /** The first query loads classes on both sides: more than 2 s on a busy machine. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The line that anybody can type. */
+  /** The same query as a command. */
   String digLine() {
     return String.join(" ", dig());
   }

@@ -6,7 +6,7 @@ public enum CloseReason {
   CLOSED_BY_PEER("closed by the peer"),
   /** It took longer than the profile's stream timeout. */
   TIMED_OUT("timed out"),
-  MALFORMED("malformed answer"),
+  MALFORMED("unreadable response; check that both members have the same key"),
   IO_ERROR("connection broke");
 
   private final String text;
