@@ -22,7 +22,7 @@ import java.io.PrintStream;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -301,10 +301,14 @@ final class AgentRun {
     return tags;
   }
 
+  /** The JDK returns the name only if it resolves, so Linux is asked directly. */
   private static String hostName() {
+    Path linux = Path.of("/proc/sys/kernel/hostname");
     try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException e) {
+      return Files.isReadable(linux)
+          ? Files.readAllLines(linux).get(0)
+          : InetAddress.getLocalHost().getHostName();
+    } catch (IOException e) {
       throw new IllegalArgumentException(
           "could not resolve this host's name; name the agent with --node", e);
     }
