@@ -43,6 +43,12 @@
       <artifactId>dnsjava</artifactId>
     </dependency>
     <dependency>
+      <!-- So that an example shows which seed it joined through, or why it could not. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- Colours on terminals. -->
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>

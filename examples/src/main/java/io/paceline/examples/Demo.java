@@ -27,7 +27,6 @@ public final class Demo {
       System.err.println("usage: java -jar paceline-demo.jar [--exit]");
       System.exit(2);
     }
-    System.setProperty("slf4j.internal.verbosity", "ERROR"); // no logger here: that is intended
     step("Three peers, each in a process of its own:");
     try (Peer first = started(Peer.start("peer-1", List.of()));
         Peer second = started(Peer.start("peer-2", List.of(first.gossip())));
