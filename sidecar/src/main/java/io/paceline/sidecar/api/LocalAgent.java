@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * @param services the catalog that the agent answers from, the same as for DNS
  * @param datacenter the agent's own
  * @param httpAddress where this API listens
- * @param dnsDomain the zone that its DNS serves
+ * @param dnsDomain the zone that its DNS serves; empty if it has no DNS
  * @param version of the program
  * @param roundTripsFrom the distance of nodes from the member with a given name
  * @param metrics those of the agent's other parts, shown beside the node's

@@ -48,6 +48,7 @@ final class EmbeddedAgent implements ClientHttpRequestInterceptor {
             node.services(),
             datacenter,
             InetAddress.getLoopbackAddress(),
+            "", // it serves no DNS
             AgentVersion.text(),
             node.services()::roundTrips,
             /* metrics= */ List::of,
