@@ -159,24 +159,24 @@ public final class AgentlessRegistration implements AutoCloseable {
   }
 
   private void report() {
-    List<Runnable> news = new ArrayList<>();
+    List<Runnable> completions = new ArrayList<>();
     synchronized (this) {
       boolean all = loop.hasNode() && wanted.values().stream().allMatch(loop::has);
       state = new State(all, Optional.ofNullable(loop.problem()), loop.incarnation());
-      waiters.removeIf(waiter -> settles(waiter, news));
+      waiters.removeIf(waiter -> settles(waiter, completions));
     }
-    news.forEach(Runnable::run); // callers' code, so not under our lock
+    completions.forEach(Runnable::run); // callers' code, so not under our lock
   }
 
-  private boolean settles(Waiter waiter, List<Runnable> news) {
+  private boolean settles(Waiter waiter, List<Runnable> completions) {
     boolean overtaken = !waiter.instance().equals(Optional.ofNullable(wanted.get(waiter.id())));
     if (overtaken || isDone(waiter)) {
-      return news.add(() -> waiter.done().complete(true));
+      return completions.add(() -> waiter.done().complete(true));
     }
     return waiter
         .instance()
         .map(loop::refusal)
-        .map(no -> news.add(() -> waiter.done().completeExceptionally(no.reason())))
+        .map(no -> completions.add(() -> waiter.done().completeExceptionally(no.reason())))
         .orElse(false);
   }
 

@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManagerFactory;
  * Keys and trust from the PEM files that {@code consul tls} writes, for {@link
  * ConsulConfig.Builder#tls}. Host names are verified whatever is in them. The files are read once.
  *
- * @param ca whom to trust, one or more certificates; the JVM's own authorities if absent
+ * @param ca the authorities to trust, one or more certificates; the JVM's own authorities if absent
  * @param client what to show to servers that ask ({@code verify_incoming}); nothing if absent
  */
 public record ConsulTls(Optional<Path> ca, Optional<ClientCertificate> client) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param nodeLost whether the node is missing, or is not ours as we left it
  * @param livenessLost whether the liveness is missing or not passing, where it is ours to keep
  * @param services ids of services to write again
- * @param foreignServices ids of services on our node that nobody here wants
- * @param foreignChecks ids of checks on our node that nobody here wants
+ * @param foreignServices ids of services on our node that are not registered here
+ * @param foreignChecks ids of checks on our node that are not registered here
  */
 record Drift(
     boolean nodeLost,

@@ -19,7 +19,9 @@ import java.util.Map;
  * that comes or goes moves only its share.
  */
 final class MirrorPlan {
-  /** More are not carried by one member: whoever can write to Consul could make gossip grow. */
+  /**
+   * More are not carried by one member: writes to Consul must not make gossip grow without limit.
+   */
   static final int IMPORTS_MAX = 1_000;
 
   private final MirrorConfig config;

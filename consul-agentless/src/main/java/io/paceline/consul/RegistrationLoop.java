@@ -222,7 +222,7 @@ final class RegistrationLoop {
     }
     if (found.size() > 0 && !isOurs(found, meta)) {
       throw new ConsulException(
-          Kind.DENIED, "node " + node.name() + " belongs to somebody else: it is left alone");
+          Kind.DENIED, "node " + node.name() + " belongs to another process; not changing it");
     }
     incarnation = Math.max(incarnation, incarnation(meta)) + 1;
     claimed = true;

@@ -57,7 +57,7 @@ final class Session {
     onRenewed(nowNanos);
   }
 
-  /** Ends it, whoever made it; used when it no longer keeps the liveness passing. */
+  /** Ends it, even that of an earlier run; used when it no longer keeps the liveness passing. */
   void destroy() throws ConsulException {
     String found = id != null ? id : find();
     id = null;
@@ -136,7 +136,7 @@ final class Session {
   }
 
   /**
-   * Servers that are away for a while keep the session: timers start anew with the next leader. So
+   * Servers that are away for a while keep the session: timers start again with the next leader. So
    * it is held until a server says that it is gone; quickly at first, then as the others do.
    */
   private void onFailure(long nowNanos, ConsulException e) {

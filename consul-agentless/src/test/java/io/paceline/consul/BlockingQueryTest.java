@@ -73,7 +73,7 @@ final class BlockingQueryTest {
   }
 
   @Test
-  void index_that_goes_backwards_is_missing_or_zero_does_not_block_for_ever()
+  void index_that_goes_backwards_is_missing_or_zero_does_not_block_indefinitely()
       throws ConsulException {
     web.next(A);
     answer(index(42), ONE);
@@ -98,7 +98,7 @@ final class BlockingQueryTest {
     assertThat(answer(index(42), ONE)).isTrue();
     web.onFailure(0, broken());
     assertThat(web.next(A).isBlocking()).isFalse();
-    assertThat(answer(index(50), ONE)).as("the same content is no news").isFalse();
+    assertThat(answer(index(50), ONE)).as("the same content is no change").isFalse();
   }
 
   @Test

@@ -140,7 +140,7 @@ final class ConsulAclInteropTest {
   private static ConsulException.Kind denied(ConsulServers servers) throws ConsulException {
     try {
       record(servers).turnCritical(servers);
-      throw new AssertionError("anybody may turn anybody critical");
+      throw new AssertionError("a token without write access turned a peer critical");
     } catch (ConsulException e) {
       return e.kind();
     }

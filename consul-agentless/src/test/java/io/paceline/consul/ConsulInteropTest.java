@@ -239,7 +239,7 @@ class ConsulInteropTest {
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
       await()
           .atMost(PATIENCE)
-          .until(() -> registration.state().problem().orElse("").contains("somebody else"));
+          .until(() -> registration.state().problem().orElse("").contains("another process"));
     }
     assertThat(consul.status(node(), liveness())).isEqualTo("none");
   }
@@ -322,7 +322,7 @@ class ConsulInteropTest {
       consul.restore(before);
       await().atMost(PATIENCE).until(() -> registration.state().incarnation() == 2);
       awaitStatus("passing");
-      // every index began anew: the watch must not wait for the old one
+      // every index began again: the watch must not wait for the old one
       get(registration.register(service("b")));
       await().atMost(PATIENCE).until(() -> catalog.lookup("s-" + member).entries().size() == 2);
     }

@@ -94,7 +94,7 @@ final class ConsulLanInteropTest {
     String id = first.localMember().tags().get("id");
     int port = first.address().getPort();
 
-    first.close(); // says nothing to anybody, as kill -9 does
+    first.close(); // no leave, as kill -9 does
     awaitStatus("lan-2", "critical");
     assertThat(row("lan-2")[2]).isEqualTo("failed");
 
@@ -140,7 +140,7 @@ final class ConsulLanInteropTest {
     }
   }
 
-  /** Instances that nobody calls critical, the servers included. */
+  /** Instances without a critical check, the servers included. */
   private int passing(String service) throws ConsulException {
     int passing = 0;
     for (JsonElement entry : Json.array(consul.get("health", "service", service))) {

@@ -256,7 +256,7 @@ final class FakeConsul implements BufferedTransport {
     expired.forEach(this::destroySession);
   }
 
-  /** The leader's timers start anew, as after an election. */
+  /** The leader's timers start again, as after an election. */
   void restartTimers() {
     sessions.replaceAll((id, held) -> new Held(held.session(), held.ttlNanos(), clock.getAsLong()));
   }
@@ -334,7 +334,7 @@ final class FakeConsul implements BufferedTransport {
     return Json.texts(nodes.getOrDefault(node, new JsonObject()), "Meta");
   }
 
-  /** Somebody else writes. */
+  /** Another client writes. */
   void put(String path, String json) throws ConsulException {
     execute(
         ConsulAddress.parse("other"),

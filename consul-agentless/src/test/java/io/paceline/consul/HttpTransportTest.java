@@ -174,7 +174,7 @@ final class HttpTransportTest {
     server.script(
         (request, out) -> {
           out.write("HTTP/1.1 200 OK\r\nContent-Length: 50000\r\n\r\n".getBytes(ascii()));
-          while (true) { // each byte starts a socket's own time-out anew
+          while (true) { // each byte starts a socket's own time-out again
             out.write('x');
             out.flush();
             over.forNanos(TimeUnit.MILLISECONDS.toNanos(20));

@@ -56,11 +56,11 @@ final class MirrorInteropTest {
               registration,
               catalog,
               MirrorConfig.builder("dc1").cluster("blue").shared(SHARED).build());
-      ReaperConfig house = ReaperConfig.builder("dc1").cluster("blue").build();
-      reaper = DeadPeerReaper.start(servers, house, GossipCluster.of(node));
+      ReaperConfig peers = ReaperConfig.builder("dc1").cluster("blue").build();
+      reaper = DeadPeerReaper.start(servers, peers, GossipCluster.of(node));
     }
 
-    /** As if killed: nobody is told anything. */
+    /** As if killed: no leave, no deregistration. */
     @Override
     public void close() {
       reaper.close();

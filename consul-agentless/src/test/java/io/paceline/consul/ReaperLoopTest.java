@@ -111,7 +111,7 @@ final class ReaperLoopTest {
 
   @Test
   void next_survivor_acts_when_the_first_is_dead_too() {
-    silent.addAll(List.of("m1", "m2")); // nobody has noticed yet
+    silent.addAll(List.of("m1", "m2")); // not detected yet
     kill("m3");
     run(Duration.ofSeconds(12));
     assertThat(liveness("m3")).isEqualTo("critical");

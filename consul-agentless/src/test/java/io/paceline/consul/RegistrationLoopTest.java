@@ -229,7 +229,7 @@ final class RegistrationLoopTest {
     want(service("a"));
     run(Duration.ofMinutes(2));
     assertThat(consul.raftEntries).isEqualTo(before);
-    assertThat(loop.problem()).contains("belongs to somebody else");
+    assertThat(loop.problem()).contains("belongs to another process");
   }
 
   @Test
@@ -326,7 +326,7 @@ final class RegistrationLoopTest {
     want(service("a"));
     run(Duration.ofSeconds(60));
     assertThat(consul.services("web-1")).isEmpty();
-    assertThat(loop.problem()).contains("belongs to somebody else");
+    assertThat(loop.problem()).contains("belongs to another process");
   }
 
   /** What the leader does when a member of the pool is up. */
