@@ -13,20 +13,20 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Three real servers, killed one by one under 50 watches. */
+/**
+ * Three real servers, killed one by one under a query for all of 50 services and a query for one.
+ */
 final class FailoverInteropTest {
   private static final Logger log = LoggerFactory.getLogger(FailoverInteropTest.class);
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final int WATCHES = 50;
 
-  private final AtomicInteger requests = new AtomicInteger();
   private List<ConsulProcess> cluster = List.of();
   private ConsulServers servers;
 
@@ -35,23 +35,9 @@ final class FailoverInteropTest {
     cluster = ConsulProcess.startCluster(3);
     ConsulConfig config =
         ConsulConfig.of(cluster.stream().map(ConsulProcess::http).toArray(String[]::new));
-    HttpTransport real = new HttpTransport(config);
-    ConsulTransport counting =
-        new BufferedTransport() {
-          @Override
-          public ConsulResponse execute(
-              ConsulAddress server, ConsulRequest request, Cancellation cancellation)
-              throws ConsulException {
-            requests.incrementAndGet();
-            return real.execute(server, request, cancellation);
-          }
-
-          @Override
-          public void close() {
-            real.close();
-          }
-        };
-    servers = new ConsulServers(config, counting, System::nanoTime, new SplittableRandom(1));
+    servers =
+        new ConsulServers(
+            config, new HttpTransport(config), System::nanoTime, new SplittableRandom(1));
   }
 
   @AfterEach
@@ -105,7 +91,9 @@ final class FailoverInteropTest {
     RegistrationConfig own =
         RegistrationConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, own);
-        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {
+        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT);
+        ConsulCatalog single =
+            ConsulCatalog.start(servers, CatalogConfig.builder().services("s0").build())) {
       registerAll(registration, 1);
       awaitTrue(() -> shown(catalog, 1) == WATCHES);
 
@@ -114,18 +102,19 @@ final class FailoverInteropTest {
       kill(first, catalog, 1);
       registerAll(registration, 2);
       awaitTrue(() -> shown(catalog, 2) == WATCHES);
+      awaitTrue(() -> single.lookup("s0", entry -> entry.instance().port() == 2).size() == 1);
 
       // no quorum: nothing can be written, all that was known is served on
       kill(cluster.get(first.equals(cluster.get(0)) ? 1 : 0), catalog, 2);
       CompletableFuture<Void> waiting = registration.register(service(0, 3));
       long until = System.nanoTime() + Duration.ofSeconds(5).toNanos();
-      int before = requests.get();
+      long before = servers.requests();
       awaitTrue(
           () -> {
             assertThat(shown(catalog, 2)).as("no gap without a quorum").isEqualTo(WATCHES);
             return System.nanoTime() - until > 0;
           });
-      int asked = requests.get() - before;
+      long asked = servers.requests() - before;
       log.info(String.format(Locale.ROOT, "without quorum: %.1f requests/s", asked / 5.0));
       assertThat(asked).as("at most two a second and watch").isLessThan(2 * 5 * WATCHES);
       assertThat(waiting).isNotDone();
@@ -134,7 +123,7 @@ final class FailoverInteropTest {
 
   /** Kills a server, and sees that no service is missing at any time in the next seconds. */
   private void kill(ConsulProcess server, ConsulCatalog catalog, int port) {
-    int before = requests.get();
+    long before = servers.requests();
     server.kill();
     long until = System.nanoTime() + Duration.ofSeconds(4).toNanos();
     awaitTrue(
@@ -142,7 +131,7 @@ final class FailoverInteropTest {
           assertThat(shown(catalog, port)).as("no gap").isEqualTo(WATCHES);
           return System.nanoTime() - until > 0;
         });
-    int asked = requests.get() - before;
+    long asked = servers.requests() - before;
     log.info(String.format(Locale.ROOT, "%s killed: %.1f requests/s", server.node(), asked / 4.0));
   }
 }
