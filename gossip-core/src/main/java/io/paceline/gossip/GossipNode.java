@@ -94,12 +94,13 @@ public final class GossipNode implements AutoCloseable {
 
   private void startEngine(Optional<StoredKeys> stored, PeerAddress address) throws IOException {
     boolean authenticated = stored.isPresent() && config.security().verifyIncoming();
-    SwimConfig swim = config.swim().withAuthenticated(authenticated);
+    SwimConfig swim = config.swim();
     EngineConfig engineConfig =
         EngineConfig.of(config.name(), address, config.announced(config.tags()), swim)
             .withSerf(
                 config.consulLanPool().isPresent() ? SerfConfig.consul(swim) : SerfConfig.of(swim))
             .withJoinPolicy(config.joinPolicy())
+            .withAuthenticated(authenticated)
             .withLastEpoch(memory.lastEpoch());
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());

@@ -58,10 +58,7 @@ final class VirtualProcess implements Outbox {
   }
 
   void onPacket(PeerAddress from, List<Message> parts) {
-    long nowNanos = begin();
-    for (Message part : parts) {
-      engine.onMessage(nowNanos, from, part);
-    }
+    engine.onPacket(begin(), from, parts);
     settle();
   }
 
@@ -257,6 +254,12 @@ final class VirtualProcess implements Outbox {
             node.whenAwake(() -> onResolved(seed, addresses));
           }
         });
+  }
+
+  /** Every peer is a correct engine, and the network forges nothing. */
+  @Override
+  public void fault(String kind, PeerAddress peer, String detail) {
+    throw simulation.broken(node, "it reports a fault of " + peer + ": " + kind);
   }
 
   private void requireTransition() {

@@ -53,8 +53,10 @@ final class FakeEngine implements GossipEngine {
   }
 
   @Override
-  public void onMessage(long nowNanos, PeerAddress from, Message message) {
-    inputs.add(message.type() + " from " + from);
+  public void onPacket(long nowNanos, PeerAddress from, List<Message> parts) {
+    for (Message message : parts) {
+      inputs.add(message.type() + " from " + from);
+    }
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.paceline.gossip.catalog;
 
-/** What the catalog counts of its peers' traffic; see {@link CatalogProtocol#count}. */
+/** What the catalog counts of its peers' traffic; see {@link CatalogProtocol#counters}. */
 public enum CatalogCounter {
   /** Messages dropped because their bytes break the protocol. */
   MALFORMED,

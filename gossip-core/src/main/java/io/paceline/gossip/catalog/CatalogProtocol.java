@@ -7,17 +7,14 @@ import io.paceline.gossip.catalog.CatalogMessage.FragmentAck;
 import io.paceline.gossip.catalog.CatalogMessage.LogState;
 import io.paceline.gossip.catalog.CatalogMessage.Request;
 import io.paceline.gossip.catalog.CatalogMessage.Summary;
-import io.paceline.gossip.catalog.Replicas.Outcome;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
-import io.paceline.gossip.swim.DeadlineQueue.Timer;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceInstance;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link Replicas}: all logs, which of them are shown, and their limits
  *   <li>{@link LocalLog}: the one log that is ours; {@link Publication}: how it begins and is sent
  *   <li>{@link CatalogBroadcasts}: changes on their way out, at once and a few times more
+ *   <li>{@link BlockReceiver}: changes on their way in
  *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
  *   <li>{@link CatalogView}: what readers see
  * </ul>
@@ -47,28 +45,21 @@ public final class CatalogProtocol {
   /** Starts every catalog message, and no message of Serf. */
   public static final int FIRST_BYTE = 0xC0;
 
-  /** How long a missed broadcast may be late before it is asked for. */
-  private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
   private final String localName;
   private final CatalogOutbox outbox;
 
-  private final Counters counters = new Counters();
+  private final Counters<CatalogCounter> counters = new Counters<>(CatalogCounter.class);
   private final CatalogView view;
-  private final DeadlineQueue timers;
-  private final EarlyBlocks early = new EarlyBlocks();
   private final Peers peers;
   private final Replicas replicas;
   private final LocalLog local;
   private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
-  private final Gaps gaps;
+  private final BlockReceiver blockReceiver;
   private final Publication publication;
   private final DigestSchedule digests;
   private final FragmentSender fragments;
   private final FragmentReceiver received;
-
-  private @Nullable Timer gapRepair;
 
   /**
    * @param timers the engine's, who runs what is due
@@ -80,7 +71,6 @@ public final class CatalogProtocol {
       RandomGenerator random,
       CatalogOutbox outbox) {
     this.localName = localName;
-    this.timers = timers;
     this.outbox = outbox;
     fragments = new FragmentSender(config, outbox, counters, random, localName);
     CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters, fragments);
@@ -91,10 +81,13 @@ public final class CatalogProtocol {
     local = new LocalLog(config, localName);
     broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
     antiEntropy = new AntiEntropy(config, localName, replicas, peers, transmitter);
-    gaps = new Gaps(replicas, peers, antiEntropy);
+    Gaps gaps = new Gaps(timers, replicas, peers, antiEntropy);
     publication =
         new Publication(
             config, outbox, timers, counters, peers, replicas, local, broadcasts, antiEntropy);
+    blockReceiver =
+        new BlockReceiver(
+            localName, counters, replicas, publication, broadcasts, antiEntropy, gaps);
     digests = new DigestSchedule(timers, random, config, this::sendDigestAlone);
     local.log().listener((before, after) -> view.change(localName, before, after));
   }
@@ -124,7 +117,7 @@ public final class CatalogProtocol {
     replicas.onUp(peer);
     if (peer.isCapable()) {
       publication.onAudience(nowNanos);
-      onBlocks(nowNanos, null, new Blocks(early.take(peer.name()), true));
+      blockReceiver.onOwnerUp(nowNanos, peer.name());
     }
   }
 
@@ -236,11 +229,6 @@ public final class CatalogProtocol {
     return body;
   }
 
-  /** The local node's services, in the order of their first registration. */
-  List<ServiceInstance> registrations() {
-    return local.registrations();
-  }
-
   /** The visible catalog: the same object as long as nothing changed. */
   public CatalogSnapshot snapshot() {
     return view.snapshot();
@@ -256,15 +244,15 @@ public final class CatalogProtocol {
     return replicas.size();
   }
 
-  public long count(CatalogCounter counter) {
-    return counters.count(counter);
+  public Counters<CatalogCounter> counters() {
+    return counters;
   }
 
   // Transitions: messages.
 
   private void onMessage(long nowNanos, @Nullable PeerAddress from, CatalogMessage message) {
     if (message instanceof Blocks blocks) {
-      onBlocks(nowNanos, peers.capableAt(from), blocks);
+      blockReceiver.onBlocks(nowNanos, peers.capableAt(from), blocks);
       return;
     }
     CatalogPeer sender = peers.capable(message.sender());
@@ -303,78 +291,6 @@ public final class CatalogProtocol {
     if (antiEntropy.onSummary(nowNanos, sender, summary)) {
       digests.hasten(nowNanos);
     }
-  }
-
-  private void onBlocks(long nowNanos, @Nullable CatalogPeer sender, Blocks message) {
-    List<LogBlock> news = new ArrayList<>();
-    List<String> informed = new ArrayList<>();
-    for (LogBlock block : message.blocks()) {
-      if (block.owner().equals(localName)) {
-        publication.onClaim(nowNanos, block.life(), block.to());
-      } else if (isNews(nowNanos, sender, block, message.broadcast())) {
-        news.add(block);
-        informed.add(block.owner());
-      }
-    }
-    if (message.broadcast() && !news.isEmpty()) {
-      if (sender != null) {
-        informed.add(sender.name());
-      }
-      broadcasts.spread(nowNanos, news, informed);
-    }
-  }
-
-  private boolean isNews(
-      long nowNanos, @Nullable CatalogPeer sender, LogBlock block, boolean broadcast) {
-    Outcome outcome = replicas.merge(block);
-    switch (outcome) {
-      case NEWS -> lookForGap(nowNanos, sender, block);
-      case KNOWN -> remindIfOutlived(sender, block);
-      case NEEDS_WHOLE -> requestWhole(sender, block);
-      case UNKNOWN_OWNER -> onUnknownOwner(block, broadcast);
-      case REFUSED -> onRefused(nowNanos, block);
-    }
-    return outcome == Outcome.NEWS;
-  }
-
-  private void lookForGap(long nowNanos, @Nullable CatalogPeer sender, LogBlock block) {
-    if (sender != null && gaps.onNews(block.owner(), sender) && gapRepair == null) {
-      gapRepair = timers.at(nowNanos + GAP_NANOS, this::repairGaps);
-    }
-  }
-
-  private void repairGaps(long nowNanos) {
-    gapRepair = null;
-    gaps.repair();
-  }
-
-  /** An owner that publishes under an older life than we remember does not know of the later. */
-  private void remindIfOutlived(@Nullable CatalogPeer sender, LogBlock block) {
-    OwnerLog log = replicas.log(block.owner());
-    if (log != null
-        && log.life().isAfter(block.life())
-        && sender != null
-        && sender.name().equals(block.owner())) {
-      antiEntropy.remind(sender);
-    }
-  }
-
-  private void requestWhole(@Nullable CatalogPeer sender, LogBlock block) {
-    if (sender != null) {
-      antiEntropy.requestWhole(sender, block.owner());
-    }
-  }
-
-  private void onUnknownOwner(LogBlock block, boolean broadcast) {
-    counters.increment(CatalogCounter.UNKNOWN_OWNER);
-    if (broadcast) {
-      early.add(block);
-    }
-  }
-
-  private void onRefused(long nowNanos, LogBlock block) {
-    counters.increment(CatalogCounter.REFUSED);
-    antiEntropy.onRefused(nowNanos, block.owner());
   }
 
   // Transitions: time.

@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.gossip.swim.Counters;
 import io.paceline.service.Bytes;
 import java.util.List;
 
@@ -10,11 +11,14 @@ import java.util.List;
 final class CatalogTransmitter {
   private final CatalogConfig config;
   private final CatalogOutbox outbox;
-  private final Counters counters;
+  private final Counters<CatalogCounter> counters;
   private final FragmentSender fragments;
 
   CatalogTransmitter(
-      CatalogConfig config, CatalogOutbox outbox, Counters counters, FragmentSender fragments) {
+      CatalogConfig config,
+      CatalogOutbox outbox,
+      Counters<CatalogCounter> counters,
+      FragmentSender fragments) {
     this.config = config;
     this.outbox = outbox;
     this.counters = counters;

@@ -2,6 +2,7 @@ package io.paceline.gossip.catalog;
 
 import io.paceline.gossip.catalog.CatalogMessage.Fragment;
 import io.paceline.gossip.catalog.CatalogMessage.FragmentAck;
+import io.paceline.gossip.swim.Counters;
 import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,7 +44,7 @@ final class FragmentSender {
   }
 
   private final CatalogOutbox outbox;
-  private final Counters counters;
+  private final Counters<CatalogCounter> counters;
   private final RandomGenerator random;
   private final String localName;
   private final int fragmentBytes;
@@ -53,7 +54,7 @@ final class FragmentSender {
   FragmentSender(
       CatalogConfig config,
       CatalogOutbox outbox,
-      Counters counters,
+      Counters<CatalogCounter> counters,
       RandomGenerator random,
       String localName) {
     this.outbox = outbox;

@@ -40,10 +40,6 @@ final class Peers {
     }
   }
 
-  boolean hasCapable() {
-    return !capable.isEmpty();
-  }
-
   /** A member that may own a log and be sent something. */
   @Nullable CatalogPeer capable(String name) {
     CatalogPeer peer = up.get(name);

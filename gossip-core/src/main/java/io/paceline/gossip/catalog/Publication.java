@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
 import java.util.List;
@@ -32,7 +33,7 @@ final class Publication {
   private final CatalogConfig config;
   private final CatalogOutbox outbox;
   private final DeadlineQueue timers;
-  private final Counters counters;
+  private final Counters<CatalogCounter> counters;
   private final Peers peers;
   private final Replicas replicas;
   private final LocalLog local;
@@ -56,7 +57,7 @@ final class Publication {
       CatalogConfig config,
       CatalogOutbox outbox,
       DeadlineQueue timers,
-      Counters counters,
+      Counters<CatalogCounter> counters,
       Peers peers,
       Replicas replicas,
       LocalLog local,

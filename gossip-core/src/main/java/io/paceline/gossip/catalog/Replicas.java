@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.gossip.swim.Counters;
 import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +45,7 @@ final class Replicas {
   private final CatalogConfig config;
   private final Peers peers;
   private final CatalogView view;
-  private final Counters counters;
+  private final Counters<CatalogCounter> counters;
 
   private final Map<String, OwnerLog> logs = new LinkedHashMap<>();
   private final TreeMap<Place, OwnerLog> shown = new TreeMap<>(Place.ORDER);
@@ -57,7 +58,7 @@ final class Replicas {
   /** Of the whole space: every digest asks for them, and they rarely change. */
   private @Nullable List<Long> folds;
 
-  Replicas(CatalogConfig config, Peers peers, CatalogView view, Counters counters) {
+  Replicas(CatalogConfig config, Peers peers, CatalogView view, Counters<CatalogCounter> counters) {
     this.config = config;
     this.peers = peers;
     this.view = view;

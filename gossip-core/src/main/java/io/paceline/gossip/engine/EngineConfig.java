@@ -20,6 +20,8 @@ import java.util.Map;
  * @param serf how the Serf layer behaves
  * @param catalog how the service catalog behaves
  * @param joinPolicy who may become a member
+ * @param authenticated whether the driver hands in only what was encrypted with a key of the
+ *     cluster
  * @param lastEpoch the catalog epoch of this node's last life, 0 if it has no memory
  * @param preloaded members that all of the cluster knows, this engine from its start: for
  *     simulations that begin with a large cluster; otherwise none
@@ -32,6 +34,7 @@ public record EngineConfig(
     SerfConfig serf,
     CatalogConfig catalog,
     JoinPolicy joinPolicy,
+    boolean authenticated,
     long lastEpoch,
     List<SwimMember> preloaded) {
 
@@ -51,24 +54,33 @@ public record EngineConfig(
         SerfConfig.of(swim),
         CatalogConfig.DEFAULT,
         JoinPolicy.ALL,
+        false,
         0,
         List.of());
   }
 
   public EngineConfig withSerf(SerfConfig value) {
     return new EngineConfig(
-        name, address, tags, swim, value, catalog, joinPolicy, lastEpoch, preloaded);
+        name, address, tags, swim, value, catalog, joinPolicy, authenticated, lastEpoch, preloaded);
   }
 
   public EngineConfig withLastEpoch(long value) {
-    return new EngineConfig(name, address, tags, swim, serf, catalog, joinPolicy, value, preloaded);
+    return new EngineConfig(
+        name, address, tags, swim, serf, catalog, joinPolicy, authenticated, value, preloaded);
   }
 
   public EngineConfig withJoinPolicy(JoinPolicy value) {
-    return new EngineConfig(name, address, tags, swim, serf, catalog, value, lastEpoch, preloaded);
+    return new EngineConfig(
+        name, address, tags, swim, serf, catalog, value, authenticated, lastEpoch, preloaded);
   }
 
   public EngineConfig withPreloaded(List<SwimMember> value) {
-    return new EngineConfig(name, address, tags, swim, serf, catalog, joinPolicy, lastEpoch, value);
+    return new EngineConfig(
+        name, address, tags, swim, serf, catalog, joinPolicy, authenticated, lastEpoch, value);
+  }
+
+  public EngineConfig withAuthenticated(boolean value) {
+    return new EngineConfig(
+        name, address, tags, swim, serf, catalog, joinPolicy, value, lastEpoch, preloaded);
   }
 }

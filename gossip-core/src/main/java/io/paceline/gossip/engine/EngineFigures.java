@@ -2,13 +2,12 @@ package io.paceline.gossip.engine;
 
 import io.paceline.gossip.catalog.CatalogCounter;
 import io.paceline.gossip.serf.SerfDrop;
+import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.SwimCounter;
 import io.paceline.service.OrderedMap;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
 
 /**
  * What an engine has counted since its start, and what waits in it, at one moment. Immutable.
@@ -30,9 +29,9 @@ public record EngineFigures(
   /** Before anything happened. */
   public static final EngineFigures NONE =
       new EngineFigures(
-          counts(SwimCounter.class, counter -> 0),
-          counts(SerfDrop.class, reason -> 0),
-          counts(CatalogCounter.class, counter -> 0),
+          new Counters<>(SwimCounter.class).snapshot(),
+          new Counters<>(SerfDrop.class).snapshot(),
+          new Counters<>(CatalogCounter.class).snapshot(),
           new LinkedHashMap<>(),
           0,
           new Tally(0, 0, 0, 0, 0, new RoundTripHistogram().figures()));
@@ -90,13 +89,5 @@ public record EngineFigures(
     public RoundTrips {
       atMost = List.copyOf(atMost);
     }
-  }
-
-  static <E extends Enum<E>> Map<E, Long> counts(Class<E> kinds, ToLongFunction<E> count) {
-    Map<E, Long> counts = new EnumMap<>(kinds);
-    for (E kind : kinds.getEnumConstants()) {
-      counts.put(kind, count.applyAsLong(kind));
-    }
-    return counts;
   }
 }

@@ -25,8 +25,8 @@ public interface GossipEngine {
   /** Begin; the first input. */
   void start(long nowNanos);
 
-  /** One message of a packet; {@code from} is the datagram's source. */
-  void onMessage(long nowNanos, PeerAddress from, Message message);
+  /** The messages of one packet; {@code from} is the datagram's source. */
+  void onPacket(long nowNanos, PeerAddress from, List<Message> parts);
 
   /** One message of a stream, ours or a peer's. */
   void onStream(long nowNanos, StreamId stream, Message message);

@@ -21,10 +21,17 @@ final class JoinPolicyAdmission implements AdmissionPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(JoinPolicyAdmission.class);
 
   private final JoinPolicy joinPolicy;
+  private final boolean authenticated;
   private boolean warned;
 
-  JoinPolicyAdmission(JoinPolicy joinPolicy) {
+  JoinPolicyAdmission(JoinPolicy joinPolicy, boolean authenticated) {
     this.joinPolicy = joinPolicy;
+    this.authenticated = authenticated;
+  }
+
+  @Override
+  public boolean isAuthenticated() {
+    return authenticated;
   }
 
   @Override
@@ -51,10 +58,10 @@ final class JoinPolicyAdmission implements AdmissionPolicy {
   /** How often a hook throws is up to strangers: the log gets it loudly once. */
   private void onThrown(RuntimeException e) {
     if (warned) {
-      LOG.debug("a join hook threw: refused", e);
+      LOG.debug("join hook failed; member rejected", e);
     } else {
       warned = true;
-      LOG.warn("a join hook threw: refused, as all that it throws at (logged once)", e);
+      LOG.warn("join hook failed; member rejected (further failures are logged at debug)", e);
     }
   }
 

@@ -1,19 +1,17 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.gossip.Member;
-import io.paceline.gossip.catalog.CatalogCounter;
 import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.serf.KeyManager;
-import io.paceline.gossip.serf.SerfDrop;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.Accusation;
 import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.StreamId;
-import io.paceline.gossip.swim.SwimCounter;
 import io.paceline.gossip.swim.SwimProtocol;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.service.Bytes;
@@ -36,6 +34,7 @@ public final class LayeredEngine implements GossipEngine {
   private final EngineConfig config;
   private final RandomGenerator random;
   private final Outbox out;
+  private final PingFilter pingFilter;
   private final SwimProtocol swim;
   private final SerfProtocol serf;
   private final CatalogProtocol catalog;
@@ -56,6 +55,7 @@ public final class LayeredEngine implements GossipEngine {
     this.config = config;
     this.random = random;
     this.out = out;
+    this.pingFilter = new PingFilter(out);
     TransportWarnings warnings = new TransportWarnings(out);
     Layers layers = new Layers(tally, warnings);
     swim =
@@ -67,7 +67,7 @@ public final class LayeredEngine implements GossipEngine {
             sizer,
             out,
             layers,
-            new JoinPolicyAdmission(config.joinPolicy()));
+            new JoinPolicyAdmission(config.joinPolicy(), config.authenticated()));
     serf =
         new SerfProtocol(
             config.name(),
@@ -92,11 +92,17 @@ public final class LayeredEngine implements GossipEngine {
 
   // ---- inputs ----
 
+  /** Any layer may queue a broadcast during any input, so all inputs end in the same way. */
+  private void input(long nowNanos, Runnable transition) {
+    transition.run();
+    swim.afterInput(nowNanos);
+  }
+
   @Override
   public void start(long nowNanos) {
     catalog.start(nowNanos, config.lastEpoch(), random.nextLong());
     serf.start(nowNanos);
-    swim.start(nowNanos, meta(config.tags()));
+    input(nowNanos, () -> swim.start(nowNanos, meta(config.tags())));
     swim.preload(nowNanos, config.preloaded());
   }
 
@@ -108,28 +114,53 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   @Override
-  public void onMessage(long nowNanos, PeerAddress from, Message message) {
-    swim.onMessage(nowNanos, from, message);
+  public void onPacket(long nowNanos, PeerAddress from, List<Message> parts) {
+    input(nowNanos, () -> onMessages(nowNanos, from, pingFilter.accepted(from, parts)));
+  }
+
+  private void onMessages(long nowNanos, PeerAddress from, List<Message> messages) {
+    for (Message message : messages) {
+      if (message instanceof UserMessage user) {
+        onUserMessage(nowNanos, from, user.body());
+      } else {
+        swim.onMessage(nowNanos, from, message);
+      }
+    }
+  }
+
+  private void onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
+    if (!body.isEmpty() && body.at(0) == CatalogProtocol.FIRST_BYTE) {
+      catalog.onMessage(nowNanos, from, body);
+    } else {
+      serf.onUserMessage(nowNanos, body);
+    }
   }
 
   @Override
   public void onStream(long nowNanos, StreamId stream, Message message) {
-    swim.onStream(nowNanos, stream, message);
+    input(
+        nowNanos,
+        () -> {
+          swim.onStream(nowNanos, stream, message);
+          if (message instanceof UserMessage user && !stream.outgoing()) {
+            onUserMessage(nowNanos, null, user.body());
+          }
+        });
   }
 
   @Override
   public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
-    swim.onStreamClosed(nowNanos, stream, reason);
+    input(nowNanos, () -> swim.onStreamClosed(nowNanos, stream, reason));
   }
 
   @Override
   public void onSendFailed(long nowNanos, PeerAddress to) {
-    swim.onSendFailed(nowNanos, to);
+    input(nowNanos, () -> swim.onSendFailed(nowNanos, to));
   }
 
   @Override
   public void onResolved(long nowNanos, String seed, List<PeerAddress> addresses) {
-    seeds.onResolved(nowNanos, seed, addresses);
+    input(nowNanos, () -> seeds.onResolved(nowNanos, seed, addresses));
   }
 
   @Override
@@ -146,6 +177,11 @@ public final class LayeredEngine implements GossipEngine {
 
   @Override
   public void onCommand(long nowNanos, Command command) {
+    input(nowNanos, () -> execute(nowNanos, command));
+    swim.onDeadline(nowNanos); // its broadcasts leave in the same batch
+  }
+
+  private void execute(long nowNanos, Command command) {
     if (command instanceof Command.Join join) {
       seeds.join(nowNanos, join.seeds());
     } else if (command instanceof Command.Rejoin rejoin) {
@@ -163,7 +199,6 @@ public final class LayeredEngine implements GossipEngine {
     } else {
       onSerfCommand(nowNanos, command);
     }
-    swim.onDeadline(nowNanos);
   }
 
   @Override
@@ -223,9 +258,9 @@ public final class LayeredEngine implements GossipEngine {
     queued.put("membership", swim.queued());
     queued.putAll(serf.queued());
     return new EngineFigures(
-        EngineFigures.counts(SwimCounter.class, swim::count),
-        EngineFigures.counts(SerfDrop.class, serf::dropped),
-        EngineFigures.counts(CatalogCounter.class, catalog::count),
+        swim.counters().snapshot(),
+        serf.drops().snapshot(),
+        catalog.counters().snapshot(),
         queued,
         swim.healthScore(),
         tally.figures());

@@ -11,7 +11,6 @@ import io.paceline.gossip.swim.SwimMember;
 import io.paceline.service.Bytes;
 import io.paceline.service.Suspicion;
 import io.paceline.service.Transport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What lies above SWIM: passes on what SWIM reports to the Serf layer, which knows members by their
@@ -41,15 +40,6 @@ final class Layers implements SwimDelegate {
     serf = serfLayer;
     catalog = catalogLayer;
     seeds = seedJoiner;
-  }
-
-  @Override
-  public void onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
-    if (!body.isEmpty() && body.at(0) == CatalogProtocol.FIRST_BYTE) {
-      catalog.onMessage(nowNanos, from, body);
-    } else {
-      serf.onUserMessage(nowNanos, from, body);
-    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.SwimOutbox;
 
 /** What the whole engine wants done; the contract is that of {@link SwimOutbox}. */
@@ -12,4 +13,12 @@ public interface Outbox extends SwimOutbox {
    * {@link GossipEngine#onResolved}.
    */
   void resolve(String seed);
+
+  /**
+   * Count a fault of a peer, and log it at a limited rate.
+   *
+   * @param kind a constant of the code
+   * @param detail may contain text of the peer
+   */
+  void fault(String kind, PeerAddress peer, String detail);
 }

@@ -30,4 +30,14 @@ public record Ping(
   public MessageType type() {
     return MessageType.PING;
   }
+
+  /**
+   * Whether the sender advertises another IP address than the datagram came from. Addresses of
+   * different families are not compared: a host with both sends from the family of the receiver.
+   */
+  public boolean advertisesOtherIp(PeerAddress from) {
+    return source != null
+        && !source.ip().equals(from.ip())
+        && source.ip().getAddress().length == from.ip().getAddress().length;
+  }
 }

@@ -9,7 +9,11 @@ import java.util.List;
 
 /** Hands what the engine wants to those who do it. Confined to the engine's event loop. */
 record LoopOutbox(
-    EngineLoop engineLoop, PacketSender packets, Streams streams, SeedResolver resolver)
+    EngineLoop engineLoop,
+    PacketSender packets,
+    Streams streams,
+    SeedResolver resolver,
+    Faults faults)
     implements Outbox {
   @Override
   public void packet(PeerAddress to, List<Message> parts, boolean checksum) {
@@ -45,5 +49,10 @@ record LoopOutbox(
                 (engine, nowNanos) ->
                     engine.onResolved(
                         nowNanos, seed, found.addresses(engine.localMember().address()))));
+  }
+
+  @Override
+  public void fault(String kind, PeerAddress peer, String detail) {
+    faults.count(kind, peer, detail);
   }
 }

@@ -130,7 +130,7 @@ public final class NettyDriver implements AutoCloseable {
     sender = started;
     GossipEngine engine =
         factory.engine(
-            new LoopOutbox(engineLoop, started, streams, resolver),
+            new LoopOutbox(engineLoop, started, streams, resolver, faults),
             new WireSizer(packetCodec.overheadBytes()));
     packets.pipeline().addLast(sources, packetHandler());
     loops.engine().submit(() -> engineLoop.start(engine, started::flush)).syncUninterruptibly();

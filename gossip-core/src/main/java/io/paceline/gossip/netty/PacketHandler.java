@@ -5,9 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DatagramPacket;
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.MessageType;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireLimits;
@@ -19,11 +17,6 @@ import java.util.List;
  * All datagrams that one pass of the loop reads are one batch.
  */
 final class PacketHandler extends ChannelInboundHandlerAdapter {
-  /**
-   * Pings, direct and indirect, of one datagram that are answered. Honest peers send one; a
-   * datagram full of them would turn into hundreds.
-   */
-  static final int PINGS_MAX = 16;
 
   private final EngineLoop engineLoop;
   private final PacketCodec codec;
@@ -61,40 +54,10 @@ final class PacketHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void onMessages(PeerAddress from, List<Message> messages) {
-    int pings = 0;
     for (Message message : messages) {
       received.message(message.type());
-      pings += isPing(message) ? 1 : 0;
-      if (message instanceof Ping ping) {
-        checkSource(from, ping);
-      }
-      if (isPing(message) && pings > PINGS_MAX) {
-        faults.count("ping dropped: too many in one packet", from, "");
-      } else {
-        engineLoop.input((engine, nowNanos) -> engine.onMessage(nowNanos, from, message));
-      }
     }
-  }
-
-  /** Its sender, or the network between us, is not set up as the sender believes. */
-  private void checkSource(PeerAddress from, Ping ping) {
-    PeerAddress source = ping.source();
-    if (source != null && sameFamily(source, from) && !source.ip().equals(from.ip())) {
-      faults.count(
-          "member advertises an address that it does not send from",
-          from,
-          ping.sourceNode() + " advertises " + source);
-    }
-  }
-
-  /** Whoever listens on both families sends from an address of the family that he sends to. */
-  private static boolean sameFamily(PeerAddress a, PeerAddress b) {
-    return a.ip().getAddress().length == b.ip().getAddress().length;
-  }
-
-  private static boolean isPing(Message message) {
-    MessageType type = message.type();
-    return type == MessageType.PING || type == MessageType.INDIRECT_PING;
+    engineLoop.input((engine, nowNanos) -> engine.onPacket(nowNanos, from, messages));
   }
 
   private void count(WireFormatException problem, PeerAddress from) {

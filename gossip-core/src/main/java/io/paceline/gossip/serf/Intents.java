@@ -5,6 +5,7 @@ import io.paceline.gossip.message.JoinIntent;
 import io.paceline.gossip.message.LeaveIntent;
 import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.swim.BroadcastQueue.Broadcast;
+import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.MemberNames;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.service.Bytes;
@@ -25,7 +26,7 @@ final class Intents {
   private final MemberStates states;
   private final RecentIntents recent;
   private final SerfBroadcasts broadcasts;
-  private final DropCounters drops;
+  private final Counters<SerfDrop> drops;
   private final LamportClock clock = new LamportClock();
 
   private boolean leaving;
@@ -37,7 +38,7 @@ final class Intents {
       MemberStates states,
       RecentIntents recent,
       SerfBroadcasts broadcasts,
-      DropCounters drops) {
+      Counters<SerfDrop> drops) {
     this.localName = localName;
     this.directory = directory;
     this.states = states;
@@ -164,7 +165,7 @@ final class Intents {
   private boolean witness(long lTime) {
     boolean plausible = clock.witness(lTime);
     if (!plausible) {
-      drops.count(SerfDrop.IMPLAUSIBLE_TIME);
+      drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
     }
     return plausible;
   }
@@ -173,7 +174,7 @@ final class Intents {
     if (broadcasts.fits(body)) {
       broadcasts.intent(node, body);
     } else {
-      drops.count(SerfDrop.OVERSIZED);
+      drops.increment(SerfDrop.OVERSIZED);
     }
   }
 

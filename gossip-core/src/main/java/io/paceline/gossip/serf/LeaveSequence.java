@@ -1,6 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.gossip.swim.BroadcastQueue.Broadcast;
+import io.paceline.gossip.swim.SwimView;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
@@ -19,24 +20,24 @@ final class LeaveSequence {
   private final SerfConfig.Leaving config;
   private final SwimView swim;
   private final Intents intents;
-  private final BooleanSupplier anybodyElse;
+  private final BooleanSupplier hasPeers;
   private final Runnable finished;
 
   private boolean begun;
 
   /**
-   * @param anybodyElse whether there is a member that could hear it
+   * @param hasPeers whether there is a member that could hear it
    */
   LeaveSequence(
       SerfConfig.Leaving config,
       SwimView swim,
       Intents intents,
-      BooleanSupplier anybodyElse,
+      BooleanSupplier hasPeers,
       Runnable finished) {
     this.config = config;
     this.swim = swim;
     this.intents = intents;
-    this.anybodyElse = anybodyElse;
+    this.hasPeers = hasPeers;
     this.finished = finished;
   }
 
@@ -49,7 +50,7 @@ final class LeaveSequence {
     Broadcast intent = intents.announceLeave(nowNanos);
     await(
         nowNanos,
-        () -> intent.isFinished() || !anybodyElse.getAsBoolean(),
+        () -> intent.isFinished() || !hasPeers.getAsBoolean(),
         nowNanos + config.broadcastTimeout().toNanos(),
         this::sayGone);
   }
@@ -69,7 +70,7 @@ final class LeaveSequence {
   }
 
   private void linger(long nowNanos) {
-    long delayNanos = anybodyElse.getAsBoolean() ? config.propagateDelay().toNanos() : 0;
+    long delayNanos = hasPeers.getAsBoolean() ? config.propagateDelay().toNanos() : 0;
     swim.timers().at(nowNanos + delayNanos, now -> finished.run());
   }
 

@@ -2,6 +2,8 @@ package io.paceline.gossip.serf;
 
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.swim.SwimMember;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -137,5 +139,34 @@ final class MemberDirectory {
       view = byName.stream().map(MemberEntry::view).toList();
     }
     return view;
+  }
+
+  /** The last member that failed or left at an address; null if none did. */
+  @Nullable FormerMember formerMemberAt(PeerAddress address) {
+    if (!isAnyGone()) {
+      return null;
+    }
+    return matching(entry -> entry.isGone() && entry.swim().address().equals(address)).stream()
+        .map(entry -> new FormerMember(entry.name(), entry.goneSinceNanos()))
+        .max((a, b) -> Long.signum(a.goneSinceNanos() - b.goneSinceNanos()))
+        .orElse(null);
+  }
+
+  boolean isAnyUpBesides(String name) {
+    return byName.stream().anyMatch(entry -> !entry.isGone() && !entry.name().equals(name));
+  }
+
+  /** The engine beneath raises our incarnation without telling: a refutation is no event. */
+  @SuppressWarnings("ReferenceEquality") // what is known of a member is replaced by every change
+  MemberEntry refreshLocal(SwimMember local) {
+    MemberEntry entry = get(local.name());
+    if (entry == null) {
+      throw new IllegalStateException("not started");
+    }
+    if (entry.swim() != local) {
+      entry.describe(local, entry.tags());
+      changed();
+    }
+    return entry;
   }
 }

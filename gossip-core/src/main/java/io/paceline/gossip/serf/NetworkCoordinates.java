@@ -1,6 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.gossip.message.Coordinate;
+import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
@@ -17,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class NetworkCoordinates {
   private final String localName;
   private final Vivaldi vivaldi;
-  private final DropCounters drops;
+  private final Counters<SerfDrop> drops;
   private @Nullable Bytes payload;
 
-  NetworkCoordinates(String localName, RandomGenerator random, DropCounters drops) {
+  NetworkCoordinates(String localName, RandomGenerator random, Counters<SerfDrop> drops) {
     this.localName = localName;
     this.vivaldi = new Vivaldi(random);
     this.drops = drops;
@@ -44,7 +45,7 @@ final class NetworkCoordinates {
         payload = null;
       }
     } catch (WireFormatException e) {
-      drops.count(SerfDrop.MALFORMED);
+      drops.increment(SerfDrop.MALFORMED);
     }
   }
 

@@ -4,6 +4,8 @@ import io.paceline.gossip.KeyOperation;
 import io.paceline.gossip.QueryRequest;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.QueryResponse;
+import io.paceline.gossip.swim.Counters;
+import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.service.Bytes;
 import java.time.Duration;
@@ -27,7 +29,7 @@ final class Queries {
   private final MemberDirectory directory;
   private final SerfBroadcasts broadcasts;
   private final RandomGenerator random;
-  private final DropCounters drops;
+  private final Counters<SerfDrop> drops;
   private final LamportClock clock = new LamportClock();
   private final QueryBuffer buffer = new QueryBuffer();
 
@@ -43,7 +45,7 @@ final class Queries {
       MemberDirectory directory,
       SerfBroadcasts broadcasts,
       RandomGenerator random,
-      DropCounters drops,
+      Counters<SerfDrop> drops,
       @Nullable KeyManager keys,
       Consumer<ReceivedQuery> out) {
     this.swim = swim;
@@ -125,7 +127,7 @@ final class Queries {
   /** A query from gossip; if it is new it is passed on, unless it asks not to be. */
   void onQuery(long nowNanos, QueryMessage query, Bytes body) {
     if (!clock.witness(query.lTime())) {
-      drops.count(SerfDrop.IMPLAUSIBLE_TIME);
+      drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
       return;
     }
     if (!buffer.offer(query.lTime(), query.id(), clock.time())) {

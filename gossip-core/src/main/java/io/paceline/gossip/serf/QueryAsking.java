@@ -3,6 +3,7 @@ package io.paceline.gossip.serf;
 import io.paceline.gossip.QueryProgress;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.QueryResponse;
+import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
 import io.paceline.service.Bytes;
@@ -58,10 +59,10 @@ final class QueryAsking {
 
   private final MemberDirectory directory;
   private final DeadlineQueue timers;
-  private final DropCounters drops;
+  private final Counters<SerfDrop> drops;
   private final Map<Long, Running> running = new LinkedHashMap<>();
 
-  QueryAsking(MemberDirectory directory, DeadlineQueue timers, DropCounters drops) {
+  QueryAsking(MemberDirectory directory, DeadlineQueue timers, Counters<SerfDrop> drops) {
     this.directory = directory;
     this.timers = timers;
     this.drops = drops;
@@ -92,9 +93,9 @@ final class QueryAsking {
   void onResponse(long nowNanos, QueryResponse response) {
     Running found = running.get(response.lTime());
     if (found == null || found.query.id() != response.id()) {
-      drops.count(SerfDrop.UNASKED);
+      drops.increment(SerfDrop.UNASKED);
     } else if (directory.get(response.from()) == null) {
-      drops.count(SerfDrop.STRANGER);
+      drops.increment(SerfDrop.STRANGER);
     } else {
       found.onResponse(nowNanos, response);
     }

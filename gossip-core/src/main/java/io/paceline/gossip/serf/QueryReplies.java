@@ -6,7 +6,9 @@ import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.QueryResponse;
 import io.paceline.gossip.message.Relay;
 import io.paceline.gossip.message.Versions;
+import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.SwimMember;
+import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.service.Bytes;
 import java.util.random.RandomGenerator;
@@ -20,7 +22,7 @@ final class QueryReplies {
   private final SwimView swim;
   private final MemberDirectory directory;
   private final QueryAsking asking;
-  private final DropCounters drops;
+  private final Counters<SerfDrop> drops;
   private final RandomGenerator random;
   private final int bytesMax;
 
@@ -28,7 +30,7 @@ final class QueryReplies {
       SwimView swim,
       MemberDirectory directory,
       QueryAsking asking,
-      DropCounters drops,
+      Counters<SerfDrop> drops,
       RandomGenerator random,
       int bytesMax) {
     this.swim = swim;
@@ -56,7 +58,7 @@ final class QueryReplies {
       swim.sendUser(query.source(), body);
       relay(query, body);
     } else {
-      drops.count(SerfDrop.STRANGER);
+      drops.increment(SerfDrop.STRANGER);
     }
   }
 
@@ -102,7 +104,7 @@ final class QueryReplies {
         && isMember(relay.destinationName(), relay.destination())) {
       swim.sendUser(relay.destination(), relay.message());
     } else {
-      drops.count(SerfDrop.STRANGER);
+      drops.increment(SerfDrop.STRANGER);
     }
   }
 

@@ -4,6 +4,7 @@ import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.SwimMember;
+import io.paceline.gossip.swim.SwimView;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

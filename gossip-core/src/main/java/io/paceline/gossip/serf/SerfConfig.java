@@ -131,11 +131,6 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
         serf.queries());
   }
 
-  /** The same with other times for a leave. */
-  public SerfConfig withLeaving(Leaving value) {
-    return new SerfConfig(value, memory, events, queries);
-  }
-
   /** The same with another memory of members that are gone. */
   public SerfConfig withMemory(Memory value) {
     return new SerfConfig(leaving, value, events, queries);
@@ -144,11 +139,6 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
   /** The same with other bounds on user events. */
   public SerfConfig withEvents(Events value) {
     return new SerfConfig(leaving, memory, value, queries);
-  }
-
-  /** The same with other bounds on queries. */
-  public SerfConfig withQueries(Queries value) {
-    return new SerfConfig(leaving, memory, events, value);
   }
 
   private static void requirePositive(String what, Duration value) {

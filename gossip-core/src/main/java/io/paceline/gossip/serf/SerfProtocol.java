@@ -15,13 +15,14 @@ import io.paceline.gossip.message.Relay;
 import io.paceline.gossip.message.SerfMessage;
 import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.PacketBuilder;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.gossip.swim.SwimProtocol;
+import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
@@ -58,7 +59,7 @@ public final class SerfProtocol implements SwimDelegate {
 
   private final MemberDirectory directory = new MemberDirectory();
   private final KnownTags tags = new KnownTags();
-  private final DropCounters drops = new DropCounters();
+  private final Counters<SerfDrop> drops = new Counters<>(SerfDrop.class);
   private final RecentIntents recent;
   private final SerfBroadcasts broadcasts;
   private final MemberStates states;
@@ -81,18 +82,6 @@ public final class SerfProtocol implements SwimDelegate {
    * @param keys null if nothing is encrypted
    */
   public SerfProtocol(
-      String localName,
-      SwimProtocol swim,
-      SwimConfig swimConfig,
-      SerfConfig config,
-      MessageSizer sizer,
-      RandomGenerator random,
-      @Nullable KeyManager keys,
-      SerfEvents events) {
-    this(localName, SwimView.of(swim), swimConfig, config, sizer, random, keys, events);
-  }
-
-  SerfProtocol(
       String localName,
       SwimView swim,
       SwimConfig swimConfig,
@@ -123,7 +112,11 @@ public final class SerfProtocol implements SwimDelegate {
     reaper = new Reaper(memory, localName, directory, states, recent, swim.timers());
     leaving =
         new LeaveSequence(
-            config.leaving(), swim, intents, this::isAnybodyElseUp, events::leaveFinished);
+            config.leaving(),
+            swim,
+            intents,
+            () -> directory.isAnyUpBesides(localName),
+            events::leaveFinished);
   }
 
   // ---- what the owner wants ----
@@ -212,13 +205,13 @@ public final class SerfProtocol implements SwimDelegate {
 
   /** All members in any status, ordered by name: the same object as long as nothing changed. */
   public List<Member> members() {
-    refreshLocal();
+    directory.refreshLocal(swim.local());
     return directory.members();
   }
 
   /** The local member. */
   public Member localMember() {
-    return refreshLocal().view();
+    return directory.refreshLocal(swim.local()).view();
   }
 
   /** How many members are alive, this one included. */
@@ -234,15 +227,7 @@ public final class SerfProtocol implements SwimDelegate {
 
   /** The last member that failed or left at an address; null if none did. */
   public @Nullable FormerMember formerMemberAt(PeerAddress address) {
-    if (!directory.isAnyGone()) {
-      return null;
-    }
-    return directory
-        .matching(entry -> entry.isGone() && entry.swim().address().equals(address))
-        .stream()
-        .map(entry -> new FormerMember(entry.name(), entry.goneSinceNanos()))
-        .max((a, b) -> Long.signum(a.goneSinceNanos() - b.goneSinceNanos()))
-        .orElse(null);
+    return directory.formerMemberAt(address);
   }
 
   /** The tags that a member's meta stands for; none if it cannot be read. */
@@ -265,36 +250,15 @@ public final class SerfProtocol implements SwimDelegate {
     return broadcasts.sizes();
   }
 
-  /** How many messages of peers were dropped for a reason. */
-  public long dropped(SerfDrop reason) {
-    return drops.get(reason);
-  }
-
-  /** The engine beneath raises our incarnation without telling: a refutation is no event. */
-  @SuppressWarnings("ReferenceEquality") // what is known of a member is replaced by every change
-  private MemberEntry refreshLocal() {
-    SwimMember local = swim.local();
-    MemberEntry entry = directory.get(local.name());
-    if (entry == null) {
-      throw new IllegalStateException("not started");
-    }
-    if (entry.swim() != local) {
-      entry.describe(local, entry.tags());
-      directory.changed();
-    }
-    return entry;
-  }
-
-  private boolean isAnybodyElseUp() {
-    String local = swim.local().name();
-    return directory.entries().stream()
-        .anyMatch(entry -> !entry.isGone() && !entry.name().equals(local));
+  /** The messages of peers that were dropped, by reason. */
+  public Counters<SerfDrop> drops() {
+    return drops;
   }
 
   // ---- messages ----
 
-  @Override
-  public void onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
+  /** The body of a user message, from a packet or a stream. */
+  public void onUserMessage(long nowNanos, Bytes body) {
     SerfMessage message = decode(body);
     if (message == null) {
       return;
@@ -306,7 +270,7 @@ public final class SerfProtocol implements SwimDelegate {
       case QUERY -> queries.onQuery(nowNanos, (QueryMessage) message, body);
       case QUERY_RESPONSE -> queries.onResponse(nowNanos, (QueryResponse) message);
       case RELAY -> queries.replies().onRelay((Relay) message);
-      case STATE -> drops.count(SerfDrop.MALFORMED); // belongs into a push/pull
+      case STATE -> drops.increment(SerfDrop.MALFORMED); // belongs into a push/pull
     }
   }
 
@@ -314,7 +278,7 @@ public final class SerfProtocol implements SwimDelegate {
     try {
       return SerfCodec.decode(body);
     } catch (WireFormatException e) {
-      drops.count(SerfDrop.MALFORMED);
+      drops.increment(SerfDrop.MALFORMED);
       return null;
     }
   }
@@ -358,7 +322,7 @@ public final class SerfProtocol implements SwimDelegate {
       boolean ignoreOld = join && !joining.isEmpty() && !config.events().replay();
       userEvents.merge(nowNanos, decoded, ignoreOld);
     } else {
-      drops.count(SerfDrop.MALFORMED);
+      drops.increment(SerfDrop.MALFORMED);
     }
   }
 

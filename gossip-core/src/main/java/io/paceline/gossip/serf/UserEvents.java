@@ -4,6 +4,7 @@ import io.paceline.gossip.UserEvent;
 import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.SerfState.EventsAt;
 import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.service.Bytes;
 import java.util.List;
@@ -16,7 +17,7 @@ final class UserEvents {
   private final SerfConfig.Events config;
   private final SerfBroadcasts broadcasts;
   private final EventCoalescer coalescer;
-  private final DropCounters drops;
+  private final Counters<SerfDrop> drops;
   private final EventBuffer buffer = new EventBuffer();
   private final LamportClock clock = new LamportClock();
 
@@ -24,7 +25,7 @@ final class UserEvents {
       SerfConfig.Events config,
       SerfBroadcasts broadcasts,
       EventCoalescer coalescer,
-      DropCounters drops) {
+      Counters<SerfDrop> drops) {
     this.config = config;
     this.broadcasts = broadcasts;
     this.coalescer = coalescer;
@@ -73,11 +74,11 @@ final class UserEvents {
 
   private boolean heed(long nowNanos, UserEventMessage event) {
     if (event.name().length() + event.payload().size() > SerfConfig.Events.BYTES_LIMIT) {
-      drops.count(SerfDrop.OVERSIZED);
+      drops.increment(SerfDrop.OVERSIZED);
       return false;
     }
     if (!clock.witness(event.lTime())) {
-      drops.count(SerfDrop.IMPLAUSIBLE_TIME);
+      drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
       return false;
     }
     switch (buffer.offer(event, clock.time())) {
@@ -88,8 +89,8 @@ final class UserEvents {
         return true;
       }
       case DUPLICATE -> {}
-      case OLD -> drops.count(SerfDrop.OLD);
-      case EXCESS -> drops.count(SerfDrop.EXCESS);
+      case OLD -> drops.increment(SerfDrop.OLD);
+      case EXCESS -> drops.increment(SerfDrop.EXCESS);
     }
     return false;
   }

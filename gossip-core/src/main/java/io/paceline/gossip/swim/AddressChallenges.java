@@ -2,10 +2,9 @@ package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import io.paceline.gossip.swim.PendingPings.PendingPing;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class AddressChallenges {
   private static final int CHALLENGES_MAX = 256;
 
-  private final SwimCore core;
-  private final SeqNos seqNos;
-  private final Streams streams;
-  private final Map<String, Challenge> byName = new HashMap<>(); // looked up, never iterated
-  private final Map<Long, String> bySeqNo = new HashMap<>(); // looked up, never iterated
-  private final Map<StreamId, Long> byStream = new HashMap<>(); // looked up, never iterated
+  private final PendingPings pings;
+  private final Set<String> challenged = new HashSet<>(); // looked up, never iterated
 
   /** Is told once what came of a ping. */
   @FunctionalInterface
@@ -39,13 +34,8 @@ final class AddressChallenges {
     void accept(long nowNanos, @Nullable Ack ack);
   }
 
-  private record Challenge(
-      long seqNo, @Nullable StreamId stream, DeadlineQueue.Timer timer, Outcome outcome) {}
-
-  AddressChallenges(SwimCore core, SeqNos seqNos, Streams streams) {
-    this.core = core;
-    this.seqNos = seqNos;
-    this.streams = streams;
+  AddressChallenges(PendingPings pings) {
+    this.pings = pings;
   }
 
   /**
@@ -62,46 +52,22 @@ final class AddressChallenges {
       boolean tcp,
       long patienceNanos,
       Outcome outcome) {
-    if (byName.containsKey(name) || byName.size() >= CHALLENGES_MAX) {
+    if (challenged.size() >= CHALLENGES_MAX || !challenged.add(name)) {
       return false;
     }
-    long seqNo = seqNos.next();
-    Ping ping = new Ping(seqNo, name, core.localName(), core.localAddress(), address);
-    core.out().packet(address, List.of(ping), false);
-    StreamId stream = tcp ? streams.open(address, ping) : null;
-    if (stream != null) {
-      byStream.put(stream, seqNo);
+    PendingPing ping = pings.addForAddress(name, address);
+    ping.sendUdp();
+    if (tcp) {
+      ping.sendTcp();
     }
-    DeadlineQueue.Timer timer =
-        core.timers().at(nowNanos + patienceNanos, now -> end(now, seqNo, null));
-    byName.put(name, new Challenge(seqNo, stream, timer, outcome));
-    bySeqNo.put(seqNo, name);
+    ping.whenAcked((now, from, ack) -> end(now, ping, ack, outcome));
+    ping.timeoutAt(nowNanos + patienceNanos, now -> end(now, ping, null, outcome));
     return true;
   }
 
-  /** Whether the ack answers a challenge. */
-  boolean onAck(long nowNanos, Ack ack) {
-    return end(nowNanos, ack.seqNo(), ack);
-  }
-
-  /** The same for an answer over TCP. */
-  boolean onTcpAck(long nowNanos, StreamId stream, Ack ack) {
-    Long seqNo = byStream.get(stream);
-    return seqNo != null && seqNo == ack.seqNo() && end(nowNanos, seqNo, ack);
-  }
-
-  private boolean end(long nowNanos, long seqNo, @Nullable Ack ack) {
-    String name = bySeqNo.remove(seqNo);
-    Challenge challenge = name == null ? null : byName.remove(name);
-    if (challenge == null) {
-      return false;
-    }
-    challenge.timer.cancel();
-    if (challenge.stream != null) {
-      byStream.remove(challenge.stream);
-      streams.close(challenge.stream);
-    }
-    challenge.outcome.accept(nowNanos, ack);
-    return true;
+  private void end(long nowNanos, PendingPing ping, @Nullable Ack ack, Outcome outcome) {
+    ping.end();
+    challenged.remove(ping.message().node());
+    outcome.accept(nowNanos, ack);
   }
 }

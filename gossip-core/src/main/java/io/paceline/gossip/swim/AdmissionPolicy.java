@@ -5,23 +5,15 @@ import io.paceline.gossip.message.PushPullNode;
 import java.util.List;
 
 /**
- * Decides who may be a member. Asked on the engine's thread before a transition starts: an answer
- * must be quick and must depend on nothing but the question.
+ * Decides which processes may be members (memberlist: AliveDelegate, MergeDelegate). Called on the
+ * engine's thread before a transition changes anything: it must be quick and pure.
  */
 public interface AdmissionPolicy {
-  /** Lets everybody in. */
-  AdmissionPolicy OPEN =
-      new AdmissionPolicy() {
-        @Override
-        public boolean admits(Alive claim) {
-          return true;
-        }
-
-        @Override
-        public boolean admitsMerge(List<PushPullNode> members) {
-          return true;
-        }
-      };
+  /**
+   * Whether only messages that were encrypted with a key of the cluster get in. If not, a new name
+   * has to ack a ping first; see {@link UnverifiedMembers}.
+   */
+  boolean isAuthenticated();
 
   /** Whether a claim about another member may change what we know of it. */
   boolean admits(Alive claim);

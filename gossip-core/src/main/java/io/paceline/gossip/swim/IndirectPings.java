@@ -5,12 +5,10 @@ import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Nack;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
+import io.paceline.gossip.swim.PendingPings.PendingPing;
 import io.paceline.service.Bytes;
 import io.paceline.service.internal.TokenBucket;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Pings that we carry out for others (SWIM's ping-req): an ack in time is forwarded, and its
@@ -18,8 +16,8 @@ import java.util.Map;
  * network.
  *
  * <p>Members ask this of each other about members, and are bounded by how many such pings may run.
- * Where one of the two is a stranger it may be somebody who wants a third party to be written to;
- * it may also be a member that we are about to hear of. So it is done for few, and without news.
+ * If one of the two is unknown, the request may be a reflection attack, or its join broadcast may
+ * be on its way. Such requests are rate-limited, and their acks carry no broadcasts.
  *
  * <p>The nack leaves at {@value #NACK_PERCENT} % of the probe timeout, as Lifeguard has it: the
  * requester's round ends a whole timeout after it asked, so that memberlist's nacks, which take the
@@ -31,18 +29,18 @@ final class IndirectPings {
 
   private final SwimCore core;
   private final Dissemination gossip;
-  private final SeqNos seqNos;
+  private final PendingPings pings;
   private final TokenBucket strangers =
       new TokenBucket(SwimLimits.STRANGERS_INDIRECT_PINGS_PER_SECOND);
-  private final Map<Long, Task> running = new HashMap<>(); // looked up, never iterated
+  private int running;
 
   private record Task(
-      long seqNo, PeerAddress requester, boolean amongMembers, DeadlineQueue.Timer timer) {}
+      IndirectPing request, PeerAddress requester, boolean amongMembers, PendingPing ping) {}
 
-  IndirectPings(SwimCore core, Dissemination gossip, SeqNos seqNos) {
+  IndirectPings(SwimCore core, Dissemination gossip, PendingPings pings) {
     this.core = core;
     this.gossip = gossip;
-    this.seqNos = seqNos;
+    this.pings = pings;
   }
 
   /**
@@ -59,49 +57,41 @@ final class IndirectPings {
       core.counters().increment(SwimCounter.INDIRECT_PINGS_REFUSED);
       return;
     }
-    long seqNo = seqNos.next();
     long timeoutNanos = core.config().probe().timeout().toNanos();
     long nackNanos = timeoutNanos * NACK_PERCENT / 100;
-    DeadlineQueue.Timer timer =
-        core.timers()
-            .at(
-                nowNanos + nackNanos,
-                now -> onLate(now, seqNo, request.nack(), timeoutNanos - nackNanos));
-    running.put(seqNo, new Task(request.seqNo(), requester, amongMembers, timer));
-    Ping ping = new Ping(seqNo, request.node(), core.localName(), core.localAddress());
-    core.out().packet(target, List.of(ping), false); // bare: the target may be another process
+    Task task = new Task(request, requester, amongMembers, pings.add(request.node(), target));
+    running++;
+    task.ping.whenAcked((now, sender, ack) -> onAck(now, task));
+    task.ping.timeoutAt(nowNanos + nackNanos, now -> onLate(now, task, timeoutNanos - nackNanos));
+    task.ping.sendUdp();
   }
 
   private boolean hasRoom(long nowNanos, boolean amongMembers) {
-    return running.size() < SwimLimits.INDIRECT_PINGS_MAX
-        && (amongMembers || strangers.tryTake(nowNanos));
+    return running < SwimLimits.INDIRECT_PINGS_MAX && (amongMembers || strangers.tryTake(nowNanos));
   }
 
-  private void send(long nowNanos, PeerAddress to, Message message, boolean withNews) {
-    if (withNews) {
-      gossip.sendWithBroadcasts(nowNanos, to, message);
+  private void respond(long nowNanos, Task task, Message message) {
+    if (task.amongMembers) {
+      gossip.sendWithBroadcasts(nowNanos, task.requester, message);
     } else {
-      core.out().packet(to, List.of(message), false);
+      core.out().packet(task.requester, List.of(message), false);
     }
   }
 
-  private void onLate(long nowNanos, long seqNo, boolean nack, long restNanos) {
-    Task task = running.get(seqNo);
-    if (task == null) {
-      return;
-    }
-    DeadlineQueue.Timer end = core.timers().at(nowNanos + restNanos, now -> running.remove(seqNo));
-    running.put(seqNo, new Task(task.seqNo, task.requester, task.amongMembers, end));
-    if (nack) {
-      send(nowNanos, task.requester, new Nack(task.seqNo), task.amongMembers);
+  private void onLate(long nowNanos, Task task, long restNanos) {
+    task.ping.timeoutAt(nowNanos + restNanos, now -> end(task));
+    if (task.request.nack()) {
+      respond(nowNanos, task, new Nack(task.request.seqNo()));
     }
   }
 
-  void onAck(long nowNanos, Ack ack) {
-    Task task = running.remove(ack.seqNo());
-    if (task != null) {
-      task.timer.cancel();
-      send(nowNanos, task.requester, new Ack(task.seqNo, Bytes.EMPTY), task.amongMembers);
-    }
+  private void onAck(long nowNanos, Task task) {
+    end(task);
+    respond(nowNanos, task, new Ack(task.request.seqNo(), Bytes.EMPTY));
+  }
+
+  private void end(Task task) {
+    task.ping.end();
+    running--;
   }
 }

@@ -33,14 +33,14 @@ final class Membership {
       LocalNameConflict localName,
       Dissemination gossip,
       AddressChallenges challenges,
-      Streams streams,
+      PendingPings pings,
       EarlyProbes early,
       LongConsumer joined) {
     this.core = core;
     this.joined = joined;
     this.local = local;
     this.gossip = gossip;
-    this.unverified = new UnverifiedMembers(core, streams);
+    this.unverified = new UnverifiedMembers(core, pings);
     this.conflicts =
         new NameConflicts(core, localName, challenges, unverified, this::accept, this::onConfirmed);
     this.early = early;
@@ -48,16 +48,11 @@ final class Membership {
     this.suspicions = new Suspicions(core, this::onSuspicionExpired);
   }
 
-  /** The names that are not members yet. */
-  UnverifiedMembers unverified() {
-    return unverified;
-  }
-
   // ---- alive ----
 
   /** Somebody says that a member is alive. */
   void onAlive(long nowNanos, Alive claim) {
-    onAlive(nowNanos, claim, core.config().admission().authenticated());
+    onAlive(nowNanos, claim, core.admission().isAuthenticated());
   }
 
   /**
@@ -106,7 +101,7 @@ final class Membership {
     } else if (!known.address().equals(alive.address())) {
       conflicts.onAliveElsewhere(nowNanos, known, alive);
     } else if (known.state() == SwimState.DEAD) {
-      unverified.ask(nowNanos, alive, this::onConfirmed);
+      unverified.verify(nowNanos, alive, this::onConfirmed);
     } else {
       accept(nowNanos, known, alive);
     }
@@ -139,7 +134,7 @@ final class Membership {
     } else if (trusted) {
       accept(nowNanos, null, alive);
     } else {
-      unverified.ask(nowNanos, alive, this::onConfirmed);
+      unverified.verify(nowNanos, alive, this::onConfirmed);
     }
   }
 

@@ -77,10 +77,10 @@ final class NameConflicts {
             known.address(),
             alive.address());
       }
-    } else if (core.config().admission().authenticated()) {
+    } else if (core.admission().isAuthenticated()) {
       onMoved(nowNanos, pinged, alive);
     } else { // verified like a new name
-      unverified.ask(nowNanos, alive, (now, claim) -> onMoved(now, pinged, claim));
+      unverified.verify(nowNanos, alive, (now, claim) -> onMoved(now, pinged, claim));
     }
   }
 

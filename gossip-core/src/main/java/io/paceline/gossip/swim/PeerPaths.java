@@ -1,16 +1,11 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.Versions;
+import io.paceline.gossip.swim.PendingPings.PendingPing;
 import io.paceline.service.Transport;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether UDP or TCP is blocked between the local member and a peer. A firewall that
@@ -36,18 +31,15 @@ final class PeerPaths {
 
   private static final class Check {
     private final PeerAddress peer;
-    private final Ping ping;
+    private final PendingPing ping;
     private final long tcpDeadlineNanos;
-    private StreamId stream;
     private int pings;
     private boolean udpAcked;
     private boolean tcpAcked;
-    private DeadlineQueue.@Nullable Timer timer;
 
-    Check(PeerAddress peer, Ping ping, StreamId stream, long tcpDeadlineNanos) {
+    Check(PeerAddress peer, PendingPing ping, long tcpDeadlineNanos) {
       this.peer = peer;
       this.ping = ping;
-      this.stream = stream;
       this.tcpDeadlineNanos = tcpDeadlineNanos;
     }
 
@@ -57,24 +49,22 @@ final class PeerPaths {
   }
 
   private final SwimCore core;
-  private final Streams streams;
-  private final SeqNos seqNos;
+  private final PendingPings pings;
   private final DetourOutbox detour;
-  private final Map<Long, Check> running = new HashMap<>(); // its order never matters
+  private int running;
 
   /** Peers that are being checked, or were a moment ago, or are blocked: members that are up. */
   private final Set<PeerAddress> known = new HashSet<>(); // looked up, never iterated
 
-  PeerPaths(SwimCore core, Streams streams, SeqNos seqNos, DetourOutbox detour) {
+  PeerPaths(SwimCore core, PendingPings pings, DetourOutbox detour) {
     this.core = core;
-    this.streams = streams;
-    this.seqNos = seqNos;
+    this.pings = pings;
     this.detour = detour;
   }
 
   /** Something hints at a blocked protocol. Does nothing if the peer was checked a moment ago. */
   void check(long nowNanos, PeerAddress peer) {
-    if (!known.contains(peer) && running.size() < CHECKS_AT_ONCE_MAX) {
+    if (!known.contains(peer) && running < CHECKS_AT_ONCE_MAX) {
       begin(nowNanos, peer);
     }
   }
@@ -86,10 +76,12 @@ final class PeerPaths {
       return;
     }
     known.add(peer);
-    Ping ping = new Ping(seqNos.next(), member.name(), core.localName(), core.localAddress());
     long patienceNanos = TCP_PROBE_INTERVALS * core.config().probe().interval().toNanos();
-    Check check = new Check(peer, ping, streams.open(peer, ping), nowNanos + patienceNanos);
-    running.put(ping.seqNo(), check);
+    Check check = new Check(peer, pings.add(member.name(), peer), nowNanos + patienceNanos);
+    running++;
+    check.ping.whenAcked((now, from, ack) -> onAck(now, check, from == null));
+    check.ping.whenStreamEnded(now -> onStreamEnded(now, check));
+    check.ping.sendTcp();
     pingAgain(nowNanos, check);
   }
 
@@ -105,67 +97,35 @@ final class PeerPaths {
     if (check.isDecided()) {
       end(nowNanos, check);
     } else if (check.pings > PINGS) {
-      check.timer = core.timers().at(check.tcpDeadlineNanos, now -> end(now, check));
+      check.ping.timeoutAt(check.tcpDeadlineNanos, now -> end(now, check));
     } else {
       if (!check.udpAcked) {
-        core.out().packet(check.peer, List.of(check.ping), false);
+        check.ping.sendUdp();
       }
       long waitNanos = core.config().probe().timeout().toNanos() / 2;
-      check.timer = core.timers().at(nowNanos + waitNanos, now -> pingAgain(now, check));
+      check.ping.timeoutAt(nowNanos + waitNanos, now -> pingAgain(now, check));
     }
   }
 
-  /** Whether the ack answers a check. */
-  boolean onAck(long nowNanos, Ack ack) {
-    Check check = running.get(ack.seqNo());
-    if (check == null) {
-      return false;
-    }
-    check.udpAcked = true;
-    endIfDecided(nowNanos, check);
-    return true;
-  }
-
-  /** The same for an answer over TCP. */
-  boolean onTcpAck(long nowNanos, StreamId stream, Ack ack) {
-    Check check = running.get(ack.seqNo());
-    if (check == null || !stream.equals(check.stream)) {
-      return false;
-    }
-    check.tcpAcked = true;
-    endIfDecided(nowNanos, check);
-    return true;
-  }
-
-  /** A stream ended; if it was a check's, the peer may just be starting: another one is opened. */
-  void onStreamClosed(long nowNanos, StreamId stream) {
-    for (Check check : running.values()) {
-      if (stream.equals(check.stream) && !check.tcpAcked) {
-        long waitNanos = core.config().probe().interval().toNanos();
-        core.timers().at(nowNanos + waitNanos, now -> reopen(check));
-        return;
-      }
-    }
-  }
-
-  private void reopen(Check check) {
-    if (running.containsKey(check.ping.seqNo())) {
-      check.stream = streams.open(check.peer, check.ping);
-    }
-  }
-
-  private void endIfDecided(long nowNanos, Check check) {
+  private void onAck(long nowNanos, Check check, boolean overTcp) {
+    check.tcpAcked |= overTcp;
+    check.udpAcked |= !overTcp;
     if (check.isDecided()) {
       end(nowNanos, check);
     }
   }
 
-  private void end(long nowNanos, Check check) {
-    running.remove(check.ping.seqNo());
-    streams.close(check.stream);
-    if (check.timer != null) {
-      check.timer.cancel();
+  /** The peer may just be starting, so another stream is opened. */
+  private void onStreamEnded(long nowNanos, Check check) {
+    if (!check.tcpAcked) {
+      long waitNanos = core.config().probe().interval().toNanos();
+      core.timers().at(nowNanos + waitNanos, now -> check.ping.sendTcp());
     }
+  }
+
+  private void end(long nowNanos, Check check) {
+    running--;
+    check.ping.end();
     if (check.udpAcked != check.tcpAcked) {
       onBlocked(nowNanos, check.peer, check.udpAcked ? Transport.TCP : Transport.UDP);
     } else if (!check.udpAcked && detour.isBlocked(check.peer)) { // it is away: that says nothing

@@ -1,7 +1,6 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
@@ -24,10 +23,10 @@ final class ProbeCycle {
   private final LocalMember local;
   private final Membership membership;
   private final Dissemination gossip;
-  private final Streams streams;
-  private final SeqNos seqNos;
+  private final PendingPings pings;
   private final EarlyProbes early;
   private final PeerPaths paths;
+  private final UnreachableAddress unreachable;
 
   private final long intervalNanos;
   private final long timeoutNanos;
@@ -40,18 +39,17 @@ final class ProbeCycle {
       LocalMember local,
       Membership membership,
       Dissemination gossip,
-      Streams streams,
-      SeqNos seqNos,
+      PendingPings pings,
       EarlyProbes early,
       PeerPaths paths) {
     this.core = core;
     this.local = local;
     this.membership = membership;
     this.gossip = gossip;
-    this.streams = streams;
-    this.seqNos = seqNos;
+    this.pings = pings;
     this.early = early;
     this.paths = paths;
+    this.unreachable = new UnreachableAddress(core);
     this.intervalNanos = core.config().probe().interval().toNanos();
     this.timeoutNanos = core.config().probe().timeout().toNanos();
   }
@@ -105,10 +103,14 @@ final class ProbeCycle {
   private void begin(long nowNanos, SwimMember target) {
     ProbeRound begun =
         new ProbeRound(
-            seqNos.next(), target, nowNanos, nowNanos + core.health().scale(intervalNanos));
+            pings.add(target.name(), target.address()),
+            target,
+            nowNanos,
+            nowNanos + core.health().scale(intervalNanos));
     round = begun;
-    begun.timer = core.timers().at(nowNanos + timeoutNanos, now -> goIndirect(now, begun));
-    Ping ping = ping(begun);
+    begun.ping.whenAcked((now, from, ack) -> onAck(now, begun, from, ack));
+    begun.ping.timeoutAt(nowNanos + timeoutNanos, now -> goIndirect(now, begun));
+    Ping ping = begun.ping.message();
     if (target.state() == SwimState.ALIVE) {
       gossip.sendWithBroadcasts(nowNanos, target, ping);
     } else {
@@ -125,22 +127,19 @@ final class ProbeCycle {
             target.versions().protocolMax() >= Versions.CRC);
   }
 
-  private Ping ping(ProbeRound of) {
-    return new Ping(of.seqNo, of.target.name(), core.localName(), core.localAddress());
-  }
-
   private void goIndirect(long nowNanos, ProbeRound of) {
     of.indirect = true;
-    of.timer = core.timers().at(of.deadlineNanos, now -> onRoundOver(now, of));
+    of.ping.timeoutAt(of.deadlineNanos, now -> onRoundOver(now, of));
     for (SwimMember helper : helpers(of.target)) {
       boolean nack = helper.versions().protocolMax() >= Versions.NACK;
       of.nacksExpected += nack ? 1 : 0;
       of.helpers.add(helper.name());
-      gossip.sendWithBroadcasts(nowNanos, helper, indirectPing(of, nack));
+      gossip.sendWithBroadcasts(nowNanos, helper, of.ping.indirect(nack));
     }
     if (core.config().probe().tcpFallback()
         && of.target.versions().protocolMax() >= Versions.TCP_PING) {
-      of.tcpPing = streams.open(of.target.address(), ping(of));
+      of.tcpPinged = true;
+      of.ping.sendTcp();
     }
   }
 
@@ -149,16 +148,6 @@ final class ProbeCycle {
         .random(
             core.config().probe().indirectChecks(),
             m -> m.state() == SwimState.ALIVE && isProbed(m) && !m.name().equals(target.name()));
-  }
-
-  private IndirectPing indirectPing(ProbeRound of, boolean nack) {
-    return new IndirectPing(
-        of.seqNo,
-        of.target.address(),
-        of.target.name(),
-        nack,
-        core.localName(),
-        core.localAddress());
   }
 
   private void onRoundOver(long nowNanos, ProbeRound of) {
@@ -184,25 +173,18 @@ final class ProbeCycle {
 
   private void finish(ProbeRound of) {
     round = null;
-    if (of.timer != null) {
-      of.timer.cancel();
-    }
-    if (of.tcpPing != null) {
-      streams.close(of.tcpPing);
-    }
+    of.ping.end();
   }
 
   // ---- inputs ----
 
   /**
-   * Whether the ack belongs to the running round; any ack of its number ends it well.
-   *
-   * @param from where the datagram came from: the target, or a member that forwards its ack
+   * An ack over UDP ends the round. After one over TCP it goes on, to find out whether UDP works.
    */
-  boolean onAck(long nowNanos, PeerAddress from, Ack ack) {
-    ProbeRound of = round;
-    if (of == null || of.seqNo != ack.seqNo()) {
-      return false;
+  private void onAck(long nowNanos, ProbeRound of, @Nullable PeerAddress from, Ack ack) {
+    if (from == null) {
+      of.tcpAcked = true;
+      return;
     }
     finish(of);
     core.health().apply(-1);
@@ -213,29 +195,13 @@ final class ProbeCycle {
     } else if (!from.equals(of.target.address())) {
       paths.check(nowNanos, of.target.address());
     }
-    return true;
-  }
-
-  void onNack(long seqNo) {
-    if (round != null && round.seqNo == seqNo) {
-      round.nacksReceived++;
-    }
-  }
-
-  /** Whether the stream was the running round's ping over TCP. */
-  boolean onTcpAck(StreamId stream, Ack ack) {
-    if (round == null || !stream.equals(round.tcpPing)) {
-      return false;
-    }
-    round.tcpAcked = ack.seqNo() == round.seqNo;
-    return true;
+    unreachable.onAck(nowNanos, ack);
   }
 
   /** The operating system says that nobody listens: no need to wait for the direct ack. */
   void onSendFailed(long nowNanos, PeerAddress to) {
     ProbeRound of = round;
-    if (of != null && !of.indirect && of.target.address().equals(to) && of.timer != null) {
-      of.timer.cancel();
+    if (of != null && !of.indirect && of.target.address().equals(to)) {
       goIndirect(nowNanos, of);
     }
   }

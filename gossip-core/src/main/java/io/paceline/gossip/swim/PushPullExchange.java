@@ -221,19 +221,16 @@ final class PushPullExchange {
     return refused;
   }
 
-  /** Whether the stream was an exchange that we opened. */
-  boolean onFailed(long nowNanos, StreamId stream, String error) {
+  /** A stream ended without the peer's state. */
+  void onFailed(long nowNanos, StreamId stream, String error) {
     ObjLongConsumer<List<PushPullNode>> shown = inspected.remove(stream);
     if (shown != null) {
       shown.accept(List.of(), nowNanos);
-      return true;
     }
     Opened exchange = opened.remove(stream);
-    if (exchange == null) {
-      return false;
+    if (exchange != null) {
+      core.delegate().onPushPullDone(nowNanos, exchange.peer, exchange.join, error);
     }
-    core.delegate().onPushPullDone(nowNanos, exchange.peer, exchange.join, error);
-    return true;
   }
 
   private void merge(long nowNanos, PushPull state, OnAlive onAlive) {

@@ -16,7 +16,8 @@ public record SwimConfig(
     Probe probe, Suspicion suspicion, Gossip gossip, PushPull pushPull, Admission admission) {
 
   /**
-   * SWIM section 3.1: one random member per protocol period.
+   * SWIM section 3.1: one member per protocol period, mostly the one that has been silent for
+   * longest.
    *
    * @param interval the protocol period; detection time grows in proportion
    * @param timeout how long the direct ack is awaited before others are asked; set it to the 99th
@@ -90,15 +91,13 @@ public record SwimConfig(
   }
 
   /**
-   * Who becomes a member. Without a key any packet may name any number of members that do not
-   * exist; so there a new name must first answer at its address.
+   * The bound on the member table.
    *
-   * @param authenticated whether nothing gets in that was not encrypted with a key of the cluster
    * @param membersMax members that are alive or suspect, the local one included; further ones are
    *     refused
    */
-  public record Admission(boolean authenticated, int membersMax) {
-    static final Admission DEFAULT = new Admission(false, 10_000);
+  public record Admission(int membersMax) {
+    static final Admission DEFAULT = new Admission(10_000);
 
     public Admission {
       requireAtLeast("members maximum", membersMax, 1);
@@ -158,11 +157,6 @@ public record SwimConfig(
   /** The same with other bounds on who becomes a member. */
   public SwimConfig withAdmission(Admission value) {
     return new SwimConfig(probe, suspicion, gossip, pushPull, value);
-  }
-
-  /** The same, where only holders of a key of the cluster are heard, or where anybody is. */
-  public SwimConfig withAuthenticated(boolean value) {
-    return withAdmission(new Admission(value, admission.membersMax()));
   }
 
   private static void requirePositive(String what, Duration value) {

@@ -22,7 +22,7 @@ record SwimCore(
     DeadlineQueue timers,
     MemberTable table,
     LocalHealth health,
-    SwimCounters counters,
+    Counters<SwimCounter> counters,
     AccusationLog accusations) {
 
   boolean isLocal(String name) {

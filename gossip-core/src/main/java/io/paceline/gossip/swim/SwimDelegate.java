@@ -3,17 +3,12 @@ package io.paceline.gossip.swim;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.Bytes;
 import io.paceline.service.Transport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The layer above SWIM: Serf and the service catalog. Called on the engine's thread at the end of a
  * transition; it may send and broadcast, but must not call an {@code on…} method of the engine.
  */
 public interface SwimDelegate {
-  /**
-   * A message for this layer, by packet or by stream; {@code from} is where the packet came from.
-   */
-  void onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body);
 
   /** This layer's part of a push/pull. */
   Bytes localState(long nowNanos, boolean join);

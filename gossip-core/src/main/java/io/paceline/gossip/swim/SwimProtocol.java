@@ -12,12 +12,10 @@ import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.Suspect;
-import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.message.Versions;
 import io.paceline.service.Bytes;
 import io.paceline.service.Transport;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
@@ -36,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link ProbeCycle}: how a failure is noticed, {@link Suspicion}: how long it is doubted;
  *   <li>{@link Dissemination} and {@link BroadcastQueue}: how news spread;
  *   <li>{@link PushPullExchange}: how whole states are exchanged;
- *   <li>{@link IndirectPings}: probing for others;
+ *   <li>{@link PendingPings}: the pings that await an ack, {@link PingResponder}: the pings of
+ *       peers;
  *   <li>{@link PeerPaths}: whether UDP or TCP is blocked, {@link DetourOutbox}: what is done then;
  *   <li>{@link UnverifiedMembers}: who may come in, {@link NameConflicts}: names at two addresses;
  *   <li>{@link UnheardMembers} and {@link MassJoins}: what to do when news passed us by.
@@ -45,19 +44,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Sources: Das, Gupta, Motivala, "SWIM", DSN 2002; Dadgar, Phillips, Currey, "Lifeguard", DSN-W
  * 2018; memberlist for everything that both leave open.
  */
-public final class SwimProtocol {
+public final class SwimProtocol implements SwimView {
   private final SwimCore core;
   private final Dissemination gossip;
   private final LocalMember local;
   private final Membership membership;
   private final ProbeCycle probes;
-  private final IndirectPings indirectPings;
-  private final AddressChallenges challenges;
+  private final PendingPings pings;
+  private final PingResponder responder;
   private final AddressChallenges formerMembers;
   private final PushPullExchange pushPulls;
-  private final UnheardMembers unheard;
   private final MassJoins massJoins;
-  private final UnreachableAddress unreachable;
   private final Streams streams;
   private final DetourOutbox detour;
   private final PeerPaths paths;
@@ -91,36 +88,30 @@ public final class SwimProtocol {
             new DeadlineQueue(),
             table,
             new LocalHealth(config.probe().healthMultiplierMax()),
-            new SwimCounters(),
+            new Counters<>(SwimCounter.class),
             new AccusationLog(table::isUp));
     gossip = new Dissemination(core);
-    SeqNos seqNos = new SeqNos();
-    paths = new PeerPaths(core, streams, seqNos, detour);
-    challenges = new AddressChallenges(core, seqNos, streams);
-    formerMembers = new AddressChallenges(core, seqNos, streams);
+    pings = new PendingPings(core, streams);
+    paths = new PeerPaths(core, pings, detour);
+    AddressChallenges challenges = new AddressChallenges(pings);
+    formerMembers = new AddressChallenges(pings);
     local = new LocalMember(core, gossip, localAddress);
     EarlyProbes early = new EarlyProbes(core);
     LocalNameConflict localNameConflict =
         new LocalNameConflict(core, local, challenges, this::inspect);
     membership =
         new Membership(
-            core, local, localNameConflict, gossip, challenges, streams, early, this::onJoined);
-    probes = new ProbeCycle(core, local, membership, gossip, streams, seqNos, early, paths);
-    indirectPings = new IndirectPings(core, gossip, seqNos);
+            core, local, localNameConflict, gossip, challenges, pings, early, this::onJoined);
+    probes = new ProbeCycle(core, local, membership, gossip, pings, early, paths);
+    IndirectPings indirectPings = new IndirectPings(core, gossip, pings);
     pushPulls = new PushPullExchange(core, local, membership, streams, detour, paths);
-    unheard = new UnheardMembers(core, pushPulls::openToRandom);
+    UnheardMembers unheard = new UnheardMembers(core, pushPulls::openToRandom);
     massJoins = new MassJoins(core, pushPulls::openToRandom);
-    unreachable = new UnreachableAddress(core);
+    responder = new PingResponder(core, local, gossip, indirectPings, paths, unheard);
   }
 
   private void onJoined(long nowNanos) {
     massJoins.onJoined(nowNanos);
-  }
-
-  /** After every input: sends what has come up, or arms the timer that does. */
-  private void arm(long nowNanos) {
-    gossip.arm(nowNanos);
-    pushPulls.arm(nowNanos);
   }
 
   // ---- inputs ----
@@ -136,7 +127,6 @@ public final class SwimProtocol {
     local.start(nowNanos, meta);
     probes.start(nowNanos);
     pushPulls.start(nowNanos);
-    arm(nowNanos);
   }
 
   /**
@@ -150,106 +140,15 @@ public final class SwimProtocol {
   /** One message of a packet; {@code from} is where the datagram came from. */
   public void onMessage(long nowNanos, PeerAddress from, Message message) {
     switch (message.type()) {
-      case PING -> onPing(nowNanos, from, (Ping) message);
-      case INDIRECT_PING -> onIndirectPing(nowNanos, from, (IndirectPing) message);
-      case ACK -> onAck(nowNanos, from, (Ack) message);
-      case NACK -> probes.onNack(((Nack) message).seqNo());
+      case PING -> responder.onPing(nowNanos, from, (Ping) message);
+      case INDIRECT_PING -> responder.onIndirectPing(nowNanos, from, (IndirectPing) message);
+      case ACK -> pings.onAck(nowNanos, from, (Ack) message);
+      case NACK -> pings.onNack((Nack) message);
       case ALIVE -> membership.onAlive(nowNanos, (Alive) message);
       case SUSPECT -> membership.onSuspect(nowNanos, from, (Suspect) message);
       case DEAD -> membership.onDead(nowNanos, from, (Dead) message);
-      case USER -> core.delegate().onUserMessage(nowNanos, from, ((UserMessage) message).body());
+      case USER -> {} // belongs to the layers above
       case PUSH_PULL, ERROR -> {} // streams only: noise in a packet
-    }
-    arm(nowNanos);
-  }
-
-  /**
-   * A stranger gets a bare ack: what costs it 50 bytes shall not cost us 1,400, nor use up what
-   * members should hear. That a member is named as the source proves nothing, so news only go to
-   * one whose datagram it was.
-   */
-  private void onPing(long nowNanos, PeerAddress from, Ping ping) {
-    if (!isForUs(ping)) {
-      return;
-    }
-    PeerAddress to = replyAddress(from, ping.source());
-    boolean isItself = to.equals(from);
-    SwimMember member = isItself ? core.table().heardFrom(to) : core.table().at(to);
-    Bytes payload = member == null ? Bytes.EMPTY : core.delegate().ackPayload();
-    Ack ack =
-        new Ack(ping.seqNo(), payload, seenElsewhere(from, ping), uptimeMillis(nowNanos, ping));
-    if (member != null && isItself && isSentBy(member, ping)) {
-      gossip.sendWithBroadcasts(nowNanos, member, ack);
-    } else {
-      core.out().packet(to, List.of(ack), false);
-    }
-    if (!isItself) { // it may not be reachable at the address that it advertises
-      core.out().packet(from, List.of(withoutPayload(ack)), false);
-    }
-    // Most pings come from who is known to be up: that costs no look-up by name.
-    if (member == null || member.state().isDown() || !member.name().equals(ping.sourceNode())) {
-      unheard.onPing(nowNanos, from, ping);
-    }
-  }
-
-  /** Whether the ping names the member that we know at its address; old versions name none. */
-  private static boolean isSentBy(SwimMember member, Ping ping) {
-    return ping.sourceNode().isEmpty()
-        ? member.state() == SwimState.ALIVE
-        : member.state().isUp() && member.name().equals(ping.sourceNode());
-  }
-
-  private boolean isForUs(Ping ping) {
-    return (ping.node().isEmpty() || core.isLocal(ping.node()))
-        && (ping.target() == null || ping.target().equals(core.localAddress()));
-  }
-
-  /**
-   * Where a ping came from, if its sender advertises another IP address and is no alive member
-   * here; else null. A host with both families sends from an address of the receiver's family.
-   */
-  private @Nullable PeerAddress seenElsewhere(PeerAddress from, Ping ping) {
-    PeerAddress source = ping.source();
-    if (source == null
-        || source.ip().equals(from.ip())
-        || source.ip().getAddress().length != from.ip().getAddress().length) {
-      return null;
-    }
-    SwimMember sender = core.table().get(ping.sourceNode());
-    return sender != null && sender.state().isUp() ? null : from;
-  }
-
-  private long uptimeMillis(long nowNanos, Ping ping) {
-    return ping.target() == null ? 0 : local.uptimeMillis(nowNanos);
-  }
-
-  private static Ack withoutPayload(Ack ack) {
-    return new Ack(ack.seqNo(), Bytes.EMPTY, ack.seen(), ack.uptimeMillis());
-  }
-
-  private void onIndirectPing(long nowNanos, PeerAddress from, IndirectPing request) {
-    indirectPings.onIndirectPing(nowNanos, from, replyAddress(from, request.source()), request);
-  }
-
-  /**
-   * Where an answer goes: to the source that the message names, if that is a member's address. To
-   * anybody else only the datagram's own sender, so that nobody can have us send to a third party.
-   */
-  private PeerAddress replyAddress(PeerAddress from, @Nullable PeerAddress source) {
-    if (source == null || source.equals(from) || core.table().at(source) == null) {
-      return from;
-    }
-    return source;
-  }
-
-  private void onAck(long nowNanos, PeerAddress from, Ack ack) {
-    if (probes.onAck(nowNanos, from, ack)) {
-      unreachable.onAck(nowNanos, ack);
-    } else if (!paths.onAck(nowNanos, ack)
-        && !challenges.onAck(nowNanos, ack)
-        && !formerMembers.onAck(nowNanos, ack)
-        && !membership.unverified().onAck(nowNanos, ack)) {
-      indirectPings.onAck(nowNanos, ack);
     }
   }
 
@@ -258,73 +157,53 @@ public final class SwimProtocol {
     switch (message.type()) {
       case PUSH_PULL -> pushPulls.onPushPull(nowNanos, stream, (PushPull) message);
       case PING -> onTcpPing(nowNanos, stream, (Ping) message);
-      case ACK -> onTcpAck(nowNanos, stream, (Ack) message);
-      case USER -> onUserStream(nowNanos, stream, ((UserMessage) message).body());
+      case ACK -> pings.onTcpAck(nowNanos, stream, (Ack) message);
+      case USER -> streams.close(stream); // its body belongs to the layers above
       case ERROR -> onStreamFailed(nowNanos, stream, ((ErrorMessage) message).error());
       case INDIRECT_PING, SUSPECT, ALIVE, DEAD, NACK -> streams.close(stream); // packets only
     }
-    arm(nowNanos);
   }
 
   private void onTcpPing(long nowNanos, StreamId stream, Ping ping) {
-    if (!stream.outgoing() && isForUs(ping)) {
-      core.out()
-          .reply(stream, new Ack(ping.seqNo(), Bytes.EMPTY, null, uptimeMillis(nowNanos, ping)));
-      SwimMember sender = core.table().get(ping.sourceNode());
-      if (sender != null && !core.isLocal(sender.name())) { // it got no ack over UDP
-        paths.check(nowNanos, sender.address());
-      }
+    if (stream.outgoing()) {
+      streams.close(stream);
     } else {
-      streams.close(stream);
-    }
-  }
-
-  private void onTcpAck(long nowNanos, StreamId stream, Ack ack) {
-    if (!probes.onTcpAck(stream, ack)
-        && !paths.onTcpAck(nowNanos, stream, ack)
-        && !challenges.onTcpAck(nowNanos, stream, ack)
-        && !formerMembers.onTcpAck(nowNanos, stream, ack)
-        && !membership.unverified().onTcpAck(nowNanos, stream, ack)) {
-      streams.close(stream);
-    }
-  }
-
-  private void onUserStream(long nowNanos, StreamId stream, Bytes body) {
-    streams.close(stream);
-    if (!stream.outgoing()) {
-      core.delegate().onUserMessage(nowNanos, null, body);
+      responder.onTcpPing(nowNanos, stream, ping);
     }
   }
 
   private void onStreamFailed(long nowNanos, StreamId stream, String error) {
     streams.close(stream);
-    membership.unverified().onStreamClosed(stream);
+    pings.onStreamEnded(nowNanos, stream);
     pushPulls.onFailed(nowNanos, stream, "peer says: " + error);
   }
 
   /** A stream ended that the engine did not close. */
   public void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason) {
-    paths.onStreamClosed(nowNanos, stream);
+    pings.onStreamEnded(nowNanos, stream);
     PeerAddress peer = streams.ended(stream);
     if (peer != null && reason.isConnectionFailure()) {
       paths.check(nowNanos, peer);
     }
-    membership.unverified().onStreamClosed(stream);
     pushPulls.onFailed(nowNanos, stream, reason.text());
-    arm(nowNanos);
   }
 
   /** A datagram could not be sent. */
   public void onSendFailed(long nowNanos, PeerAddress to) {
     probes.onSendFailed(nowNanos, to);
-    arm(nowNanos);
+  }
+
+  /** Ends an input to any layer: arms the timers that send the broadcasts that it has queued. */
+  public void afterInput(long nowNanos) {
+    gossip.arm(nowNanos);
+    pushPulls.arm(nowNanos);
   }
 
   /** Runs what is due. Late is safe, early does nothing. */
   public void onDeadline(long nowNanos) {
     doubtOurselvesAfterStall(nowNanos);
     core.timers().run(nowNanos);
-    arm(nowNanos);
+    afterInput(nowNanos);
     core.timers().run(nowNanos); // what has just come up may leave at once
   }
 
@@ -349,17 +228,12 @@ public final class SwimProtocol {
 
   // ---- what the layer above wants ----
 
-  /** Exchanges whole states with a peer; {@link SwimDelegate#onPushPullDone} tells the outcome. */
+  @Override
   public void pushPull(long nowNanos, PeerAddress peer, boolean join) {
     pushPulls.open(nowNanos, peer, join);
   }
 
-  /**
-   * Pings a former member by its name at its last address, over UDP and TCP. The ping names no
-   * other member, and another process that has the address by now does not ack it.
-   *
-   * @return false if nothing was done, because another ping of that name is under way
-   */
+  @Override
   public boolean pingFormer(long nowNanos, String name, PeerAddress address, PingOutcome outcome) {
     long timeoutNanos = core.config().probe().interval().toNanos();
     return formerMembers.begin(
@@ -389,19 +263,16 @@ public final class SwimProtocol {
   public void updateMeta(long nowNanos, Bytes meta) {
     requireMeta(meta);
     local.updateMeta(nowNanos, meta);
-    arm(nowNanos);
   }
 
   /** Advertises another address of the local member from now on. */
   public void moveTo(long nowNanos, PeerAddress address) {
     local.moveTo(nowNanos, address);
-    gossip.arm(nowNanos);
   }
 
-  /** Tells everybody that the local member leaves; it goes on answering probes. Idempotent. */
+  @Override
   public void leave(long nowNanos) {
     local.leave(nowNanos);
-    arm(nowNanos);
   }
 
   /** Whether {@link #leave} was called. */
@@ -409,7 +280,7 @@ public final class SwimProtocol {
     return local.isLeaving();
   }
 
-  /** Whether the leave was sent as often as it should, or nobody is there to hear it. */
+  @Override
   public boolean isLeaveSpread() {
     return local.isLeaveSpread();
   }
@@ -419,9 +290,7 @@ public final class SwimProtocol {
     return detour.isBlocked(peer, Transport.TCP);
   }
 
-  /**
-   * Sends one message of the layer above as a datagram, best effort; over TCP if UDP is blocked.
-   */
+  @Override
   public void sendUser(PeerAddress to, Bytes body) {
     core.out().packet(to, List.of(new UserMessage(body)), false);
   }
@@ -431,11 +300,12 @@ public final class SwimProtocol {
     streams.open(to, new UserMessage(body));
   }
 
-  /** The local member, as peers are told. */
+  @Override
   public SwimMember local() {
     return local.member();
   }
 
+  @Override
   public @Nullable SwimMember member(String name) {
     return core.table().get(name);
   }
@@ -445,19 +315,9 @@ public final class SwimProtocol {
     return core.table().at(address);
   }
 
-  /** All known members in any state, the local one included, in a stable order. */
-  public Collection<SwimMember> members() {
-    return core.table().all();
-  }
-
   /** How many members are known, in any state. */
   public int size() {
     return core.table().size();
-  }
-
-  /** How many names are being asked whether they exist; see {@link UnverifiedMembers}. */
-  public int unverified() {
-    return membership.unverified().size();
   }
 
   /** How much news of members waits to be sent. */
@@ -475,11 +335,11 @@ public final class SwimProtocol {
     return core.accusations().of(member);
   }
 
-  public long count(SwimCounter counter) {
-    return core.counters().count(counter);
+  public Counters<SwimCounter> counters() {
+    return core.counters();
   }
 
-  /** Timers on the engine's own queue, for the layer above. */
+  @Override
   public DeadlineQueue timers() {
     return core.timers();
   }

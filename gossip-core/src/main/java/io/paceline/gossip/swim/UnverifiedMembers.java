@@ -1,30 +1,25 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.gossip.swim.PendingPings.PendingPing;
 import io.paceline.service.internal.TokenBucket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Names that are said to be alive and have not shown it. Where nothing is encrypted, anybody can
- * name members that do not exist, by the thousand; each would have a place in the ring, be gossiped
- * to and be suspected, and real failures would be noticed late. So a new name is first asked at its
- * address, and nothing else is done with it: it is in no table, counts in no formula, is passed on
- * to nobody and shown to nobody. With its first ack it becomes a member, without one it is
- * forgotten.
+ * Names from alive messages that have yet to ack a ping. Without a key a stranger can invent
+ * thousands of members; each would be probed and gossiped to, and real failures would be noticed
+ * late. So an unverified name is in no table or formula, and is neither broadcast nor shown. With
+ * its first ack it becomes a member; without one it is forgotten. A member that was declared dead
+ * returns the same way, also with a key (ADR 26).
  *
- * <p>It is asked as a probe asks: directly, then by way of members and over TCP, several times. The
- * way round is only taken for few at a time, because a stranger must not get more packets out of us
- * and others than it sends. The numbers of these pings are random, so that only who gets the ping
- * can answer it.
+ * <p>It is pinged as in a probe, several times: directly, then indirectly and over TCP. The second
+ * stage is rate-limited, so that a stranger cannot cause more packets than it sends.
  */
 final class UnverifiedMembers {
   private static final int ATTEMPTS_MAX = 3;
@@ -37,99 +32,77 @@ final class UnverifiedMembers {
 
   private record Key(String name, PeerAddress address) {}
 
-  private static final class Newcomer {
+  private static final class Candidate {
     private final Key key;
-    private final long seqNo;
+    private final PendingPing ping;
     private final Confirmed onConfirmed;
     private Alive claim;
     private int attempts;
-    private DeadlineQueue.@Nullable Timer timer;
-    private @Nullable StreamId tcpPing;
 
-    Newcomer(Key key, long seqNo, Confirmed onConfirmed, Alive claim) {
+    Candidate(Key key, PendingPing ping, Confirmed onConfirmed, Alive claim) {
       this.key = key;
-      this.seqNo = seqNo;
+      this.ping = ping;
       this.onConfirmed = onConfirmed;
       this.claim = claim;
     }
   }
 
   private final SwimCore core;
-  private final Streams streams;
+  private final PendingPings pings;
   private final TokenBucket names = new TokenBucket(SwimLimits.NEWCOMERS_PER_SECOND);
   private final TokenBucket detours = new TokenBucket(SwimLimits.NEWCOMER_DETOURS_PER_SECOND);
-  private final Map<Key, Newcomer> asked = new HashMap<>(); // looked up, never iterated
-  private final Map<Long, Newcomer> bySeqNo = new HashMap<>(); // looked up, never iterated
-  private final Map<StreamId, Newcomer> byStream = new HashMap<>(); // looked up, never iterated
+  private final Map<Key, Candidate> asked = new HashMap<>(); // looked up, never iterated
 
-  UnverifiedMembers(SwimCore core, Streams streams) {
+  UnverifiedMembers(SwimCore core, PendingPings pings) {
     this.core = core;
-    this.streams = streams;
+    this.pings = pings;
   }
 
-  /** Asks the claimed name at its address, unless it is being asked already or too many are. */
-  void ask(long nowNanos, Alive claim, Confirmed onConfirmed) {
+  /** Pings the claimed name at its address, unless it is being verified already or too many are. */
+  void verify(long nowNanos, Alive claim, Confirmed onConfirmed) {
     Key key = new Key(claim.node(), claim.address());
-    Newcomer known = asked.get(key);
+    Candidate known = asked.get(key);
     if (known != null) {
       known.claim = claim.incarnation() > known.claim.incarnation() ? claim : known.claim;
     } else if (asked.size() >= SwimLimits.NEWCOMERS_MAX || !isWithinRate(nowNanos)) {
       core.counters().increment(SwimCounter.NEWCOMERS_REFUSED);
     } else {
-      Newcomer newcomer = new Newcomer(key, randomSeqNo(), onConfirmed, claim);
-      asked.put(key, newcomer);
-      bySeqNo.put(newcomer.seqNo, newcomer);
-      attempt(nowNanos, newcomer);
+      Candidate candidate =
+          new Candidate(key, pings.addUnguessable(key.name, key.address), onConfirmed, claim);
+      asked.put(key, candidate);
+      candidate.ping.whenAcked((now, from, ack) -> onAck(now, candidate));
+      attempt(nowNanos, candidate);
     }
   }
 
   /** With a key no stranger can name members; then all of a healed partition are pinged at once. */
   private boolean isWithinRate(long nowNanos) {
-    return core.config().admission().authenticated() || names.tryTake(nowNanos);
+    return core.admission().isAuthenticated() || names.tryTake(nowNanos);
   }
 
-  /** How many are being asked. */
-  int size() {
-    return asked.size();
-  }
-
-  private long randomSeqNo() {
-    long seqNo;
-    do {
-      seqNo = Integer.toUnsignedLong(core.random().nextInt());
-    } while (bySeqNo.containsKey(seqNo));
-    return seqNo;
-  }
-
-  private void attempt(long nowNanos, Newcomer of) {
+  private void attempt(long nowNanos, Candidate of) {
     if (of.attempts == ATTEMPTS_MAX) {
       end(of);
       core.counters().increment(SwimCounter.NEWCOMERS_FORGOTTEN);
       return;
     }
     of.attempts++;
-    core.out().packet(of.key.address, List.of(ping(of)), false);
+    of.ping.sendUdp();
     long timeoutNanos = core.config().probe().timeout().toNanos();
-    of.timer = core.timers().at(nowNanos + timeoutNanos, now -> onDirectTimeout(now, of));
+    of.ping.timeoutAt(nowNanos + timeoutNanos, now -> onDirectTimeout(now, of));
   }
 
-  private Ping ping(Newcomer of) {
-    return new Ping(of.seqNo, of.key.name, core.localName(), core.localAddress());
-  }
-
-  private void onDirectTimeout(long nowNanos, Newcomer of) {
+  private void onDirectTimeout(long nowNanos, Candidate of) {
     if (detours.tryTake(nowNanos)) {
       detour(of);
     }
     SwimConfig.Probe probe = core.config().probe();
     long restNanos = probe.interval().toNanos() - probe.timeout().toNanos();
-    of.timer = core.timers().at(nowNanos + restNanos, now -> attempt(now, of));
+    of.ping.timeoutAt(nowNanos + restNanos, now -> attempt(now, of));
   }
 
-  private void detour(Newcomer of) {
-    IndirectPing request =
-        new IndirectPing(
-            of.seqNo, of.key.address, of.key.name, false, core.localName(), core.localAddress());
+  private void detour(Candidate of) {
+    IndirectPing request = of.ping.indirect(false);
     for (SwimMember helper :
         core.table()
             .random(
@@ -138,49 +111,18 @@ final class UnverifiedMembers {
       core.out().packet(helper.address(), List.of(request), false);
     }
     boolean tcp = of.claim.versions().protocolMax() >= Versions.TCP_PING;
-    if (of.tcpPing == null && tcp && core.config().probe().tcpFallback()) {
-      of.tcpPing = streams.open(of.key.address, ping(of));
-      byStream.put(of.tcpPing, of);
+    if (tcp && core.config().probe().tcpFallback()) {
+      of.ping.sendTcp();
     }
   }
 
-  /** Whether the ack came from a newcomer, which is a member now. */
-  boolean onAck(long nowNanos, Ack ack) {
-    return confirm(nowNanos, bySeqNo.get(ack.seqNo()));
-  }
-
-  /** The same for an answer over TCP. */
-  boolean onTcpAck(long nowNanos, StreamId stream, Ack ack) {
-    Newcomer of = byStream.get(stream);
-    return of != null && of.seqNo == ack.seqNo() && confirm(nowNanos, of);
-  }
-
-  private boolean confirm(long nowNanos, @Nullable Newcomer of) {
-    if (of == null) {
-      return false;
-    }
+  private void onAck(long nowNanos, Candidate of) {
     end(of);
     of.onConfirmed.accept(nowNanos, of.claim);
-    return true;
   }
 
-  /** A stream ended; if it was a ping of ours, the next attempt may open another. */
-  void onStreamClosed(StreamId stream) {
-    Newcomer of = byStream.remove(stream);
-    if (of != null) {
-      of.tcpPing = null;
-    }
-  }
-
-  private void end(Newcomer of) {
+  private void end(Candidate of) {
     asked.remove(of.key);
-    bySeqNo.remove(of.seqNo);
-    if (of.timer != null) {
-      of.timer.cancel();
-    }
-    if (of.tcpPing != null) {
-      byStream.remove(of.tcpPing);
-      streams.close(of.tcpPing);
-    }
+    of.ping.end();
   }
 }

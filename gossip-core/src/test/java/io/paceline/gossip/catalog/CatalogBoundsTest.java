@@ -29,7 +29,7 @@ class CatalogBoundsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("\"big\" takes 328")
         .hasMessageContaining("at most 32768");
-    assertThat(node("n1").catalog.registrations()).containsExactly(padded("big", 6_000));
+    assertThat(node("n1").registrations()).containsExactly(padded("big", 6_000));
   }
 
   /** A failed check says why, often at length: that must not keep the service healthy. */
@@ -40,7 +40,7 @@ class CatalogBoundsTest {
     node("n1").register(full);
     Check failed = new Check("up", "", HealthStatus.CRITICAL, "http", "", "x".repeat(500));
     node("n1").register(full.with(failed));
-    assertThat(node("n1").catalog.registrations())
+    assertThat(node("n1").registrations())
         .containsExactly(full.with(new Check("up", "", HealthStatus.CRITICAL, "http", "", "")));
   }
 
@@ -75,7 +75,7 @@ class CatalogBoundsTest {
         .hasMessage("this node would own 3 services, at most 2 are allowed");
     small.deregister("w1");
     small.register("web", "w3");
-    assertThat(small.catalog.registrations()).hasSize(2);
+    assertThat(small.registrations()).hasSize(2);
   }
 
   @Test
@@ -86,10 +86,10 @@ class CatalogBoundsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageMatching(
             "the services of this node would take 24\\d{3} bytes, at most 20000 are allowed");
-    assertThat(small.catalog.registrations()).hasSize(3);
+    assertThat(small.registrations()).hasSize(3);
     small.register(padded("small-0", 100));
     small.register(padded("small-3", 5_000));
-    assertThat(small.catalog.registrations()).hasSize(4);
+    assertThat(small.registrations()).hasSize(4);
   }
 
   @Test
@@ -158,7 +158,7 @@ class CatalogBoundsTest {
   }
 
   private static long refused(Node node) {
-    return node.catalog.count(CatalogCounter.REFUSED);
+    return node.catalog.counters().count(CatalogCounter.REFUSED);
   }
 
   private static void registerBig(Node node, int services) {

@@ -125,7 +125,7 @@ class CatalogEpochTest {
     cluster.node("n1").register("web", "w2");
     cluster.runFor(SETTLED);
     OwnerLog later = new OwnerLog("n1", new LogId(9, 9));
-    var web = cluster.node("n1").catalog.registrations().get(0);
+    var web = cluster.node("n1").registrations().get(0);
     later.put("w1", RecordCodec.encode(web), web);
     later.put("w3", RecordCodec.encode(web), web.toBuilder().id("w3").build());
     Node n2 = cluster.node("n2");

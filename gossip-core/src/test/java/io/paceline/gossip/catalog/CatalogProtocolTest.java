@@ -119,11 +119,11 @@ class CatalogProtocolTest {
     cluster.runFor(SETTLED);
     node("n2").catalog.onMemberDown(cluster.now, "n1");
     OwnerLog log = new OwnerLog("n1", new LogId(1, node("n1").bootId));
-    log.put("w1", Bytes.utf8("unused"), node("n1").catalog.registrations().get(0));
+    log.put("w1", Bytes.utf8("unused"), node("n1").registrations().get(0));
     log.remove("w1");
     Blocks answer = new Blocks(List.of(log.block(1, 2)), false);
     cluster.inject(node("n2"), node("n1").address, CatalogCodec.encode(answer));
-    assertThat(node("n2").catalog.count(CatalogCounter.UNKNOWN_OWNER)).isEqualTo(1);
+    assertThat(node("n2").catalog.counters().count(CatalogCounter.UNKNOWN_OWNER)).isEqualTo(1);
     cluster.tellUp(node("n2"), node("n1"), false);
     assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
   }
@@ -345,9 +345,9 @@ class CatalogProtocolTest {
         throw new AssertionError("seed " + seed + ": " + HexFormat.of().formatHex(bytes), e);
       }
     }
-    assertThat(node("n3").catalog.count(CatalogCounter.MALFORMED)).isPositive();
-    assertThat(node("n3").catalog.count(CatalogCounter.UNKNOWN_KIND)).isPositive();
-    assertThat(node("n3").catalog.count(CatalogCounter.UNKNOWN_SENDER)).isPositive();
+    assertThat(node("n3").catalog.counters().count(CatalogCounter.MALFORMED)).isPositive();
+    assertThat(node("n3").catalog.counters().count(CatalogCounter.UNKNOWN_KIND)).isPositive();
+    assertThat(node("n3").catalog.counters().count(CatalogCounter.UNKNOWN_SENDER)).isPositive();
   }
 
   private static String hex(List<Bytes> bodies) {

@@ -162,7 +162,7 @@ class CatalogTrafficTest {
 
   private static long digests(VirtualCatalogs cluster) {
     return cluster.nodes.values().stream()
-        .mapToLong(n -> n.catalog.count(CatalogCounter.DIGESTS_SENT))
+        .mapToLong(n -> n.catalog.counters().count(CatalogCounter.DIGESTS_SENT))
         .sum();
   }
 }

@@ -77,7 +77,7 @@ class MixedVersionsTest {
       cluster.runFor(Duration.ofMillis(cluster.random.nextInt(100)));
     }
     cluster.loss = 0;
-    int owned = cluster.running().stream().mapToInt(n -> n.catalog.registrations().size()).sum();
+    int owned = cluster.running().stream().mapToInt(n -> n.registrations().size()).sum();
     cluster.runUntil(c -> c.allShowTheSame() && c.running().get(0).showing() == owned, BOUND);
     assertThat(owned).isPositive();
   }
@@ -189,6 +189,6 @@ class MixedVersionsTest {
   }
 
   private static long count(Node node, CatalogCounter counter) {
-    return node.catalog.count(counter);
+    return node.catalog.counters().count(counter);
   }
 }

@@ -107,6 +107,15 @@ final class VirtualCatalogs {
       return catalog.records();
     }
 
+    /** Its own services, as its readers see them. */
+    List<ServiceInstance> registrations() {
+      return catalog.snapshot().services().stream()
+          .flatMap(view -> view.entries().stream())
+          .map(ServiceEntry::instance)
+          .filter(instance -> instance.node().equals(name))
+          .toList();
+    }
+
     /** How many services it shows. */
     int showing() {
       return snapshot().services().stream().mapToInt(view -> view.entries().size()).sum();

@@ -221,7 +221,7 @@ final class DiallingEngine implements Outbox {
     for (Message part : parts) {
       if (part instanceof Ping ping && ping.node().equals(up.get(to))) {
         Ack ack = new Ack(ping.seqNo(), Bytes.EMPTY);
-        after(Duration.ofMillis(1), () -> engine.onMessage(nowNanos, to, ack));
+        after(Duration.ofMillis(1), () -> engine.onPacket(nowNanos, to, List.of(ack)));
       }
     }
   }
@@ -242,5 +242,10 @@ final class DiallingEngine implements Outbox {
     public int packetBytesMax() {
       return 1400;
     }
+  }
+
+  @Override
+  public void fault(String kind, PeerAddress peer, String detail) {
+    throw new AssertionError(kind);
   }
 }

@@ -149,6 +149,8 @@ final class EngineNet {
     final PeerAddress address;
     final GossipEngine engine;
     final List<EngineEvent> told = new ArrayList<>();
+    final List<String> faults = new ArrayList<>();
+    int packetsSent;
 
     /** Packets and streams that this node could not read. */
     int refused;
@@ -176,8 +178,8 @@ final class EngineNet {
     }
 
     /** Something arrives that no node here has sent. */
-    void receive(PeerAddress from, Message message) {
-      engine.onMessage(nowNanos, from, message);
+    void receive(PeerAddress from, Message... parts) {
+      engine.onPacket(nowNanos, from, List.of(parts));
     }
 
     /** What this node says of another; null if it does not know it. */
@@ -197,6 +199,7 @@ final class EngineNet {
 
     @Override
     public void packet(PeerAddress to, List<Message> parts, boolean checksum) {
+      packetsSent++;
       byte[] sent = packets.encode(parts, checksum);
       later(
           () -> {
@@ -209,9 +212,7 @@ final class EngineNet {
 
     private void onPacket(PeerAddress from, byte[] packet) {
       try {
-        for (Message part : packets.decode(packet, problem -> refused++)) {
-          engine.onMessage(nowNanos, from, part);
-        }
+        engine.onPacket(nowNanos, from, packets.decode(packet, problem -> refused++));
       } catch (WireFormatException e) {
         refused++;
       }
@@ -266,6 +267,11 @@ final class EngineNet {
     @Override
     public void event(EngineEvent event) {
       told.add(event);
+    }
+
+    @Override
+    public void fault(String kind, PeerAddress peer, String detail) {
+      faults.add(kind);
     }
 
     @Override

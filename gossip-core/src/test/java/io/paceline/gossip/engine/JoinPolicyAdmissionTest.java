@@ -29,7 +29,7 @@ final class JoinPolicyAdmissionTest {
   }
 
   private static JoinPolicyAdmission rules(Predicate<Member> accept) {
-    return new JoinPolicyAdmission(new JoinPolicy(List.of(), accept, members -> true));
+    return admissionBy(new JoinPolicy(List.of(), accept, members -> true));
   }
 
   @Test
@@ -37,7 +37,7 @@ final class JoinPolicyAdmissionTest {
       throws Exception {
     List<Member> asked = new ArrayList<>();
     JoinPolicyAdmission rules =
-        new JoinPolicyAdmission(
+        admissionBy(
             new JoinPolicy(
                 List.of(Cidr.parse("10.0.0.0/8"), Cidr.parse("fd00::/8")),
                 asked::add,
@@ -71,7 +71,7 @@ final class JoinPolicyAdmissionTest {
   @Test
   void a_hook_that_throws_has_refused() throws Exception {
     JoinPolicyAdmission rules =
-        new JoinPolicyAdmission(
+        admissionBy(
             new JoinPolicy(
                 List.of(),
                 member -> {
@@ -89,7 +89,7 @@ final class JoinPolicyAdmissionTest {
   void the_merge_hook_sees_all_members_with_their_last_known_status() throws Exception {
     List<Member> asked = new ArrayList<>();
     JoinPolicyAdmission rules =
-        new JoinPolicyAdmission(new JoinPolicy(List.of(), member -> true, asked::addAll));
+        admissionBy(new JoinPolicy(List.of(), member -> true, asked::addAll));
     assertThat(
             rules.admitsMerge(List.of(listed("a", SwimState.ALIVE), listed("b", SwimState.LEFT))))
         .isTrue();
@@ -104,5 +104,9 @@ final class JoinPolicyAdmissionTest {
   private static PushPullNode listed(String name, SwimState state) throws UnknownHostException {
     PeerAddress address = new PeerAddress(InetAddress.getByName("10.0.0.1"), 7946);
     return new PushPullNode(name, address, Bytes.EMPTY, 1, state, Versions.SERF);
+  }
+
+  private static JoinPolicyAdmission admissionBy(JoinPolicy policy) {
+    return new JoinPolicyAdmission(policy, false);
   }
 }

@@ -61,9 +61,11 @@ final class RecordingEngine implements GossipEngine {
   public void start(long nowNanos) {}
 
   @Override
-  public void onMessage(long nowNanos, PeerAddress from, Message message) {
-    inputs.add(new Packet(from, message));
-    onMessage.accept(from, message);
+  public void onPacket(long nowNanos, PeerAddress from, List<Message> parts) {
+    for (Message message : parts) {
+      inputs.add(new Packet(from, message));
+      onMessage.accept(from, message);
+    }
   }
 
   @Override

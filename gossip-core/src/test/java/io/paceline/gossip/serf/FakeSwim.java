@@ -7,6 +7,7 @@ import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.PingOutcome;
 import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMember;
+import io.paceline.gossip.swim.SwimView;
 import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -123,7 +123,7 @@ class IntentsTest {
     a.receive(leave(Long.MAX_VALUE, "b"));
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
     assertThat(a.localState().lTime()).isEqualTo(1);
-    assertThat(a.serf.dropped(SerfDrop.IMPLAUSIBLE_TIME)).isEqualTo(2);
+    assertThat(a.serf.drops().count(SerfDrop.IMPLAUSIBLE_TIME)).isEqualTo(2);
   }
 
   // ---- push/pull ----
@@ -219,7 +219,7 @@ class IntentsTest {
   void user_state_that_is_not_serfs_is_counted_and_changes_nothing() {
     a.serf.mergeState(a.nowNanos, io.paceline.service.Bytes.utf8("c"), false);
     a.serf.mergeState(a.nowNanos, io.paceline.service.Bytes.EMPTY, false);
-    assertThat(a.serf.dropped(SerfDrop.MALFORMED)).isPositive();
+    assertThat(a.serf.drops().count(SerfDrop.MALFORMED)).isPositive();
   }
 
   // ---- forcing out ----

@@ -48,14 +48,14 @@ class NetworkCoordinatesTest {
   void an_ack_without_a_coordinate_is_no_fault() {
     acked("b", Bytes.EMPTY);
     assertThat(a.serf.coordinates()).doesNotContainKey("b");
-    assertThat(a.serf.dropped(SerfDrop.MALFORMED)).isZero();
+    assertThat(a.serf.drops().count(SerfDrop.MALFORMED)).isZero();
   }
 
   @Test
   void a_coordinate_that_cannot_be_read_is_counted() {
     acked("b", Bytes.wrap(new byte[] {2, (byte) 0x80}));
     acked("b", Bytes.wrap(new byte[] {1, (byte) 0x84}));
-    assertThat(a.serf.dropped(SerfDrop.MALFORMED)).isEqualTo(2);
+    assertThat(a.serf.drops().count(SerfDrop.MALFORMED)).isEqualTo(2);
     assertThat(a.serf.coordinates()).containsEntry("a", Vivaldi.ORIGIN);
   }
 

@@ -143,7 +143,7 @@ class QueriesTest {
     a.receive(asked.message());
     a.serf.respond(a.nowNanos, 0, ANSWER);
     assertThat(a.swim.sent).isEmpty();
-    assertThat(a.serf.dropped(SerfDrop.STRANGER)).isEqualTo(2);
+    assertThat(a.serf.drops().count(SerfDrop.STRANGER)).isEqualTo(2);
   }
 
   @Test
@@ -301,7 +301,7 @@ class QueriesTest {
     a.receive(new QueryResponse(query.lTime() + 1, query.id(), "b", 0, ANSWER));
     a.pass(Duration.ofSeconds(4));
     a.receive(response(query, "b", false));
-    assertThat(a.serf.dropped(SerfDrop.UNASKED)).isEqualTo(3);
+    assertThat(a.serf.drops().count(SerfDrop.UNASKED)).isEqualTo(3);
     assertThat(a.events.progress)
         .containsExactly(new Progress(42, new Finished(new LinkedHashSet<>(), Map.of())));
   }
@@ -311,7 +311,7 @@ class QueriesTest {
     QueryMessage query = ask(request("load"));
     a.receive(response(query, "x", false));
     assertThat(a.events.progress).isEmpty();
-    assertThat(a.serf.dropped(SerfDrop.STRANGER)).isEqualTo(1);
+    assertThat(a.serf.drops().count(SerfDrop.STRANGER)).isEqualTo(1);
   }
 
   @Test

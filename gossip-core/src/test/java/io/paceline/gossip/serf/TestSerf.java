@@ -100,7 +100,7 @@ final class TestSerf {
   }
 
   void receive(Bytes body) {
-    serf.onUserMessage(nowNanos, B, body);
+    serf.onUserMessage(nowNanos, body);
   }
 
   void merge(SerfState state, boolean join) {

@@ -59,7 +59,7 @@ class UserEventsTest {
     a.receive(event(2001 - 513, "old"));
     a.receive(event(2001 - 512, "just not old"));
     assertThat(a.events.userEventNames()).containsExactly("new", "just not old");
-    assertThat(a.serf.dropped(SerfDrop.OLD)).isEqualTo(1);
+    assertThat(a.serf.drops().count(SerfDrop.OLD)).isEqualTo(1);
   }
 
   @Test

@@ -28,7 +28,7 @@ class AddressChallengesTest {
     Ping challenge = a.out.messagesTo(B, Ping.class).get(0);
     a.receive(B, new Ack(challenge.seqNo(), Bytes.EMPTY));
     assertThat(a.member("b").address()).isEqualTo(B);
-    assertThat(a.swim.count(SwimCounter.CONFLICTS)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.CONFLICTS)).isEqualTo(1);
   }
 
   @Test

@@ -34,7 +34,7 @@ class AdmissionPolicyTest {
     a.pass(1_000);
     assertThat(a.swim.member("b")).isNull();
     assertThat(a.out.messages(Alive.class)).noneMatch(sent -> sent.node().equals("b"));
-    assertThat(a.swim.count(SwimCounter.CLAIMS_REFUSED)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.CLAIMS_REFUSED)).isEqualTo(1);
   }
 
   @Test
@@ -75,7 +75,7 @@ class AdmissionPolicyTest {
     assertThat(a.out.replies.get(0).message()).isInstanceOf(ErrorMessage.class);
     assertThat(a.swim.member("b")).isNull();
     assertThat(a.delegate.told).containsExactly("joined a");
-    assertThat(a.swim.count(SwimCounter.MERGES_REFUSED)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.MERGES_REFUSED)).isEqualTo(1);
   }
 
   @Test

@@ -10,6 +10,12 @@ final class FakeAdmissionPolicy implements AdmissionPolicy {
   final List<Alive> askedAbout = new ArrayList<>();
   boolean admits = true;
   boolean admitsMerge = true;
+  boolean authenticated = true;
+
+  @Override
+  public boolean isAuthenticated() {
+    return authenticated;
+  }
 
   @Override
   public boolean admits(Alive claim) {

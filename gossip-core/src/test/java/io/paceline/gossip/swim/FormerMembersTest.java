@@ -80,7 +80,7 @@ class FormerMembersTest {
   @Test
   void they_make_room_for_a_new_member_when_the_table_is_full() {
     SwimConfig lan = SwimConfig.lan();
-    TestEngine full = new TestEngine(lan.withAdmission(new Admission(true, 3)), 1).knows("b", "c");
+    TestEngine full = new TestEngine(lan.withAdmission(new Admission(3)), 1).knows("b", "c");
     full.receive(B, alive(1, "d"));
     assertThat(full.swim.member("d")).isNull();
     full.receive(C, new Dead(1, "c", "c"));

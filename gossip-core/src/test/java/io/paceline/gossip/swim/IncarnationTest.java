@@ -75,7 +75,7 @@ class IncarnationTest {
     a.receive(B, new Alive(0xffff_fffeL, "a", A, Bytes.utf8("forged"), Versions.SERF));
     assertThat(a.swim.local().incarnation()).isEqualTo(0xffff_fffeL);
     assertThat(a.stateOf("a")).isEqualTo(SwimState.ALIVE);
-    assertThat(a.swim.count(SwimCounter.UNREFUTABLE_CLAIMS)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.UNREFUTABLE_CLAIMS)).isEqualTo(1);
     assertThatThrownBy(() -> a.swim.updateMeta(a.nowNanos, Bytes.utf8("tags")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("4294967294");
@@ -144,7 +144,7 @@ class IncarnationTest {
     a.receive(D, new Suspect(2, "b", "d"));
     a.passAcking(3_900);
     assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
-    assertThat(a.swim.count(SwimCounter.SUSPICIONS_RAISED)).isEqualTo(2);
+    assertThat(a.swim.counters().count(SwimCounter.SUSPICIONS_RAISED)).isEqualTo(2);
   }
 
   @Test

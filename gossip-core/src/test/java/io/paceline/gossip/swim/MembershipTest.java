@@ -167,7 +167,7 @@ class MembershipTest {
             tuple(Accusation.Kind.SUSPECTED, "c"),
             tuple(Accusation.Kind.CONFIRMED, "d"),
             tuple(Accusation.Kind.DECLARED_DEAD, "d"));
-    assertThat(a.swim.count(SwimCounter.DEATHS)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.DEATHS)).isEqualTo(1);
   }
 
   @Test

@@ -4,7 +4,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A layer above SWIM that has nothing to say and notes what it is told, one line each. */
 final class RecordingDelegate implements SwimDelegate {
@@ -12,11 +11,6 @@ final class RecordingDelegate implements SwimDelegate {
   final List<String> rememberedDead = new ArrayList<>();
   Bytes state = Bytes.EMPTY;
   Bytes ackPayload = Bytes.utf8("payload");
-
-  @Override
-  public void onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
-    told.add("user " + body.utf8());
-  }
 
   @Override
   public Bytes localState(long nowNanos, boolean join) {

@@ -77,7 +77,7 @@ class StrangersTest {
         .forEach(i -> a.receive(STRANGER, new IndirectPing(i, VICTIM, "v", true, "s", STRANGER)));
     assertThat(a.out.messagesTo(VICTIM, Ping.class)).hasSize(16);
     assertThat(packetsTo(VICTIM)).allMatch(parts -> parts.size() == 1);
-    assertThat(a.swim.count(SwimCounter.INDIRECT_PINGS_REFUSED)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.INDIRECT_PINGS_REFUSED)).isEqualTo(1);
 
     a.pass(500);
     assertThat(a.out.messagesTo(STRANGER, Nack.class)).hasSize(16);
@@ -98,7 +98,7 @@ class StrangersTest {
     IntStream.range(0, SwimLimits.INDIRECT_PINGS_MAX + 1)
         .forEach(i -> a.receive(B, new IndirectPing(i, C, "c", false, "b", B)));
     assertThat(a.out.messagesTo(C, Ping.class)).hasSize(SwimLimits.INDIRECT_PINGS_MAX);
-    assertThat(a.swim.count(SwimCounter.INDIRECT_PINGS_REFUSED)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.INDIRECT_PINGS_REFUSED)).isEqualTo(1);
   }
 
   @Test
@@ -121,22 +121,22 @@ class StrangersTest {
     a.pass(2_000);
     assertThat(packetsTo(many)).isEmpty();
     assertThat(a.swim.member("x")).isNull();
-    assertThat(a.swim.count(SwimCounter.IMPLAUSIBLE_CLAIMS)).isEqualTo(1);
-    assertThat(a.swim.count(SwimCounter.INDIRECT_PINGS_REFUSED)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.IMPLAUSIBLE_CLAIMS)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.INDIRECT_PINGS_REFUSED)).isEqualTo(1);
   }
 
   // ---- the table ----
 
   @Test
   void the_table_takes_as_many_members_as_configured_and_not_one_more() {
-    SwimConfig small = SwimConfig.lan().withAdmission(new SwimConfig.Admission(true, 3));
+    SwimConfig small = SwimConfig.lan().withAdmission(new SwimConfig.Admission(3));
     TestEngine full = new TestEngine(small, 1);
     full.receive(B, alive(1, "b"));
     full.receive(C, alive(1, "c"));
     full.receive(D, alive(1, "d"));
     assertThat(full.swim.size()).isEqualTo(3);
     assertThat(full.swim.member("d")).isNull();
-    assertThat(full.swim.count(SwimCounter.MEMBERS_REFUSED)).isEqualTo(1);
+    assertThat(full.swim.counters().count(SwimCounter.MEMBERS_REFUSED)).isEqualTo(1);
 
     full.receive(C, alive(2, "c"));
     assertThat(full.member("c").incarnation()).as("who is in goes on").isEqualTo(2);
@@ -148,6 +148,6 @@ class StrangersTest {
       a.receive(B, new Alive(1, "n" + i, B, Bytes.EMPTY, Versions.SERF));
     }
     assertThat(a.swim.size()).isEqualTo(10_000);
-    assertThat(a.swim.count(SwimCounter.MEMBERS_REFUSED)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.MEMBERS_REFUSED)).isEqualTo(1);
   }
 }

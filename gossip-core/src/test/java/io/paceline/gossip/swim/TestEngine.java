@@ -28,7 +28,6 @@ final class TestEngine {
   /** LAN timing where no peer is checked for a push/pull that it does not answer. */
   static final SwimConfig WITHOUT_TCP_PINGS =
       SwimConfig.lan()
-          .withAuthenticated(true)
           .withProbe(
               new SwimConfig.Probe(Duration.ofSeconds(1), Duration.ofMillis(500), 3, false, 8));
 
@@ -39,7 +38,7 @@ final class TestEngine {
   long nowNanos;
 
   TestEngine() {
-    this(SwimConfig.lan().withAuthenticated(true), 1);
+    this(SwimConfig.lan(), 1);
   }
 
   TestEngine(SwimConfig config, long seed) {
@@ -86,6 +85,11 @@ final class TestEngine {
     return new Alive(incarnation, name, address(name), Bytes.EMPTY, Versions.SERF);
   }
 
+  TestEngine withoutKey() {
+    admission.authenticated = false;
+    return this;
+  }
+
   /** Lets peers join, and forgets what was said meanwhile. */
   TestEngine knows(String... names) {
     for (String name : names) {
@@ -102,6 +106,7 @@ final class TestEngine {
 
   /** Lets time pass, running every deadline at its own time. */
   void pass(long millis) {
+    swim.afterInput(nowNanos);
     long end = nowNanos + millis * 1_000_000;
     while (swim.nextDeadline() <= end) {
       nowNanos = Math.max(nowNanos, swim.nextDeadline());

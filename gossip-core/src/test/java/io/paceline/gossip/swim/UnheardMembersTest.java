@@ -99,7 +99,7 @@ class UnheardMembersTest {
     probedBy("x");
     assertThat(a.out.messagesTo(X, Dead.class)).containsExactly(new Dead(3, "x", "a"));
 
-    TestEngine x = new TestEngine("x", SwimConfig.lan().withAuthenticated(true), 1).knows("a");
+    TestEngine x = new TestEngine("x", SwimConfig.lan(), 1).knows("a");
     x.receive(TestEngine.A, new Dead(3, "x", "a"));
     x.pass(200);
     assertThat(x.out.messages(Alive.class)).extracting(Alive::incarnation).contains(4L);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class UnverifiedMembersTest {
   private static final PeerAddress NOWHERE = address("z");
 
-  private final TestEngine a = new TestEngine(SwimConfig.lan().withAuthenticated(false), 1);
+  private final TestEngine a = new TestEngine().withoutKey();
 
   private void flood(int from, int to) {
     IntStream.range(from, to).forEach(i -> a.receive(NOWHERE, claim("fake-" + i, NOWHERE)));
@@ -82,10 +82,10 @@ class UnverifiedMembersTest {
     letIn("b");
     a.receive(B, claim("fake", NOWHERE));
     passWithB(2_999);
-    assertThat(a.swim.count(SwimCounter.NEWCOMERS_FORGOTTEN)).isZero();
+    assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_FORGOTTEN)).isZero();
     passWithB(2);
 
-    assertThat(a.swim.count(SwimCounter.NEWCOMERS_FORGOTTEN)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_FORGOTTEN)).isEqualTo(1);
     assertThat(a.swim.member("fake")).isNull();
     assertThat(a.delegate.told).noneMatch(line -> line.contains("fake"));
     assertThat(a.out.messages(Alive.class)).noneMatch(m -> m.node().equals("fake"));
@@ -105,23 +105,23 @@ class UnverifiedMembersTest {
   void two_hundred_new_names_are_asked_per_second_and_the_next_one_is_refused() {
     flood(0, 200);
     assertThat(a.out.messages(Ping.class)).hasSize(200);
-    assertThat(a.swim.count(SwimCounter.NEWCOMERS_REFUSED)).isZero();
+    assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isZero();
 
     flood(200, 201);
     assertThat(a.out.messages(Ping.class)).hasSize(200);
-    assertThat(a.swim.count(SwimCounter.NEWCOMERS_REFUSED)).isEqualTo(1);
+    assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isEqualTo(1);
 
     a.nowNanos += 1_000_000_000; // deadlines do not run: nobody is asked twice
     flood(201, 402);
     assertThat(a.out.messages(Ping.class)).hasSize(400);
-    assertThat(a.swim.count(SwimCounter.NEWCOMERS_REFUSED)).isEqualTo(2);
+    assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isEqualTo(2);
   }
 
   @Test
   void saying_a_name_again_costs_nothing() {
     IntStream.range(0, 1_000).forEach(i -> flood(0, 1));
     assertThat(a.out.messages(Ping.class)).hasSize(1);
-    assertThat(a.swim.count(SwimCounter.NEWCOMERS_REFUSED)).isZero();
+    assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isZero();
   }
 
   @Test
@@ -146,7 +146,7 @@ class UnverifiedMembersTest {
     SwimConfig lan = SwimConfig.lan();
     SwimConfig.Probe slow =
         new SwimConfig.Probe(Duration.ofMinutes(10), Duration.ofMinutes(5), 3, true, 8);
-    TestEngine patient = new TestEngine(lan.withProbe(slow), 1);
+    TestEngine patient = new TestEngine(lan.withProbe(slow), 1).withoutKey();
     for (int i = 0; i < 5_000; i++) {
       patient.nowNanos += 5_000_000; // as fast as the rate allows
       patient.receive(NOWHERE, claim("fake-" + i, NOWHERE));
@@ -221,7 +221,7 @@ class UnverifiedMembersTest {
     a.swim.pushPull(a.nowNanos, B, true);
     a.swim.onStream(a.nowNanos, a.out.opened.get(0).stream(), state(0, 1_000));
     assertThat(a.swim.size()).isEqualTo(1_001);
-    assertThat(a.swim.count(SwimCounter.NEWCOMERS_REFUSED)).isZero();
+    assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isZero();
   }
 
   @Test
@@ -229,7 +229,7 @@ class UnverifiedMembersTest {
     a.swim.onStream(a.nowNanos, new StreamId(false, 1), state(0, 1_000));
     assertThat(a.swim.size()).isEqualTo(1);
     assertThat(a.out.messages(Ping.class)).hasSize(200);
-    assertThat(a.swim.count(SwimCounter.NEWCOMERS_REFUSED)).isEqualTo(800);
+    assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isEqualTo(800);
   }
 
   private static PushPull state(int from, int to) {
@@ -267,7 +267,7 @@ class UnverifiedMembersTest {
 
   @Test
   void with_a_key_a_new_name_is_a_member_at_once() {
-    TestEngine keyed = new TestEngine(SwimConfig.lan().withAuthenticated(true), 1);
+    TestEngine keyed = new TestEngine(SwimConfig.lan(), 1);
     keyed.receive(B, alive(1, "b"));
     assertThat(keyed.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }

@@ -1,0 +1,113 @@
+package io.paceline.gossip.catalog;
+
+import io.paceline.gossip.catalog.CatalogMessage.Blocks;
+import io.paceline.gossip.catalog.Replicas.Outcome;
+import io.paceline.gossip.swim.Counters;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the blocks of logs that peers send, passes new broadcasts on, and requests what a block
+ * shows to be missing.
+ */
+final class BlockReceiver {
+  private final String localName;
+  private final Counters<CatalogCounter> counters;
+  private final Replicas replicas;
+  private final Publication publication;
+  private final CatalogBroadcasts broadcasts;
+  private final AntiEntropy antiEntropy;
+  private final Gaps gaps;
+  private final EarlyBlocks early = new EarlyBlocks();
+
+  BlockReceiver(
+      String localName,
+      Counters<CatalogCounter> counters,
+      Replicas replicas,
+      Publication publication,
+      CatalogBroadcasts broadcasts,
+      AntiEntropy antiEntropy,
+      Gaps gaps) {
+    this.localName = localName;
+    this.counters = counters;
+    this.replicas = replicas;
+    this.publication = publication;
+    this.broadcasts = broadcasts;
+    this.antiEntropy = antiEntropy;
+    this.gaps = gaps;
+  }
+
+  /** Merges the blocks that arrived before their owner was known as a member. */
+  void onOwnerUp(long nowNanos, String owner) {
+    onBlocks(nowNanos, null, new Blocks(early.take(owner), true));
+  }
+
+  void onBlocks(long nowNanos, @Nullable CatalogPeer sender, Blocks message) {
+    List<LogBlock> learnt = new ArrayList<>();
+    List<String> informed = new ArrayList<>();
+    for (LogBlock block : message.blocks()) {
+      if (block.owner().equals(localName)) {
+        publication.onClaim(nowNanos, block.life(), block.to());
+      } else if (merge(nowNanos, sender, block, message.broadcast())) {
+        learnt.add(block);
+        informed.add(block.owner());
+      }
+    }
+    if (message.broadcast() && !learnt.isEmpty()) {
+      if (sender != null) {
+        informed.add(sender.name());
+      }
+      broadcasts.spread(nowNanos, learnt, informed);
+    }
+  }
+
+  /** Returns whether the block contained something new. */
+  private boolean merge(
+      long nowNanos, @Nullable CatalogPeer sender, LogBlock block, boolean broadcast) {
+    Outcome outcome = replicas.merge(block);
+    switch (outcome) {
+      case NEWS -> lookForGap(nowNanos, sender, block);
+      case KNOWN -> remindIfOutlived(sender, block);
+      case NEEDS_WHOLE -> requestWhole(sender, block);
+      case UNKNOWN_OWNER -> onUnknownOwner(block, broadcast);
+      case REFUSED -> onRefused(nowNanos, block);
+    }
+    return outcome == Outcome.NEWS;
+  }
+
+  private void lookForGap(long nowNanos, @Nullable CatalogPeer sender, LogBlock block) {
+    if (sender != null) {
+      gaps.onNewBlock(nowNanos, block.owner(), sender);
+    }
+  }
+
+  /** An owner that publishes under an older life than we remember does not know of the later. */
+  private void remindIfOutlived(@Nullable CatalogPeer sender, LogBlock block) {
+    OwnerLog log = replicas.log(block.owner());
+    if (log != null
+        && log.life().isAfter(block.life())
+        && sender != null
+        && sender.name().equals(block.owner())) {
+      antiEntropy.remind(sender);
+    }
+  }
+
+  private void requestWhole(@Nullable CatalogPeer sender, LogBlock block) {
+    if (sender != null) {
+      antiEntropy.requestWhole(sender, block.owner());
+    }
+  }
+
+  private void onUnknownOwner(LogBlock block, boolean broadcast) {
+    counters.increment(CatalogCounter.UNKNOWN_OWNER);
+    if (broadcast) {
+      early.add(block);
+    }
+  }
+
+  private void onRefused(long nowNanos, LogBlock block) {
+    counters.increment(CatalogCounter.REFUSED);
+    antiEntropy.onRefused(nowNanos, block.owner());
+  }
+}

@@ -1,0 +1,36 @@
+package io.paceline.gossip.swim;
+
+import java.util.EnumMap;
+import java.util.Map;
+
+/** One growing number for each constant of an enum. Not thread-safe. */
+public final class Counters<E extends Enum<E>> {
+  private final Class<E> kinds;
+  private final long[] counts;
+
+  public Counters(Class<E> kinds) {
+    this.kinds = kinds;
+    this.counts = new long[kinds.getEnumConstants().length];
+  }
+
+  public void increment(E kind) {
+    add(kind, 1);
+  }
+
+  public void add(E kind, long more) {
+    counts[kind.ordinal()] += more;
+  }
+
+  public long count(E kind) {
+    return counts[kind.ordinal()];
+  }
+
+  /** A copy of all numbers, in the order of the constants. */
+  public Map<E, Long> snapshot() {
+    Map<E, Long> all = new EnumMap<>(kinds);
+    for (E kind : kinds.getEnumConstants()) {
+      all.put(kind, count(kind));
+    }
+    return all;
+  }
+}

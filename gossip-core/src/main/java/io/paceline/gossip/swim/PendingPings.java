@@ -1,0 +1,179 @@
+package io.paceline.gossip.swim;
+
+import io.paceline.gossip.message.Ack;
+import io.paceline.gossip.message.IndirectPing;
+import io.paceline.gossip.message.Nack;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.Ping;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table of all pings that await an ack (memberlist: ackHandlers). It numbers them, and hands
+ * each ack, nack and ended stream to the ping that it belongs to. The senders of pings bound their
+ * number.
+ */
+final class PendingPings {
+  /** Receives the acks of one ping. */
+  @FunctionalInterface
+  interface AckHandler {
+    /**
+     * An ack arrived.
+     *
+     * @param from the target, or a member that forwards its ack; null if it came over TCP
+     */
+    void accept(long nowNanos, @Nullable PeerAddress from, Ack ack);
+  }
+
+  private final SwimCore core;
+  private final Streams streams;
+  private final Map<Long, PendingPing> bySeqNo = new HashMap<>(); // looked up, never iterated
+  private final Map<StreamId, PendingPing> byStream = new HashMap<>(); // looked up, never iterated
+  private int lastSeqNo;
+
+  PendingPings(SwimCore core, Streams streams) {
+    this.core = core;
+    this.streams = streams;
+  }
+
+  /** A ping that a process of this name acks. Nothing is sent yet. */
+  PendingPing add(String name, PeerAddress address) {
+    return put(freeSeqNo(false), name, address, null);
+  }
+
+  /** A ping that the process acks only if it also advertises this address. */
+  PendingPing addForAddress(String name, PeerAddress address) {
+    return put(freeSeqNo(false), name, address, address);
+  }
+
+  /** A ping with a random number, so that only its receiver can ack it. */
+  PendingPing addUnguessable(String name, PeerAddress address) {
+    return put(freeSeqNo(true), name, address, null);
+  }
+
+  /** Unsigned 32 bits. Never 0, which is what an ack without a number is read as. */
+  private long freeSeqNo(boolean random) {
+    long seqNo;
+    do {
+      seqNo = Integer.toUnsignedLong(random ? core.random().nextInt() : ++lastSeqNo);
+    } while (seqNo == 0 || bySeqNo.containsKey(seqNo));
+    return seqNo;
+  }
+
+  private PendingPing put(long seqNo, String name, PeerAddress to, @Nullable PeerAddress target) {
+    Ping message = new Ping(seqNo, name, core.localName(), core.localAddress(), target);
+    PendingPing ping = new PendingPing(message, to);
+    bySeqNo.put(seqNo, ping);
+    return ping;
+  }
+
+  void onAck(long nowNanos, PeerAddress from, Ack ack) {
+    PendingPing ping = bySeqNo.get(ack.seqNo());
+    if (ping != null) {
+      ping.acked.accept(nowNanos, from, ack);
+    }
+  }
+
+  /** It counts only on the stream that carried the ping. */
+  void onTcpAck(long nowNanos, StreamId stream, Ack ack) {
+    PendingPing ping = byStream.get(stream);
+    if (ping != null && ping.message.seqNo() == ack.seqNo()) {
+      ping.acked.accept(nowNanos, null, ack);
+    } else {
+      streams.close(stream);
+    }
+  }
+
+  void onNack(Nack nack) {
+    PendingPing ping = bySeqNo.get(nack.seqNo());
+    if (ping != null) {
+      ping.nacks++;
+    }
+  }
+
+  void onStreamEnded(long nowNanos, StreamId stream) {
+    PendingPing ping = byStream.remove(stream);
+    if (ping != null) {
+      ping.stream = null;
+      ping.streamEnded.run(nowNanos);
+    }
+  }
+
+  /** One ping, with at most one timer and one stream. It stays in the table until {@link #end}. */
+  final class PendingPing {
+    private final Ping message;
+    private final PeerAddress to;
+
+    private AckHandler acked = (now, from, ack) -> {};
+    private DeadlineQueue.Action streamEnded = now -> {};
+    private DeadlineQueue.@Nullable Timer timer;
+    private @Nullable StreamId stream;
+    private int nacks;
+    private boolean ended;
+
+    private PendingPing(Ping message, PeerAddress to) {
+      this.message = message;
+      this.to = to;
+    }
+
+    Ping message() {
+      return message;
+    }
+
+    /** The request to a peer to send this ping in place of the local member. */
+    IndirectPing indirect(boolean nack) {
+      return new IndirectPing(
+          message.seqNo(), to, message.node(), nack, core.localName(), core.localAddress());
+    }
+
+    int nacks() {
+      return nacks;
+    }
+
+    void whenAcked(AckHandler handler) {
+      acked = handler;
+    }
+
+    void whenStreamEnded(DeadlineQueue.Action handler) {
+      streamEnded = handler;
+    }
+
+    /** Replaces the timer. */
+    void timeoutAt(long atNanos, DeadlineQueue.Action action) {
+      cancelTimer();
+      timer = core.timers().at(atNanos, action);
+    }
+
+    /** Without broadcasts: a member of another cluster may have the address. */
+    void sendUdp() {
+      core.out().packet(to, List.of(message), false);
+    }
+
+    /** Does nothing while a stream is open, or after the end. */
+    void sendTcp() {
+      if (stream == null && !ended) {
+        stream = streams.open(to, message);
+        byStream.put(stream, this);
+      }
+    }
+
+    /** Cancels the timer and closes the stream; later acks are ignored. */
+    void end() {
+      ended = true;
+      bySeqNo.remove(message.seqNo());
+      cancelTimer();
+      if (stream != null) {
+        byStream.remove(stream);
+        streams.close(stream);
+      }
+    }
+
+    private void cancelTimer() {
+      if (timer != null) {
+        timer.cancel();
+      }
+    }
+  }
+}

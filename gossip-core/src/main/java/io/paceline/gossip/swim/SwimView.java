@@ -1,0 +1,38 @@
+package io.paceline.gossip.swim;
+
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.service.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** What the Serf layer needs of {@link SwimProtocol}. */
+public interface SwimView {
+  /** The local member, as peers are told. */
+  SwimMember local();
+
+  @Nullable SwimMember member(String name);
+
+  /** Exchanges whole states with a peer; {@link SwimDelegate#onPushPullDone} tells the outcome. */
+  void pushPull(long nowNanos, PeerAddress peer, boolean join);
+
+  /**
+   * Pings a former member by its name at its last address, over UDP and TCP. The ping names no
+   * other member, and another process that has the address by now does not ack it.
+   *
+   * @return false if nothing was done, because another ping of that name is under way
+   */
+  boolean pingFormer(long nowNanos, String name, PeerAddress address, PingOutcome outcome);
+
+  /** Tells everybody that the local member leaves; it goes on answering probes. Idempotent. */
+  void leave(long nowNanos);
+
+  /** Whether the leave was sent as often as it should, or nobody is there to hear it. */
+  boolean isLeaveSpread();
+
+  /**
+   * Sends one message of the layer above as a datagram, best effort; over TCP if UDP is blocked.
+   */
+  void sendUser(PeerAddress to, Bytes body);
+
+  /** Timers on the engine's own queue, for the layer above. */
+  DeadlineQueue timers();
+}
