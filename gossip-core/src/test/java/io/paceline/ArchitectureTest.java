@@ -1,63 +1,105 @@
 package io.paceline;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.paceline.gossip.wire.Keyring;
+import io.paceline.gossip.wire.MessageCodec;
+import io.paceline.gossip.wire.PacketCodec;
+import io.paceline.gossip.wire.StreamCodec;
+import io.paceline.gossip.wire.StreamDecoder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** The arrows between the packages of gossip-core; those between modules are kept by Maven. */
+/** Reads the table of packages in docs/ARCHITECTURE.md, and checks each of its rows. */
 @AnalyzeClasses(packages = "io.paceline", importOptions = DoNotIncludeTests.class)
 final class ArchitectureTest {
-  /** Where time is a parameter and chance is injected, so that a run can be repeated exactly. */
-  private static final String[] ENGINE = {
-    "io.paceline.gossip.swim..",
-    "io.paceline.gossip.serf..",
-    "io.paceline.gossip.catalog..",
-    "io.paceline.gossip.engine..",
-  };
+  private static final String ROOT = "io.paceline.";
+  private static final List<Row> TABLE = readTable();
+
+  /**
+   * Where time is a parameter and randomness is injected, so that a run can be repeated exactly.
+   */
+  private static final String[] ENGINE =
+      TABLE.stream().filter(Row::deterministic).map(row -> ROOT + row.name).toArray(String[]::new);
+
+  private record Row(String name, Set<String> uses, boolean deterministic) {
+    static Row parse(String line) {
+      String[] cells = line.replaceAll("[` ]", "").split("\\|");
+      Set<String> uses = cells[3].isEmpty() ? Set.of() : Set.of(cells[3].split(","));
+      return new Row(cells[1], uses, cells[4].equals("yes"));
+    }
+  }
+
+  private static List<Row> readTable() {
+    try {
+      return Files.readAllLines(Path.of("..", "docs", "ARCHITECTURE.md")).stream()
+          .dropWhile(line -> !line.startsWith("| package |"))
+          .takeWhile(line -> line.startsWith("|"))
+          .skip(2)
+          .map(Row::parse)
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   @ArchTest
-  static final ArchRule serviceDependsOnNothingOfOurs =
-      noClasses()
-          .that()
-          .resideInAPackage("io.paceline.service..")
-          .should()
-          .dependOnClassesThat(
-              resideInAnyPackage("io.paceline..")
-                  .and(resideOutsideOfPackage("io.paceline.service..")));
+  static void each_package_has_a_row_and_uses_exactly_what_it_lists(JavaClasses classes) {
+    Map<String, Set<String>> uses = new TreeMap<>();
+    for (JavaClass type : classes) {
+      Set<String> used = uses.computeIfAbsent(rowOf(type), name -> new TreeSet<>());
+      type.getDirectDependenciesFromSelf().stream()
+          .map(Dependency::getTargetClass)
+          .filter(target -> target.getPackageName().startsWith(ROOT))
+          .forEach(target -> used.add(rowOf(target)));
+      used.remove(rowOf(type));
+    }
+
+    assertThat(uses).containsOnlyKeys(TABLE.stream().map(Row::name).toList());
+    TABLE.forEach(row -> assertThat(uses.get(row.name)).as(row.name).isEqualTo(row.uses));
+  }
+
+  private static String rowOf(JavaClass type) {
+    String name = type.getPackageName().substring(ROOT.length());
+    return name.startsWith("service.") ? "service" : name;
+  }
 
   @ArchTest
-  static final ArchRule swimDoesNotKnowWire =
+  static final ArchRule engineDoesNotKnowPacketsStreamsOrEncryption =
       noClasses()
           .that()
-          .resideInAPackage("io.paceline.gossip.swim..")
+          .resideInAnyPackage(ENGINE)
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("io.paceline.gossip.wire..");
-
-  @ArchTest
-  static final ArchRule wireDoesNotKnowSwim =
-      noClasses()
-          .that()
-          .resideInAPackage("io.paceline.gossip.wire..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("io.paceline.gossip.swim..");
+          .belongToAnyOf(
+              PacketCodec.class,
+              StreamCodec.class,
+              StreamDecoder.class,
+              MessageCodec.class,
+              Keyring.class);
 
   @ArchTest
   static final ArchRule onlyNettyPackageKnowsNettysTransport =
