@@ -6,17 +6,21 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.service.Bytes;
+import io.paceline.service.internal.TokenBucket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to the pings of peers: direct, over TCP, and indirect (memberlist: handlePing). */
 final class PingResponder {
+  private static final int DEAD_MESSAGES_PER_SECOND = 16;
+
   private final SwimCore core;
   private final LocalMember local;
   private final Dissemination gossip;
   private final IndirectPings indirectPings;
   private final PeerPaths paths;
-  private final UnheardMembers unheard;
+  private final EarlyPushPulls earlyPushPulls;
+  private final TokenBucket deadMessages = new TokenBucket(DEAD_MESSAGES_PER_SECOND);
 
   PingResponder(
       SwimCore core,
@@ -24,13 +28,13 @@ final class PingResponder {
       Dissemination gossip,
       IndirectPings indirectPings,
       PeerPaths paths,
-      UnheardMembers unheard) {
+      EarlyPushPulls earlyPushPulls) {
     this.core = core;
     this.local = local;
     this.gossip = gossip;
     this.indirectPings = indirectPings;
     this.paths = paths;
-    this.unheard = unheard;
+    this.earlyPushPulls = earlyPushPulls;
   }
 
   /**
@@ -58,8 +62,21 @@ final class PingResponder {
     }
     // Most pings come from alive members: they cost no look-up by name.
     if (member == null || member.state().isDown() || !member.name().equals(ping.sourceNode())) {
-      unheard.onPing(nowNanos, from, ping);
+      onUnknownPinger(nowNanos, from, ping);
     }
+  }
+
+  /** The ping itself is not trusted. A sender that is dead or left is told so, and can refute. */
+  private void onUnknownPinger(long nowNanos, PeerAddress from, Ping ping) {
+    String name = ping.sourceNode();
+    if (ping.node().isEmpty() || name.isEmpty() || core.table().isUp(name)) {
+      return;
+    }
+    SwimMember former = core.table().get(name);
+    if (former != null && former.address().equals(from) && deadMessages.tryTake(nowNanos)) {
+      core.out().packet(from, List.of(former.accusation(core.localName())), false);
+    }
+    earlyPushPulls.onUnknownPinger(nowNanos, name);
   }
 
   /** A ping on a stream that a peer opened. */

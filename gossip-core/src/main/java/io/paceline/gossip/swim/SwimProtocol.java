@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *       peers;
  *   <li>{@link PeerPaths}: whether UDP or TCP is blocked, {@link DetourOutbox}: what is done then;
  *   <li>{@link UnverifiedMembers}: who may come in, {@link NameConflicts}: names at two addresses;
- *   <li>{@link UnheardMembers} and {@link MassJoins}: what to do when news passed us by.
+ *   <li>{@link EarlyPushPulls}: what is done about missed broadcasts.
  * </ul>
  *
  * <p>Sources: Das, Gupta, Motivala, "SWIM", DSN 2002; Dadgar, Phillips, Currey, "Lifeguard", DSN-W
@@ -54,7 +54,7 @@ public final class SwimProtocol implements SwimView {
   private final PingResponder responder;
   private final AddressChallenges formerMembers;
   private final PushPullExchange pushPulls;
-  private final MassJoins massJoins;
+  private final EarlyPushPulls earlyPushPulls;
   private final Streams streams;
   private final DetourOutbox detour;
   private final PeerPaths paths;
@@ -105,13 +105,12 @@ public final class SwimProtocol implements SwimView {
     probes = new ProbeCycle(core, local, membership, gossip, pings, early, paths);
     IndirectPings indirectPings = new IndirectPings(core, gossip, pings);
     pushPulls = new PushPullExchange(core, local, membership, streams, detour, paths);
-    UnheardMembers unheard = new UnheardMembers(core, pushPulls::openToRandom);
-    massJoins = new MassJoins(core, pushPulls::openToRandom);
-    responder = new PingResponder(core, local, gossip, indirectPings, paths, unheard);
+    earlyPushPulls = new EarlyPushPulls(core, pushPulls::openToRandom);
+    responder = new PingResponder(core, local, gossip, indirectPings, paths, earlyPushPulls);
   }
 
   private void onJoined(long nowNanos) {
-    massJoins.onJoined(nowNanos);
+    earlyPushPulls.onJoined(nowNanos);
   }
 
   // ---- inputs ----

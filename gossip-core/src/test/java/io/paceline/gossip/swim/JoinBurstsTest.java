@@ -4,11 +4,12 @@ import static io.paceline.gossip.swim.TestEngine.B;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.PushPull;
 import org.junit.jupiter.api.Test;
 
 /** Who sees several members come at once looks for more of them. */
-class MassJoinsTest {
+class JoinBurstsTest {
   private static final int SPREAD_MILLIS = 1_200; // six gossip intervals on a LAN
 
   private final TestEngine a = new TestEngine();
@@ -49,5 +50,13 @@ class MassJoinsTest {
     }
     int first = 6; // 1.2, 2.4, … seconds apart
     assertThat(exchanges()).isBetween((long) intervals / 2, 2L * intervals + first);
+  }
+
+  @Test
+  void a_burst_and_an_unknown_pinger_share_one_push_pull() {
+    a.knows("b", "c", "d");
+    a.receive(TestEngine.address("x"), new Ping(7, "a", "x", TestEngine.address("x")));
+    a.passAcking(2 * SPREAD_MILLIS);
+    assertThat(exchanges()).isEqualTo(1);
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a member does when one that it does not know counts it as a member. */
-class UnheardMembersTest {
+class UnknownPingersTest {
   private static final PeerAddress X = address("x");
   private static final long GRACE_MILLIS = 1_000; // five gossip intervals on a LAN
   private static final long NEWS_SPREAD_MILLIS = 2_000; // nothing rides on acks any more

@@ -1,0 +1,96 @@
+package io.paceline.gossip.swim;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts a push/pull before its interval if the local member has probably missed broadcasts, as
+ * happens to about one member in ten when a partition heals. There are two signs:
+ *
+ * <ul>
+ *   <li>a member that is not known to be alive pings the local one by its name (ADR 10);
+ *   <li>several members join at once, so that their broadcasts crowd each other out (ADR 14).
+ * </ul>
+ *
+ * <p>A stranger can fake both. So the push/pull goes to a known member, and the pause between
+ * consecutive ones doubles, up to the regular interval.
+ */
+final class EarlyPushPulls {
+  /** For so long a join broadcast may still be on its way. */
+  private static final int GRACE_GOSSIP_INTERVALS = 5;
+
+  /** Joins that are no further apart belong to one burst. */
+  private static final int BURST_GOSSIP_INTERVALS = 6;
+
+  /** A burst has one join for so many members, and at least two. */
+  private static final int MEMBERS_PER_JOIN = 25;
+
+  private final SwimCore core;
+  private final DeadlineQueue.Action pushPull;
+  private final long graceNanos;
+  private final long burstNanos;
+
+  private int joins;
+  private long lastJoinNanos;
+
+  /** The cause of the latest push/pull; null if that is a burst of joins. */
+  private @Nullable String pinger;
+
+  private boolean scheduled;
+  private long lastPushPullNanos;
+
+  /** 0 if the next push/pull need not wait. */
+  private long pauseNanos;
+
+  EarlyPushPulls(SwimCore core, DeadlineQueue.Action pushPull) {
+    this.core = core;
+    this.pushPull = pushPull;
+    long intervalNanos = core.config().gossip().interval().toNanos();
+    this.graceNanos = GRACE_GOSSIP_INTERVALS * intervalNanos;
+    this.burstNanos = BURST_GOSSIP_INTERVALS * intervalNanos;
+  }
+
+  void onUnknownPinger(long nowNanos, String name) {
+    if (!scheduled) {
+      schedule(nowNanos, graceNanos);
+      pinger = name;
+    }
+  }
+
+  void onJoined(long nowNanos) {
+    joins = nowNanos - lastJoinNanos > burstNanos ? 1 : joins + 1;
+    lastJoinNanos = nowNanos;
+    if (joins >= Math.max(2, core.clusterSize() / MEMBERS_PER_JOIN)) {
+      pinger = null;
+      if (!scheduled) { // jittered, because all members see the same burst
+        schedule(nowNanos, burstNanos / 2 + core.random().nextLong(burstNanos));
+      }
+    }
+  }
+
+  private void schedule(long nowNanos, long waitNanos) {
+    long restNanos = pauseNanos == 0 ? 0 : lastPushPullNanos + pauseNanos - nowNanos;
+    if (restNanos <= 0 && !isPingerUnknown()) {
+      pauseNanos = 0;
+    }
+    scheduled = true;
+    core.timers().at(nowNanos + Math.max(waitNanos, restNanos), this::onDue);
+  }
+
+  private void onDue(long nowNanos) {
+    scheduled = false;
+    if (pinger == null) {
+      lastJoinNanos = nowNanos; // joins that this push/pull reveals continue the burst
+    } else if (!isPingerUnknown()) {
+      return; // its broadcast has arrived
+    }
+    long intervalNanos = core.config().pushPull().interval().toNanos();
+    long regularNanos = SwimMath.pushPullIntervalNanos(intervalNanos, core.clusterSize());
+    pauseNanos = Math.min(regularNanos, 2 * Math.max(graceNanos, pauseNanos));
+    lastPushPullNanos = nowNanos;
+    pushPull.run(nowNanos);
+  }
+
+  private boolean isPingerUnknown() {
+    return pinger != null && !core.table().isUp(pinger);
+  }
+}
