@@ -72,10 +72,10 @@ public final class CatalogProtocol {
       CatalogOutbox outbox) {
     this.localName = localName;
     this.outbox = outbox;
-    fragments = new FragmentSender(config, outbox, counters, random, localName);
+    peers = new Peers(random);
+    fragments = new FragmentSender(config, outbox, peers, counters, random, localName);
     CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters, fragments);
     received = new FragmentReceiver(transmitter, localName);
-    peers = new Peers(random);
     view = new CatalogView(peers);
     replicas = new Replicas(config, peers, view, counters);
     local = new LocalLog(config, localName);

@@ -44,6 +44,7 @@ final class FragmentSender {
   }
 
   private final CatalogOutbox outbox;
+  private final Peers peers;
   private final Counters<CatalogCounter> counters;
   private final RandomGenerator random;
   private final String localName;
@@ -54,10 +55,12 @@ final class FragmentSender {
   FragmentSender(
       CatalogConfig config,
       CatalogOutbox outbox,
+      Peers peers,
       Counters<CatalogCounter> counters,
       RandomGenerator random,
       String localName) {
     this.outbox = outbox;
+    this.peers = peers;
     this.counters = counters;
     this.random = random;
     this.localName = localName;
@@ -129,11 +132,14 @@ final class FragmentSender {
     bytes -= transfer.bytes;
   }
 
-  /** Before each digest: sends again what was not acked, and gives up where nothing is. */
+  /**
+   * Before each digest: sends again what was not acked. Gives up after some attempts, and if the
+   * peer is dead or has moved: its address may belong to another cluster by now.
+   */
   void repeatUnacked() {
     for (Map.Entry<Long, Transfer> entry : List.copyOf(running.entrySet())) {
       Transfer transfer = entry.getValue();
-      if (++transfer.attempts > ATTEMPTS_MAX) {
+      if (++transfer.attempts > ATTEMPTS_MAX || peers.capableAt(transfer.to.address()) == null) {
         end(entry.getKey(), transfer);
       } else {
         transfer.sent = transfer.acked;

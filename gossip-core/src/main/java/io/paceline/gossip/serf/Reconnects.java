@@ -6,8 +6,8 @@ import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -59,10 +59,30 @@ final class Reconnects {
       return;
     }
     double share = (double) failed / Math.max(1, directory.up());
-    int dials = (int) Math.min(DIALS_MAX, Math.floor(share + random.nextDouble()));
-    List<MemberEntry> chosen =
-        directory.random(random, dials, entry -> entry.status() == MemberStatus.FAILED);
-    chosen.forEach(entry -> ping(nowNanos, entry.swim()));
+    int dials = (int) Math.floor(share + random.nextDouble());
+    if (dials <= DIALS_MAX) {
+      pingAtRandom(nowNanos, dials);
+    } else { // thousands of former members must not hide the other half of a partition
+      pingLatest(nowNanos, DIALS_MAX / 2);
+      pingAtRandom(nowNanos, DIALS_MAX / 2);
+    }
+  }
+
+  private void pingAtRandom(long nowNanos, int count) {
+    directory
+        .random(random, count, Reconnects::isFailed)
+        .forEach(entry -> ping(nowNanos, entry.swim()));
+  }
+
+  private void pingLatest(long nowNanos, int count) {
+    directory.matching(Reconnects::isFailed).stream()
+        .sorted(Comparator.comparingLong(entry -> nowNanos - entry.goneSinceNanos()))
+        .limit(count)
+        .forEach(entry -> ping(nowNanos, entry.swim()));
+  }
+
+  private static boolean isFailed(MemberEntry entry) {
+    return entry.status() == MemberStatus.FAILED;
   }
 
   private void ping(long nowNanos, SwimMember failed) {

@@ -77,9 +77,9 @@ final class NameConflicts {
             known.address(),
             alive.address());
       }
-    } else if (core.admission().isAuthenticated()) {
+    } else if (core.admission().isAuthenticated() && pinged.state() != SwimState.DEAD) {
       onMoved(nowNanos, pinged, alive);
-    } else { // verified like a new name
+    } else { // verified like a new name, or like any return from the dead (ADR 26)
       unverified.verify(nowNanos, alive, (now, claim) -> onMoved(now, pinged, claim));
     }
   }

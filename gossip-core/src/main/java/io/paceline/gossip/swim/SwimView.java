@@ -22,10 +22,10 @@ public interface SwimView {
    */
   boolean pingFormer(long nowNanos, String name, PeerAddress address, PingOutcome outcome);
 
-  /** Tells everybody that the local member leaves; it goes on answering probes. Idempotent. */
+  /** Broadcasts that the local member leaves; it goes on answering probes. Idempotent. */
   void leave(long nowNanos);
 
-  /** Whether the leave was sent as often as it should, or nobody is there to hear it. */
+  /** Whether the leave was sent as often as it should, or there is no peer. */
   boolean isLeaveSpread();
 
   /**

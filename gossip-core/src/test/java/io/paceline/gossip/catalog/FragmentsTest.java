@@ -66,4 +66,19 @@ class FragmentsTest {
     cluster.runFor(Duration.ofMillis(5));
     assertThat(cluster.node("n1").received).hasSize(received);
   }
+
+  @Test
+  void no_fragment_is_sent_again_to_the_address_of_a_dead_member() {
+    startWithoutTcp(2);
+    Node n1 = cluster.node("n1");
+    cluster.loss = 1;
+    registerLarge(n1, 1);
+    cluster.runFor(Duration.ofMillis(50));
+
+    n1.catalog.onMemberDown(cluster.now, "n2");
+    long sent = n1.packetsSent;
+    cluster.runFor(Duration.ofMinutes(1));
+
+    assertThat(n1.packetsSent).isEqualTo(sent);
+  }
 }

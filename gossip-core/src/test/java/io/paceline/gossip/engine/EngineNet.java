@@ -146,7 +146,7 @@ final class EngineNet {
   /** One engine and its part of the network. */
   final class Node implements Outbox {
     final String name;
-    final PeerAddress address;
+    PeerAddress address;
     final GossipEngine engine;
     final List<EngineEvent> told = new ArrayList<>();
     final List<String> faults = new ArrayList<>();
@@ -175,6 +175,12 @@ final class EngineNet {
 
     void command(Command command) {
       engine.onCommand(nowNanos, command);
+    }
+
+    /** Its host gets another address. */
+    void moveTo(int index) {
+      address = address(index);
+      command(new Command.Advertise(address));
     }
 
     /** Something arrives that no node here has sent. */

@@ -116,4 +116,34 @@ class NameConflictTest {
         .extracting(member -> member.address())
         .containsExactly(after.address);
   }
+
+  @Test
+  void a_process_whose_host_gets_another_address_keeps_its_name() {
+    Node a = net.start("a");
+    Node moved = net.start("n", "a");
+    net.run(10);
+
+    moved.moveTo(99);
+    net.run(10);
+
+    assertThat(keeper(moved)).isEmpty();
+    assertThat(a.sees("n")).isEqualTo(MemberStatus.ALIVE);
+    assertThat(a.engine.members())
+        .extracting(member -> member.address())
+        .containsExactly(a.address, moved.address);
+  }
+
+  @Test
+  void two_further_processes_that_join_through_the_member_itself_both_end() {
+    net.start("a");
+    Node member = net.startAt("one", "n", "a");
+    net.run(10);
+
+    Node second = net.startAt("two", "n", "one");
+    Node third = net.startAt("three", "n", "one");
+
+    net.until(() -> keeper(second).isPresent() && keeper(third).isPresent(), SECONDS_MAX);
+    net.crash(third);
+    endOf(second, member);
+  }
 }

@@ -346,4 +346,20 @@ class IntentsTest {
     a.pass(Duration.ofMinutes(10));
     assertThat(a.swim.dialled).isEmpty();
   }
+
+  @Test
+  void thousands_of_former_members_do_not_delay_the_reconnect_to_one_that_has_just_failed() {
+    for (int i = 0; i < 3_000; i++) {
+      a.up("x" + i);
+      a.swim.down(a.nowNanos, "x" + i, SwimState.DEAD);
+      a.swim.silent.add("x" + i);
+    }
+    a.knows("b");
+    a.pass(Duration.ofMinutes(1));
+
+    a.swim.down(a.nowNanos, "b", SwimState.DEAD);
+    a.pass(Duration.ofSeconds(30));
+
+    assertThat(a.swim.dialled).contains(new FakeSwim.Dialled(TestSerf.B, true));
+  }
 }

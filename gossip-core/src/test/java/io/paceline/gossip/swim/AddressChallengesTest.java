@@ -73,11 +73,15 @@ class AddressChallengesTest {
   }
 
   @Test
-  void a_dead_member_may_come_back_elsewhere_once_its_old_address_is_silent() {
+  void a_dead_member_is_alive_elsewhere_only_once_it_acks_there() {
     a.knows("b");
     a.receive(C, new Dead(1, "b", "c"));
     a.receive(ELSEWHERE, elsewhere());
     a.pass(500);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+
+    Ping ping = a.out.messagesTo(ELSEWHERE, Ping.class).get(0);
+    a.receive(ELSEWHERE, new Ack(ping.seqNo(), Bytes.EMPTY));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 

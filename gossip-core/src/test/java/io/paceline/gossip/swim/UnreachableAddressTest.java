@@ -8,6 +8,10 @@ import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
+import io.paceline.service.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,5 +47,31 @@ class UnreachableAddressTest {
   void a_member_that_sends_from_the_address_that_it_advertises_is_told_nothing() {
     a.receive(C, new Dead(1, "b", "c"));
     assertThat(acksAfterPingFrom(B)).extracting(Ack::seen).containsOnlyNulls();
+  }
+
+  @Test
+  void a_member_warns_once_with_the_address_that_its_peers_keep_seeing() {
+    assertThat(logOfProbesAckedAsSeenOutside(4)).doesNotContain(OUTSIDE.host());
+    assertThat(logOfProbesAckedAsSeenOutside(20))
+        .containsOnlyOnce("packets from " + OUTSIDE.host());
+  }
+
+  private String logOfProbesAckedAsSeenOutside(int seconds) {
+    PrintStream before = System.err;
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+    try {
+      for (int i = 0; i < 10 * seconds; i++) {
+        a.out.clear();
+        a.pass(100);
+        for (Ping ping : a.out.messages(Ping.class)) {
+          a.receive(
+              TestEngine.address(ping.node()), new Ack(ping.seqNo(), Bytes.EMPTY, OUTSIDE, 0));
+        }
+      }
+    } finally {
+      System.setErr(before);
+    }
+    return log.toString(StandardCharsets.UTF_8);
   }
 }
