@@ -10,6 +10,7 @@ import { mark } from './status.js';
 import { milliseconds } from './words.js';
 
 const RADIUS = 170;
+const EDGE = 225;
 const LABEL_HEIGHT = 12;
 const LARGE = 0.75;
 const SMALL = 0.45;
@@ -45,7 +46,7 @@ export function roundTripMap(members, coordinates, center) {
     { class: 'map' },
     svg(
       'svg',
-      { viewBox: '-225 -190 450 380', role: 'img', 'aria-label': described(points, center) },
+      { viewBox: `${-EDGE} -190 ${2 * EDGE} 380`, role: 'img', 'aria-label': described(points, center) },
       rings(reach, scale),
       points.toReversed().map((point) => spot(point, isTrouble(point) ? LARGE : size)), // the worst on top
       spot({ ...self, x: 0, y: 0, seconds: 0 }, LARGE),
@@ -115,7 +116,7 @@ function rings(reach, scale) {
 
 const ringText = (seconds) => `${Number((seconds * 1000).toPrecision(1))} ms`;
 
-/** A way for the mouse only: to everybody else the map is one picture, and the list of members has the links. */
+/** A way for the mouse only: to other users the map is one picture, and the list of members has the links. */
 const spot = ({ name, status, x, y, seconds }, size) =>
   svg(
     'g',
@@ -133,7 +134,9 @@ function labels(points) {
   const covers = (box, x, end, y) => Math.abs(box.y - y) < LABEL_HEIGHT && x < box.end && end > box.x;
   const shown = [];
   for (const { name, status, x, y } of points) {
-    const box = { name, x: x + 7, y, end: x + 7 + name.length * 5.6 };
+    const width = name.length * 5.6;
+    const start = x + 7 + width > EDGE ? x - 7 - width : x + 7;
+    const box = { name, x: start, y, end: start + width };
     const free = isTrouble({ status }) || !points.some((other) => covers(box, other.x - 4, other.x + 4, other.y));
     if (free && !shown.some((other) => covers(box, other.x, other.end, other.y))) {
       shown.push(box);
