@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows the figures of a node in a Micrometer registry: {@code new
+ * Shows the metrics of a node in a Micrometer registry: {@code new
  * GossipMeters(node).bindTo(registry)}. The only class of this module that needs Micrometer, which
  * is an optional dependency. Safe for use by many threads.
  *
- * <p>The figures are asked of the node at most once a second, however many meters are read. While a
+ * <p>The metrics are asked of the node at most once a second, however many meters are read. While a
  * node does not answer within a second, or after its end, the last ones are shown.
  */
 public final class GossipMeters implements MeterBinder {
@@ -57,37 +57,37 @@ public final class GossipMeters implements MeterBinder {
     }
     read = true;
     readNanos = nowNanos;
-    for (Figure figure : figures()) {
-      Key key = new Key(figure.name(), figure.tags());
-      if (values.put(key, figure.value()) == null) {
-        register(registry, figure, key);
+    for (Metric metric : metrics()) {
+      Key key = new Key(metric.name(), metric.tags());
+      if (values.put(key, metric.value()) == null) {
+        register(registry, metric, key);
       }
     }
   }
 
-  private List<Figure> figures() {
+  private List<Metric> metrics() {
     try {
-      return node.figures().get(1, TimeUnit.SECONDS);
+      return node.metrics().get(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("no figures of {} to be had", node.name(), e);
+      LOG.debug("no metrics of {} to be had", node.name(), e);
     }
     return List.of();
   }
 
-  private void register(MeterRegistry registry, Figure figure, Key key) {
+  private void register(MeterRegistry registry, Metric metric, Key key) {
     Tags tags = Tags.of("node", node.name());
-    for (Map.Entry<String, String> tag : figure.tags().entrySet()) {
+    for (Map.Entry<String, String> tag : metric.tags().entrySet()) {
       tags = tags.and(tag.getKey(), tag.getValue());
     }
-    switch (figure.kind()) {
-      case COUNTER -> count(registry, figure.name(), tags, key);
+    switch (metric.kind()) {
+      case COUNTER -> count(registry, metric.name(), tags, key);
       // Micrometer has no histogram that is read rather than fed: its buckets are counters.
-      case BUCKET -> count(registry, figure.name() + ".bucket", tags, key);
+      case BUCKET -> count(registry, metric.name() + ".bucket", tags, key);
       case SUM_NANOS -> time(registry, tags, key);
       case GAUGE ->
-          Gauge.builder(figure.name(), this, self -> self.value(key, registry))
+          Gauge.builder(metric.name(), this, self -> self.value(key, registry))
               .tags(tags)
               .strongReference(true)
               .register(registry);

@@ -325,9 +325,9 @@ public final class GossipNode implements AutoCloseable {
    * How this node is doing, in numbers; {@code docs/metrics.md} explains them. With Micrometer
    * there is {@link GossipMeters}.
    */
-  public CompletableFuture<List<Figure>> figures() {
+  public CompletableFuture<List<Metric>> metrics() {
     return driver.read(
-        engine -> NodeFigures.of(engine.figures(), driver, events.state().members()));
+        engine -> NodeMetrics.of(engine.metrics(), driver, events.state().members()));
   }
 
   /**
@@ -336,10 +336,10 @@ public final class GossipNode implements AutoCloseable {
    * members that were in doubt last, also after they are gone; for this node itself, what it had to
    * refute.
    */
-  public CompletableFuture<List<Evidence>> why(String name) {
+  public CompletableFuture<List<SuspicionEvent>> suspicionHistory(String name) {
     return driver
         .read(engine -> engine.accusations(name))
-        .thenApply(said -> Evidence.of(said, Instant.now(), System.nanoTime()));
+        .thenApply(said -> SuspicionEvent.of(said, Instant.now(), System.nanoTime()));
   }
 
   /**

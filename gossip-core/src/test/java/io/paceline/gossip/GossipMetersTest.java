@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The figures of real nodes, as they are and in a registry of Micrometer. */
+/** The metrics of real nodes, as they are and in a registry of Micrometer. */
 @Timeout(120)
 final class GossipMetersTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -41,16 +41,16 @@ final class GossipMetersTest {
     nodes.forEach(GossipNode::close);
   }
 
-  private static long figure(GossipNode node, String name, Map<String, String> tags) {
-    return node.figures().join().stream()
-        .filter(figure -> figure.name().equals(name) && figure.tags().equals(tags))
-        .mapToLong(Figure::value)
+  private static long metric(GossipNode node, String name, Map<String, String> tags) {
+    return node.metrics().join().stream()
+        .filter(metric -> metric.name().equals(name) && metric.tags().equals(tags))
+        .mapToLong(Metric::value)
         .findFirst()
         .orElse(0);
   }
 
   @Test
-  void figures_tell_of_members_probes_traffic_and_faults() throws IOException {
+  void metrics_tell_of_members_probes_traffic_and_faults() throws IOException {
     GossipNode a = start("a");
     GossipNode b = start("b");
     b.join(List.of("127.0.0.1:" + a.address().getPort())).join();
@@ -63,16 +63,16 @@ final class GossipMetersTest {
         .atMost(PATIENCE)
         .untilAsserted(
             () -> {
-              assertThat(figure(a, "paceline.gossip.members", Map.of("status", "alive")))
+              assertThat(metric(a, "paceline.gossip.members", Map.of("status", "alive")))
                   .isEqualTo(2);
-              assertThat(figure(a, "paceline.gossip.swim", Map.of("event", "probes_acked")))
+              assertThat(metric(a, "paceline.gossip.swim", Map.of("event", "probes_acked")))
                   .isPositive();
-              assertThat(figure(a, "paceline.gossip.round.trip", Map.of())).isPositive();
-              assertThat(figure(a, "paceline.gossip.round.trip", Map.of("le", "+Inf")))
+              assertThat(metric(a, "paceline.gossip.round.trip", Map.of())).isPositive();
+              assertThat(metric(a, "paceline.gossip.round.trip", Map.of("le", "+Inf")))
                   .isPositive();
-              assertThat(figure(a, "paceline.gossip.user.events", Map.of())).isEqualTo(1);
+              assertThat(metric(a, "paceline.gossip.user.events", Map.of())).isEqualTo(1);
               assertThat(
-                      figure(
+                      metric(
                           a,
                           "paceline.gossip.faults",
                           Map.of("kind", "malformed packet: UNKNOWN_TYPE")))
@@ -80,28 +80,28 @@ final class GossipMetersTest {
             });
     for (String direction : List.of("in", "out")) {
       Map<String, String> way = Map.of("direction", direction);
-      long packets = figure(a, "paceline.gossip.packets", way);
+      long packets = metric(a, "paceline.gossip.packets", way);
       assertThat(packets).isPositive();
-      assertThat(figure(a, "paceline.gossip.packet.bytes", way)).isGreaterThan(packets);
-      assertThat(figure(a, "paceline.gossip.stream.bytes", way)).isPositive();
+      assertThat(metric(a, "paceline.gossip.packet.bytes", way)).isGreaterThan(packets);
+      assertThat(metric(a, "paceline.gossip.stream.bytes", way)).isPositive();
       assertThat(
-              figure(
+              metric(
                   a,
                   "paceline.gossip.messages",
                   Map.of("direction", direction, "type", "push_pull")))
           .isPositive();
     }
-    assertThat(figure(b, "paceline.gossip.push.pulls", Map.of("result", "merged"))).isPositive();
+    assertThat(metric(b, "paceline.gossip.push.pulls", Map.of("result", "merged"))).isPositive();
   }
 
   @Test
-  void a_registry_shows_every_figure_also_one_that_comes_later() throws IOException {
+  void a_registry_shows_every_metric_also_one_that_comes_later() throws IOException {
     GossipNode a = start("a");
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     new GossipMeters(a).bindTo(registry);
 
-    assertThat(registry.getMeters()).hasSameSizeAs(a.figures().join());
+    assertThat(registry.getMeters()).hasSameSizeAs(a.metrics().join());
     assertThat(registry.get("paceline.gossip.members").tag("status", "alive").gauge().value())
         .isEqualTo(1);
     try (DatagramSocket stranger = new DatagramSocket()) {
@@ -139,11 +139,11 @@ final class GossipMetersTest {
   }
 
   @Test
-  void every_figure_is_explained() throws IOException {
+  void every_metric_is_explained() throws IOException {
     String page = Files.readString(Path.of("..", "docs", "metrics.md"));
     GossipNode a = start("a");
-    assertThat(a.figures().join())
-        .extracting(Figure::name)
+    assertThat(a.metrics().join())
+        .extracting(Metric::name)
         .allSatisfy(name -> assertThat(page).contains("`" + name + "`"));
     List<Enum<?>> words = new ArrayList<>(List.of(SwimCounter.values()));
     words.addAll(List.of(SerfDrop.values()));

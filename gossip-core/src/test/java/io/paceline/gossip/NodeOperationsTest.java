@@ -301,16 +301,16 @@ final class NodeOperationsTest {
     GossipNode a = start("a");
     GossipNode b = start("b", a);
     awaitMembers(2, a, b);
-    assertThat(a.why("b").join()).isEmpty();
+    assertThat(a.suspicionHistory("b").join()).isEmpty();
     b.close();
     await()
         .atMost(PATIENCE)
         .until(() -> a.member("b").orElseThrow().status() == MemberStatus.FAILED);
 
-    List<Evidence> why = a.why("b").join();
+    List<SuspicionEvent> why = a.suspicionHistory("b").join();
 
     assertThat(why)
-        .extracting(Evidence::kind)
+        .extracting(SuspicionEvent::kind)
         .startsWith(Accusation.Kind.PROBE_FAILED, Accusation.Kind.SUSPECTED)
         .endsWith(Accusation.Kind.DECLARED_DEAD);
     assertThat(why.get(0).detail()).contains("no direct ack");

@@ -82,10 +82,10 @@ final class WildcardNodes {
   private static String seen(GossipNode peer, String name) {
     String address = peer.member(name).orElseThrow().address().ip().getHostAddress();
     boolean elsewhere =
-        peer.figures().join().stream()
+        peer.metrics().join().stream()
             .anyMatch(
-                figure ->
-                    figure
+                metric ->
+                    metric
                         .tags()
                         .containsValue("member advertises an address that it does not send from"));
     return "seen at " + address + ", sends from elsewhere: " + elsewhere;

@@ -33,13 +33,13 @@ final class EngineTally {
     roundTrips.record(rttNanos);
   }
 
-  EngineFigures.Tally figures() {
-    return new EngineFigures.Tally(
+  EngineMetrics.Tally metrics() {
+    return new EngineMetrics.Tally(
         userEvents,
         queriesReceived,
         queriesAsked,
         pushPullsMerged,
         pushPullsFailed,
-        roundTrips.figures());
+        roundTrips.metrics());
   }
 }

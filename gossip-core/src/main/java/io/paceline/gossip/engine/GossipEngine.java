@@ -75,7 +75,7 @@ public interface GossipEngine {
   List<Accusation> accusations(String member);
 
   /** What was counted, and what waits, at this moment. */
-  EngineFigures figures();
+  EngineMetrics metrics();
 
   /** The coordinates of this member and of all that answered a ping of it, by name. */
   Map<String, Coordinate> coordinates();

@@ -253,17 +253,17 @@ public final class LayeredEngine implements GossipEngine {
   }
 
   @Override
-  public EngineFigures figures() {
+  public EngineMetrics metrics() {
     Map<String, Integer> queued = new LinkedHashMap<>();
     queued.put("membership", swim.queued());
     queued.putAll(serf.queued());
-    return new EngineFigures(
+    return new EngineMetrics(
         swim.counters().snapshot(),
         serf.drops().snapshot(),
         catalog.counters().snapshot(),
         queued,
         swim.healthScore(),
-        tally.figures());
+        tally.metrics());
   }
 
   @Override

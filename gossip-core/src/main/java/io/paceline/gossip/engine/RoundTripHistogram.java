@@ -8,7 +8,7 @@ import java.util.List;
  * cells up is left to whoever reads, which is rare. Not thread-safe.
  */
 final class RoundTripHistogram {
-  private static final List<Long> BOUNDS = EngineFigures.RoundTrips.BOUNDS_NANOS;
+  private static final List<Long> BOUNDS = EngineMetrics.RoundTrips.BOUNDS_NANOS;
 
   private final long[] cells = new long[BOUNDS.size() + 1]; // the last: longer than every bound
   private long sumNanos;
@@ -22,13 +22,13 @@ final class RoundTripHistogram {
     sumNanos += nanos;
   }
 
-  EngineFigures.RoundTrips figures() {
+  EngineMetrics.RoundTrips metrics() {
     List<Long> atMost = new ArrayList<>(BOUNDS.size());
     long total = 0;
     for (int cell = 0; cell < BOUNDS.size(); cell++) {
       total += cells[cell];
       atMost.add(total);
     }
-    return new EngineFigures.RoundTrips(atMost, total + cells[BOUNDS.size()], sumNanos);
+    return new EngineMetrics.RoundTrips(atMost, total + cells[BOUNDS.size()], sumNanos);
   }
 }

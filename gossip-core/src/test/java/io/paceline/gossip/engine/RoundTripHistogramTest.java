@@ -2,7 +2,7 @@ package io.paceline.gossip.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.engine.EngineFigures.RoundTrips;
+import io.paceline.gossip.engine.EngineMetrics.RoundTrips;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,10 +20,10 @@ final class RoundTripHistogramTest {
     histogram.record(last);
     histogram.record(last + 1);
 
-    RoundTrips figures = histogram.figures();
-    assertThat(figures.atMost()).hasSameSizeAs(BOUNDS).isSorted().startsWith(1L, 2L).endsWith(3L);
-    assertThat(figures.count()).isEqualTo(4);
-    assertThat(figures.sumNanos()).isEqualTo(2 * first + 2 * last + 2);
+    RoundTrips metrics = histogram.metrics();
+    assertThat(metrics.atMost()).hasSameSizeAs(BOUNDS).isSorted().startsWith(1L, 2L).endsWith(3L);
+    assertThat(metrics.count()).isEqualTo(4);
+    assertThat(metrics.sumNanos()).isEqualTo(2 * first + 2 * last + 2);
   }
 
   @Test

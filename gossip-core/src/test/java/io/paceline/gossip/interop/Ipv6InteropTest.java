@@ -165,10 +165,10 @@ final class Ipv6InteropTest {
   }
 
   private static long count(GossipNode node, String name, String... tag) {
-    return node.figures().join().stream()
-        .filter(figure -> figure.name().equals("paceline.gossip." + name))
-        .filter(figure -> tag.length == 0 || figure.tags().containsValue(tag[0]))
-        .mapToLong(figure -> figure.value())
+    return node.metrics().join().stream()
+        .filter(metric -> metric.name().equals("paceline.gossip." + name))
+        .filter(metric -> tag.length == 0 || metric.tags().containsValue(tag[0]))
+        .mapToLong(metric -> metric.value())
         .sum();
   }
 }

@@ -176,10 +176,10 @@ final class LabelInteropTest {
   }
 
   private static long count(GossipNode node, String name, Map<String, String> tags) {
-    return node.figures().join().stream()
-        .filter(figure -> figure.name().equals("paceline.gossip." + name))
-        .filter(figure -> figure.tags().equals(tags))
-        .mapToLong(figure -> figure.value())
+    return node.metrics().join().stream()
+        .filter(metric -> metric.name().equals("paceline.gossip." + name))
+        .filter(metric -> metric.tags().equals(tags))
+        .mapToLong(metric -> metric.value())
         .sum();
   }
 }

@@ -3,7 +3,7 @@ package io.paceline.gossip.netty;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.engine.EngineFigures;
+import io.paceline.gossip.engine.EngineMetrics;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.Outbox;
 import io.paceline.gossip.message.Coordinate;
@@ -125,8 +125,8 @@ final class RecordingEngine implements GossipEngine {
   }
 
   @Override
-  public EngineFigures figures() {
-    return EngineFigures.NONE;
+  public EngineMetrics metrics() {
+    return EngineMetrics.NONE;
   }
 
   @Override

@@ -3,10 +3,10 @@ package io.paceline.sidecar.agent;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.mdns.MdnsBridge;
-import io.paceline.gossip.Figure;
 import io.paceline.gossip.GossipCatalog;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.Metric;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.Faults;
 import io.paceline.service.ServiceCatalog;
@@ -167,7 +167,7 @@ public final class Agent implements AutoCloseable {
             config.dns().domain(),
             AgentVersion.text(),
             node.services()::roundTrips,
-            () -> otherFigures(side),
+            () -> otherMetrics(side),
             this::reload,
             this::leave);
     HttpApi api =
@@ -179,17 +179,17 @@ public final class Agent implements AutoCloseable {
     http = parts.add(HttpServer.start(config.http().bind(), api, security, httpFaults));
   }
 
-  private List<Figure> otherFigures(@Nullable ConsulSide side) {
-    List<Figure> figures = new ArrayList<>(ProcessFigures.of(node.name()));
+  private List<Metric> otherMetrics(@Nullable ConsulSide side) {
+    List<Metric> metrics = new ArrayList<>(ProcessMetrics.of(node.name()));
     httpFaults
         .counts()
         .forEach(
             (kind, count) ->
-                figures.add(
-                    new Figure(
-                        "paceline.http.faults", Map.of("kind", kind), Figure.Kind.COUNTER, count)));
-    figures.addAll(side == null ? List.of() : side.figures());
-    return figures;
+                metrics.add(
+                    new Metric(
+                        "paceline.http.faults", Map.of("kind", kind), Metric.Kind.COUNTER, count)));
+    metrics.addAll(side == null ? List.of() : side.metrics());
+    return metrics;
   }
 
   private static ServiceDirectory directory(Path directory, AgentConfig config) {

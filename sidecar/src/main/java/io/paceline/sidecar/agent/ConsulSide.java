@@ -14,8 +14,8 @@ import io.paceline.consul.ServerDiscovery;
 import io.paceline.consul.ServiceNameStore;
 import io.paceline.consul.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
-import io.paceline.gossip.Figure;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.Metric;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.sidecar.api.PassThrough;
 import java.time.Duration;
@@ -151,35 +151,35 @@ final class ConsulSide implements AutoCloseable {
   }
 
   /** How it stands with Consul, for {@code /metrics}; {@code docs/metrics.md} lists them. */
-  List<Figure> figures() {
-    List<Figure> figures = new ArrayList<>();
-    figures.add(figure("requests", Map.of(), Figure.Kind.COUNTER, servers.requests()));
+  List<Metric> metrics() {
+    List<Metric> metrics = new ArrayList<>();
+    metrics.add(metric("requests", Map.of(), Metric.Kind.COUNTER, servers.requests()));
     AgentlessRegistration own = registration;
     if (own != null) {
       long registered = own.state().registered() ? 1 : 0;
-      figures.add(figure("registered", Map.of(), Figure.Kind.GAUGE, registered));
+      metrics.add(metric("registered", Map.of(), Metric.Kind.GAUGE, registered));
     }
     ConsulCatalog read = catalog;
     if (read != null) {
       long seconds = read.staleness().toSeconds();
-      figures.add(figure("staleness.seconds", Map.of(), Figure.Kind.GAUGE, seconds));
+      metrics.add(metric("staleness.seconds", Map.of(), Metric.Kind.GAUGE, seconds));
     }
     DeadPeerReaper keeping = reaper;
     if (keeping != null) {
       DeadPeerReaper.Counts done = keeping.counts();
-      figures.add(peers("turned_critical", done.turnedCritical()));
-      figures.add(peers("removed", done.removed()));
+      metrics.add(peers("turned_critical", done.turnedCritical()));
+      metrics.add(peers("removed", done.removed()));
     }
-    return figures;
+    return metrics;
   }
 
-  private static Figure peers(String event, int count) {
-    return figure("dead.peers", Map.of("event", event), Figure.Kind.COUNTER, count);
+  private static Metric peers(String event, int count) {
+    return metric("dead.peers", Map.of("event", event), Metric.Kind.COUNTER, count);
   }
 
-  private static Figure figure(
-      String name, Map<String, String> tags, Figure.Kind kind, long value) {
-    return new Figure("paceline.consul." + name, tags, kind, value);
+  private static Metric metric(
+      String name, Map<String, String> tags, Metric.Kind kind, long value) {
+    return new Metric("paceline.consul." + name, tags, kind, value);
   }
 
   /** Takes this agent's node out of Consul; blocks for at most 5 s. */

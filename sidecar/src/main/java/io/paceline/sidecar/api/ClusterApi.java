@@ -4,10 +4,10 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.stream.JsonWriter;
-import io.paceline.gossip.Evidence;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.QueryRequest;
+import io.paceline.gossip.SuspicionEvent;
 import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
@@ -53,7 +53,7 @@ final class ClusterApi {
 
   /** One that was forgotten since is no member, but is still answered for. */
   private CompletionStage<HttpReply> why(HttpCall call) {
-    return node.why(call.rest())
+    return node.suspicionHistory(call.rest())
         .thenApply(
             said -> {
               if (said.isEmpty()) {
@@ -63,9 +63,9 @@ final class ClusterApi {
             });
   }
 
-  private static void evidence(JsonWriter out, List<Evidence> said) throws IOException {
+  private static void evidence(JsonWriter out, List<SuspicionEvent> said) throws IOException {
     out.beginArray();
-    for (Evidence line : said) {
+    for (SuspicionEvent line : said) {
       out.beginObject();
       out.name("Time").value(line.at().toString());
       out.name("What").value(line.kind().name().toLowerCase(Locale.ROOT));

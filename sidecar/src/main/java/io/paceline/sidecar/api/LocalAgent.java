@@ -1,8 +1,8 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.gossip.Figure;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
+import io.paceline.gossip.Metric;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
@@ -37,7 +37,7 @@ public record LocalAgent(
     String dnsDomain,
     String version,
     Function<String, RoundTrips> roundTripsFrom,
-    Supplier<List<Figure>> metrics,
+    Supplier<List<Metric>> metrics,
     Supplier<CompletableFuture<List<String>>> onReload,
     Supplier<CompletableFuture<Void>> onLeave) {
 

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
-import io.paceline.gossip.Figure;
+import io.paceline.gossip.Metric;
 import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
@@ -41,10 +41,10 @@ final class MetricsApi {
         : HttpReply.text(503, "no seed has answered yet\n");
   }
 
-  private CompletionStage<List<Figure>> all() {
+  private CompletionStage<List<Metric>> all() {
     return agent
         .node()
-        .figures()
+        .metrics()
         .thenApply(own -> Stream.concat(own.stream(), agent.metrics().get().stream()).toList());
   }
 
@@ -55,11 +55,11 @@ final class MetricsApi {
   }
 
   /** Consul's counters cover the last 10 s; a total since the start is a gauge in its terms. */
-  private static void summary(JsonWriter out, List<Figure> all) throws IOException {
+  private static void summary(JsonWriter out, List<Metric> all) throws IOException {
     out.beginObject();
     out.name("Timestamp").value(Instant.now().toString());
     out.name("Gauges").beginArray();
-    for (Figure metric : all) {
+    for (Metric metric : all) {
       out.beginObject().name("Name").value(metric.name()).name("Value").value(metric.value());
       Json.strings(out, "Labels", metric.tags());
       out.endObject();
@@ -71,7 +71,7 @@ final class MetricsApi {
     out.endObject();
   }
 
-  private HttpReply text(List<Figure> all) {
+  private HttpReply text(List<Metric> all) {
     String text = PrometheusText.of(agent.node().name(), all);
     return new HttpReply(200, Map.of("Content-Type", CONTENT_TYPE), Bytes.utf8(text));
   }

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.gossip.Figure;
+import io.paceline.gossip.Metric;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,53 +8,53 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Writes figures in Prometheus' text format 0.0.4, under the names that Micrometer would give them.
+ * Writes metrics in Prometheus' text format 0.0.4, under the names that Micrometer would give them.
  * Written by hand: Micrometer with its registry would make the jar larger by an eighth.
  */
 final class PrometheusText {
   private PrometheusText() {}
 
-  static String of(String node, List<Figure> figures) {
-    Map<String, List<Figure>> byName = new TreeMap<>();
-    for (Figure figure : figures) {
-      byName.computeIfAbsent(name(figure), n -> new ArrayList<>()).add(figure);
+  static String of(String node, List<Metric> metrics) {
+    Map<String, List<Metric>> byName = new TreeMap<>();
+    for (Metric metric : metrics) {
+      byName.computeIfAbsent(name(metric), n -> new ArrayList<>()).add(metric);
     }
     StringBuilder text = new StringBuilder(8 << 10);
     byName.forEach((name, same) -> append(text, node, name, same));
     return text.toString();
   }
 
-  private static String name(Figure figure) {
-    String name = figure.name().replace('.', '_');
-    return switch (figure.kind()) {
+  private static String name(Metric metric) {
+    String name = metric.name().replace('.', '_');
+    return switch (metric.kind()) {
       case COUNTER -> name + "_total";
       case GAUGE -> name;
       case BUCKET, SUM_NANOS -> name + "_seconds";
     };
   }
 
-  private static String type(Figure figure) {
-    return switch (figure.kind()) {
+  private static String type(Metric metric) {
+    return switch (metric.kind()) {
       case COUNTER -> "counter";
       case GAUGE -> "gauge";
       case BUCKET, SUM_NANOS -> "histogram";
     };
   }
 
-  private static void append(StringBuilder text, String node, String name, List<Figure> same) {
-    Figure first = same.get(0);
+  private static void append(StringBuilder text, String node, String name, List<Metric> same) {
+    Metric first = same.get(0);
     text.append("# HELP ").append(name).append(' ').append(first.name());
     text.append(", explained in docs/metrics.md\n");
     text.append("# TYPE ").append(name).append(' ').append(type(first)).append('\n');
-    for (Figure figure : same) {
-      Map<String, String> labels = new TreeMap<>(figure.tags());
+    for (Metric metric : same) {
+      Map<String, String> labels = new TreeMap<>(metric.tags());
       labels.put("node", node);
-      String value = Long.toString(figure.value());
-      switch (figure.kind()) {
+      String value = Long.toString(metric.value());
+      switch (metric.kind()) {
         case COUNTER, GAUGE -> sample(text, name, labels, value);
         case BUCKET -> bucket(text, name, labels, value);
         case SUM_NANOS ->
-            sample(text, name + "_sum", labels, seconds(figure.value()).toPlainString());
+            sample(text, name + "_sum", labels, seconds(metric.value()).toPlainString());
       }
     }
   }

@@ -2,8 +2,8 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.Figure;
-import io.paceline.gossip.Figure.Kind;
+import io.paceline.gossip.Metric;
+import io.paceline.gossip.Metric.Kind;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 class PrometheusTextTest {
   @Test
   void buckets_and_their_sum_are_one_histogram_in_seconds() {
-    List<Figure> figures =
+    List<Metric> metrics =
         List.of(
-            new Figure("x.trip", Map.of("le", "0.25"), Kind.BUCKET, 1),
-            new Figure("x.trip", Map.of("le", "+Inf"), Kind.BUCKET, 3),
-            new Figure("x.trip", Map.of(), Kind.SUM_NANOS, 2_500_000_001L));
-    assertThat(PrometheusText.of("n", figures).lines())
+            new Metric("x.trip", Map.of("le", "0.25"), Kind.BUCKET, 1),
+            new Metric("x.trip", Map.of("le", "+Inf"), Kind.BUCKET, 3),
+            new Metric("x.trip", Map.of(), Kind.SUM_NANOS, 2_500_000_001L));
+    assertThat(PrometheusText.of("n", metrics).lines())
         .containsExactly(
             "# HELP x_trip_seconds x.trip, explained in docs/metrics.md",
             "# TYPE x_trip_seconds histogram",
@@ -28,11 +28,11 @@ class PrometheusTextTest {
 
   @Test
   void counters_end_in_total_and_labels_are_escaped() {
-    List<Figure> figures =
+    List<Metric> metrics =
         List.of(
-            new Figure("x.count", Map.of("kind", "a\"b"), Kind.COUNTER, 7),
-            new Figure("x.now", Map.of(), Kind.GAUGE, -1));
-    assertThat(PrometheusText.of("n", figures).lines())
+            new Metric("x.count", Map.of("kind", "a\"b"), Kind.COUNTER, 7),
+            new Metric("x.now", Map.of(), Kind.GAUGE, -1));
+    assertThat(PrometheusText.of("n", metrics).lines())
         .contains("# TYPE x_count_total counter", "x_count_total{kind=\"a\\\"b\",node=\"n\"} 7")
         .contains("# TYPE x_now gauge", "x_now{node=\"n\"} -1");
   }

@@ -71,7 +71,7 @@ final class ConsulDifferences {
               ".*/coordinate/nodes", "header X-Consul-Effective-Consistency", "as for all reads"),
           difference(".*/event/list.*", "$[].LTime", "Consul's own events count too"),
           difference(".*/agent/self", "$.DebugConfig", "Consul's own settings"),
-          difference(".*/agent/self", "$.Stats", "Consul's own figures"),
+          difference(".*/agent/self", "$.Stats", "Consul's own metrics"),
           difference(".*/agent/self", "$.xDS", "there is no service mesh"),
           difference(".*/agent/self", "$.Coord", "see /v1/coordinate/nodes"),
           difference(".*/agent/self", "$.Member.DelegateCur", "Serf's protocol 5, Consul pins 4"),

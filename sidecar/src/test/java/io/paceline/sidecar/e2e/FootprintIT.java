@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures and prints how quick and how small an agent is, with plain {@code java -jar}. Nothing is
- * asserted of the figures: they are the machine's as much as ours.
+ * asserted of the metrics: they are the machine's as much as ours.
  */
 class FootprintIT {
   private static final int RUNS = 5;
@@ -93,7 +93,7 @@ class FootprintIT {
       await()
           .atMost(ANSWER_MAX)
           .pollDelay(Duration.ZERO)
-          .pollInterval(Duration.ofMillis(2)) // the resolution of the figure
+          .pollInterval(Duration.ofMillis(2)) // the resolution of the metric
           .failFast("the agent has ended", () -> !agent.isAlive())
           .until(() -> isAnswered(socket));
     }

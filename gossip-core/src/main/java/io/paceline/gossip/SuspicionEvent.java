@@ -14,17 +14,17 @@ import java.util.List;
  * @param by the member that says so; empty if this node found it out itself
  * @param detail for people: which acks were missing, how many confirmed; may be empty
  */
-public record Evidence(
+public record SuspicionEvent(
     Instant at, Accusation.Kind kind, long incarnation, String by, String detail) {
 
   /**
    * Reads engine time as the time of this host; {@code now} and {@code nowNanos} are one moment.
    */
-  static List<Evidence> of(List<Accusation> said, Instant now, long nowNanos) {
+  static List<SuspicionEvent> of(List<Accusation> said, Instant now, long nowNanos) {
     return said.stream()
         .map(
             line ->
-                new Evidence(
+                new SuspicionEvent(
                     now.minusNanos(nowNanos - line.atNanos()),
                     line.kind(),
                     line.incarnation(),

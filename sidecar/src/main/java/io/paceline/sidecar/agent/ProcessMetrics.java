@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.gossip.Figure;
+import io.paceline.gossip.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +14,12 @@ import java.util.Map;
  * What is said of every process, under the names that dashboards expect: those of Prometheus'
  * client libraries, and {@code target_info} with OpenTelemetry's resource attributes.
  */
-final class ProcessFigures {
+final class ProcessMetrics {
   private static final Path STATUS = Path.of("/proc/self/status");
 
-  private ProcessFigures() {}
+  private ProcessMetrics() {}
 
-  static List<Figure> of(String node) {
+  static List<Metric> of(String node) {
     ProcessHandle.Info process = ProcessHandle.current().info();
     Map<String, String> resource =
         Map.of(
@@ -29,31 +29,31 @@ final class ProcessFigures {
             node,
             "service_version",
             AgentVersion.text());
-    List<Figure> figures = new ArrayList<>();
-    figures.add(new Figure("target.info", resource, Figure.Kind.GAUGE, 1));
+    List<Metric> metrics = new ArrayList<>();
+    metrics.add(new Metric("target.info", resource, Metric.Kind.GAUGE, 1));
     process
         .totalCpuDuration()
         .map(Duration::toSeconds)
-        .ifPresent(time -> figures.add(figure("process.cpu.seconds", Figure.Kind.COUNTER, time)));
+        .ifPresent(time -> metrics.add(metric("process.cpu.seconds", Metric.Kind.COUNTER, time)));
     process
         .startInstant()
         .map(Instant::getEpochSecond)
-        .ifPresent(at -> figures.add(figure("process.start.time.seconds", Figure.Kind.GAUGE, at)));
-    residentBytes(figures);
-    return figures;
+        .ifPresent(at -> metrics.add(metric("process.start.time.seconds", Metric.Kind.GAUGE, at)));
+    residentBytes(metrics);
+    return metrics;
   }
 
-  private static Figure figure(String name, Figure.Kind kind, long value) {
-    return new Figure(name, Map.of(), kind, value);
+  private static Metric metric(String name, Metric.Kind kind, long value) {
+    return new Metric(name, Map.of(), kind, value);
   }
 
   /** Linux says it; nothing is added elsewhere. */
-  private static void residentBytes(List<Figure> figures) {
+  private static void residentBytes(List<Metric> metrics) {
     try {
       for (String line : Files.readAllLines(STATUS)) {
         if (line.startsWith("VmRSS:")) {
           long kibibytes = Long.parseLong(line.replaceAll("\\D", ""));
-          figures.add(figure("process.resident.memory.bytes", Figure.Kind.GAUGE, kibibytes << 10));
+          metrics.add(metric("process.resident.memory.bytes", Metric.Kind.GAUGE, kibibytes << 10));
         }
       }
     } catch (IOException e) {

@@ -1,11 +1,11 @@
 package io.paceline.gossip;
 
-import static io.paceline.gossip.Figure.Kind.BUCKET;
-import static io.paceline.gossip.Figure.Kind.COUNTER;
-import static io.paceline.gossip.Figure.Kind.GAUGE;
-import static io.paceline.gossip.Figure.Kind.SUM_NANOS;
+import static io.paceline.gossip.Metric.Kind.BUCKET;
+import static io.paceline.gossip.Metric.Kind.COUNTER;
+import static io.paceline.gossip.Metric.Kind.GAUGE;
+import static io.paceline.gossip.Metric.Kind.SUM_NANOS;
 
-import io.paceline.gossip.engine.EngineFigures;
+import io.paceline.gossip.engine.EngineMetrics;
 import io.paceline.gossip.message.MessageType;
 import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.gossip.netty.Traffic;
@@ -17,23 +17,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Gathers the figures of a node under their names. Not thread-safe. */
-final class NodeFigures {
+/** Gathers the metrics of a node under their names. Not thread-safe. */
+final class NodeMetrics {
   private static final String GOSSIP = "paceline.gossip.";
 
-  private final List<Figure> figures = new ArrayList<>();
+  private final List<Metric> metrics = new ArrayList<>();
 
-  static List<Figure> of(EngineFigures engine, NettyDriver driver, List<Member> members) {
-    NodeFigures gathered = new NodeFigures();
+  static List<Metric> of(EngineMetrics engine, NettyDriver driver, List<Member> members) {
+    NodeMetrics gathered = new NodeMetrics();
     gathered.addEngine(engine);
     gathered.addMembers(members);
     gathered.addTraffic("in", driver.traffic().received());
     gathered.addTraffic("out", driver.traffic().sent());
     driver.faults().forEach((kind, count) -> gathered.count("faults", "kind", kind, count));
-    return List.copyOf(gathered.figures);
+    return List.copyOf(gathered.metrics);
   }
 
-  private void addEngine(EngineFigures engine) {
+  private void addEngine(EngineMetrics engine) {
     engine.swim().forEach((counter, count) -> count("swim", "event", word(counter), count));
     engine.dropped().forEach((reason, count) -> count("dropped", "reason", word(reason), count));
     engine
@@ -48,7 +48,7 @@ final class NodeFigures {
     addTally(engine.tally());
   }
 
-  private void addTally(EngineFigures.Tally tally) {
+  private void addTally(EngineMetrics.Tally tally) {
     add(GOSSIP + "user.events", Map.of(), COUNTER, tally.userEvents());
     count("queries", "direction", "in", tally.queriesReceived());
     count("queries", "direction", "out", tally.queriesAsked());
@@ -57,10 +57,10 @@ final class NodeFigures {
     addRoundTrips(tally.roundTrips());
   }
 
-  private void addRoundTrips(EngineFigures.RoundTrips trips) {
+  private void addRoundTrips(EngineMetrics.RoundTrips trips) {
     String name = GOSSIP + "round.trip";
     for (int i = 0; i < trips.atMost().size(); i++) {
-      long nanos = EngineFigures.RoundTrips.BOUNDS_NANOS.get(i);
+      long nanos = EngineMetrics.RoundTrips.BOUNDS_NANOS.get(i);
       String seconds = BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString();
       add(name, Map.of("le", seconds), BUCKET, trips.atMost().get(i));
     }
@@ -99,8 +99,8 @@ final class NodeFigures {
     add(GOSSIP + name, Map.of(tag, value), COUNTER, count);
   }
 
-  private void add(String name, Map<String, String> tags, Figure.Kind kind, long value) {
-    figures.add(new Figure(name, tags, kind, value));
+  private void add(String name, Map<String, String> tags, Metric.Kind kind, long value) {
+    metrics.add(new Metric(name, tags, kind, value));
   }
 
   private static String word(Enum<?> constant) {

@@ -7,12 +7,12 @@ import java.util.Map;
  * One number that tells how a node is doing; {@code docs/metrics.md} lists them.
  *
  * @param name in the dotted form of Micrometer, such as {@code paceline.gossip.members}
- * @param tags tells figures of one name apart
+ * @param tags tells metrics of one name apart
  * @param kind how to read it
  * @param value the number
  */
-public record Figure(String name, Map<String, String> tags, Kind kind, long value) {
-  /** How a figure behaves. */
+public record Metric(String name, Map<String, String> tags, Kind kind, long value) {
+  /** How a metric behaves. */
   public enum Kind {
     /** Counts since the start of the node, and only grows. */
     COUNTER,
@@ -27,7 +27,7 @@ public record Figure(String name, Map<String, String> tags, Kind kind, long valu
     SUM_NANOS
   }
 
-  public Figure {
+  public Metric {
     tags = OrderedMap.copyOf(tags);
   }
 }

@@ -19,7 +19,7 @@ import java.util.Map;
  * @param healthScore our own doubt in ourselves: 0 is healthy
  * @param tally what was handed through
  */
-public record EngineFigures(
+public record EngineMetrics(
     Map<SwimCounter, Long> swim,
     Map<SerfDrop, Long> dropped,
     Map<CatalogCounter, Long> catalog,
@@ -27,16 +27,16 @@ public record EngineFigures(
     int healthScore,
     Tally tally) {
   /** Before anything happened. */
-  public static final EngineFigures NONE =
-      new EngineFigures(
+  public static final EngineMetrics NONE =
+      new EngineMetrics(
           new Counters<>(SwimCounter.class).snapshot(),
           new Counters<>(SerfDrop.class).snapshot(),
           new Counters<>(CatalogCounter.class).snapshot(),
           new LinkedHashMap<>(),
           0,
-          new Tally(0, 0, 0, 0, 0, new RoundTripHistogram().figures()));
+          new Tally(0, 0, 0, 0, 0, new RoundTripHistogram().metrics()));
 
-  public EngineFigures {
+  public EngineMetrics {
     swim = OrderedMap.copyOf(swim);
     dropped = OrderedMap.copyOf(dropped);
     catalog = OrderedMap.copyOf(catalog);
