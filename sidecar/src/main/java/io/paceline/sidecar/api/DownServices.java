@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * The services whose last instance vanished with its member, which failed or left. An instance that
- * vanishes while its member stays was deregistered, and does not count (ADR 43). Safe for use by
+ * vanishes while its member stays was deregistered, and does not count (ADR 39). Safe for use by
  * many threads.
  */
 final class DownServices {
