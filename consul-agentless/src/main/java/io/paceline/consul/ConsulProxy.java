@@ -28,7 +28,7 @@ public final class ConsulProxy implements AutoCloseable {
   /** Other requests at one time; more wait in a queue. */
   static final int RUNNING_MAX = 24;
 
-  private static final int QUEUED_MAX = 1_024;
+  static final int QUEUED_MAX = 1_024;
 
   private final ConsulServers servers;
   private final ThreadPoolExecutor blocking;
@@ -68,6 +68,8 @@ public final class ConsulProxy implements AutoCloseable {
     Forwarding<T> forwarding = new Forwarding<>(request, reader);
     try {
       (request.isBlocking() ? blocking : others).execute(forwarding);
+      // A cancelled request would keep its body in memory and its place in the queue.
+      forwarding.result.whenComplete((value, failure) -> others.remove(forwarding));
       return forwarding.result;
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(

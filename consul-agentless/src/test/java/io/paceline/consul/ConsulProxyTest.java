@@ -103,4 +103,20 @@ final class ConsulProxyTest {
     await().until(() -> first.openConnections() <= 1);
     assertThat(second.received()).isEmpty();
   }
+
+  @Test
+  void cancelled_requests_leave_the_queue() {
+    CompletableFuture<Integer> released = new CompletableFuture<>();
+    for (int i = 0; i < ConsulProxy.RUNNING_MAX; i++) {
+      proxy.send(key("GET").build(), (status, headers, body) -> released.join());
+    }
+    for (int i = 0; i < ConsulProxy.QUEUED_MAX; i++) {
+      send(key("PUT")).cancel(false);
+    }
+
+    CompletableFuture<Integer> next = send(key("PUT"));
+    released.complete(200);
+
+    assertThat(next.join()).isEqualTo(200);
+  }
 }
