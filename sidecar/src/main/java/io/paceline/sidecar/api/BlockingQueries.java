@@ -197,6 +197,9 @@ final class BlockingQueries {
     }
     Duration wait =
         GoDuration.parse(text).orElseThrow(() -> new HttpProblem(400, "Invalid wait time"));
+    if (wait.isZero()) {
+      return WAIT_DEFAULT; // as in Consul
+    }
     return wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait;
   }
 }

@@ -81,8 +81,7 @@ public final class PassThrough {
     if (!call.method().equals("GET") || BlockingQueries.index(call) == 0) {
       return Duration.ZERO;
     }
-    Duration wait = BlockingQueries.wait(call);
-    return wait.compareTo(Duration.ZERO) > 0 ? wait : BlockingQueries.WAIT_DEFAULT;
+    return BlockingQueries.wait(call);
   }
 
   private CompletionStage<HttpReply> forward(HttpCall call) {

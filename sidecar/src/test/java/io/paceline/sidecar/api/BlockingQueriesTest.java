@@ -181,4 +181,9 @@ class BlockingQueriesTest {
   private static long index(CompletableFuture<HttpReply> reply) {
     return Long.parseLong(Objects.requireNonNull(reply.join().headers().get("X-Consul-Index")));
   }
+
+  @Test
+  void a_wait_of_zero_is_the_default_wait() {
+    assertThat(BlockingQueries.wait(TestAgent.call("GET", "/?wait=0s", ""))).hasMinutes(5);
+  }
 }
