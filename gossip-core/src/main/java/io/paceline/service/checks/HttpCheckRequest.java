@@ -59,7 +59,15 @@ record HttpCheckRequest(String method, URI uri, Map<String, String> headers, Str
     if (uri.getRawAuthority() == null || !(https || "http".equalsIgnoreCase(uri.getScheme()))) {
       throw new IllegalArgumentException("not an absolute http or https URL");
     }
-    return HostAndPort.parse(hostHeader(uri), https ? 443 : 80);
+    try {
+      return HostAndPort.parse(hostHeader(uri), https ? 443 : 80);
+    } catch (IllegalArgumentException e) {
+      // With an unescaped slash in a password, the quoted host and port are the credentials.
+      throw uri.toString().contains("@")
+          ? new IllegalArgumentException(
+              "invalid URL: invalid host or port, or credentials that are not percent-encoded")
+          : e;
+    }
   }
 
   /** {@link URI#getHost} rejects underscores, which names of containers have. */

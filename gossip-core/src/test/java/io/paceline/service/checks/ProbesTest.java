@@ -312,4 +312,11 @@ class ProbesTest {
       return server.getLocalPort();
     }
   }
+
+  @Test
+  void the_error_for_an_unescaped_password_does_not_quote_it() {
+    assertThatThrownBy(() -> HealthCheck.http("http://user:secret/1@localhost/"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageNotContaining("secret");
+  }
 }
