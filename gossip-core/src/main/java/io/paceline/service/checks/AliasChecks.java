@@ -62,8 +62,9 @@ final class AliasChecks {
     }
   }
 
-  private void onChange() {
-    if (!due) {
+  /** Also called for local changes, which the catalog of an agentless client does not show. */
+  void onChange() {
+    if (!due && !aliases.isEmpty()) {
       due = true;
       timer.schedule(DELAY_NANOS, this::evaluate);
     }

@@ -42,6 +42,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   private final RegistryOwner owner;
   private final CheckTimer timer;
   private final HealthChecks running;
+  private final AliasChecks aliases;
   private final RegistryWriter writer;
   private final DeferredOutputs outputs;
   private final List<Runnable> nodeWatchers = new CopyOnWriteArrayList<>();
@@ -85,7 +86,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     this.writer =
         new RegistryWriter(nodeName, owner, timer, epochMillis, () -> state, this::commit);
     this.outputs = new DeferredOutputs(timer, this::publishResults);
-    AliasChecks aliases = new AliasChecks(nodeName, owner.catalog(), () -> state, timer);
+    this.aliases = new AliasChecks(nodeName, owner.catalog(), () -> state, timer);
     this.running = new HealthChecks(new Results(), aliases, timer, random, reachable);
   }
 
@@ -184,6 +185,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
       return published;
     }
     ids.forEach(outputs::onPublished);
+    aliases.onChange();
     CompletableFuture<Void> seen = owner.publish(state.shown(ids), state.gone(ids));
     published = seen.handle((ok, failure) -> null);
     if (ids.contains(RegisteredService.NODE)) {

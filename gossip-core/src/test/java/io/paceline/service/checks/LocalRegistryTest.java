@@ -369,4 +369,17 @@ class LocalRegistryTest {
     HealthCheck large = HealthCheck.http("http://a/", Map.of("X", "x".repeat(9_000)));
     assertThatThrownBy(() -> register("web", large)).hasMessageContaining("at most 8192");
   }
+
+  @Test
+  void an_alias_follows_a_local_service_although_the_catalog_does_not_change() {
+    register("db", ttl("a"));
+    report("db", "a", CheckResult.PASSING);
+    register("web", HealthCheck.alias("", "db").id("alias"));
+    timer.pass(INTERVAL);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+
+    report("db", "a", CheckResult.critical("down"));
+    timer.pass(INTERVAL);
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+  }
 }
