@@ -59,7 +59,7 @@
     <!-- The last release that runs on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
     <jmh.version>1.37</jmh.version>
-    <!-- The newest whose native epoll libraries are all to be had. -->
+    <!-- The newest release for which all native epoll libraries are available. -->
     <netty.version>4.2.18.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- Of the same line as Spring Boot's. -->
@@ -72,7 +72,7 @@
     <!-- The release train for that Spring Boot. -->
     <spring-cloud-5.version>2026.0.0</spring-cloud-5.version>
     <failOnWarnings>false</failOnWarnings>
-    <!-- Tests of real programs wait most of their time: so many classes at once. With three, two cores are no faster. -->
+    <!-- Test classes that run concurrently; tests of real programs mostly wait. Three are no faster on two cores. -->
     <test.processes>2</test.processes>
     <surefire.version>3.5.4</surefire.version>
   </properties>
@@ -128,7 +128,7 @@
 
       <!--
         netty-all brings 45 jars. Kept: common, buffer, resolver, transport, handler, codec-base, codec-http (with the compression
-        that it needs) and epoll. Nothing here uses the others, so nobody who embeds Paceline inherits them.
+        that it needs) and epoll. The others are unused, and excluded so that applications do not inherit them.
       -->
       <dependency>
         <groupId>io.netty</groupId>
@@ -276,7 +276,7 @@
         <artifactId>snakeyaml</artifactId>
         <version>2.4</version>
       </dependency>
-      <!-- Expressions in queries come from strangers: these are matched in linear time, and are the ones that Serf's agents mean. -->
+      <!-- Regular expressions in queries are untrusted. RE2 matches in linear time and has the same syntax as in Serf. -->
       <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
@@ -348,7 +348,7 @@
         <version>1.4.5</version>
       </dependency>
       <dependency>
-        <!-- httpclient asks for an old one. consul-agentless names it, so that those who depend on that get this one as well. -->
+        <!-- httpclient depends on an old version. consul-agentless declares this one, so that its users get it too. -->
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
         <version>1.19.0</version>
@@ -385,7 +385,7 @@
         <artifactId>grpc-stub</artifactId>
         <version>${grpc.version}</version>
       </dependency>
-      <!-- Asked for in several versions by gRPC, Guava and Gson. -->
+      <!-- gRPC, Guava and Gson depend on different versions. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
@@ -424,7 +424,7 @@
         <artifactId>selenium-chrome-driver</artifactId>
         <version>4.53.0</version>
       </dependency>
-      <!-- For one file in it, axe.min.js: what makes a page hard to use for some. -->
+      <!-- For axe.min.js, which checks the page's accessibility. -->
       <dependency>
         <groupId>com.deque.html.axe-core</groupId>
         <artifactId>selenium</artifactId>
@@ -436,7 +436,7 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- The fuzzer: on no class path but the one of .ci/fuzz. -->
+      <!-- The fuzzer; only on the class path of .ci/fuzz. -->
       <dependency>
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
@@ -455,7 +455,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- What every module uses. -->
+  <!-- Dependencies of every module. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -532,7 +532,7 @@
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
               <manifestEntries>
-                <!-- For those who use modules: stable, whatever the jar's file is called. Each module sets it. -->
+                <!-- A stable JPMS module name, independent of the jar's file name. Each module sets it. -->
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
               </manifestEntries>
             </archive>
@@ -543,7 +543,7 @@
           <version>3.14.1</version>
           <configuration>
             <compilerArgs>
-              <!-- As before Java 9. The newer way makes classes at run time, for each shape of text: a fifth of an agent's start. -->
+              <!-- String concatenation as before Java 9. invokedynamic generates classes at run time, which took a fifth of an agent's startup. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
@@ -594,7 +594,7 @@
               <filter>
                 <artifact>*:*</artifact>
                 <excludes>
-                  <!-- Signatures of the parts do not fit the whole. -->
+                  <!-- The libraries' signatures are invalid for the shaded jar. -->
                   <exclude>META-INF/*.SF</exclude>
                   <exclude>META-INF/*.DSA</exclude>
                   <exclude>META-INF/*.RSA</exclude>
@@ -602,14 +602,14 @@
                   <exclude>META-INF/INDEX.LIST</exclude>
                   <exclude>META-INF/maven/**</exclude>
                   <exclude>module-info.class</exclude>
-                  <!-- How words sound in seventeen languages, and the domains that cookies may not be set for. -->
+                  <!-- Phonetic rules and the public suffix list. -->
                   <exclude>org/apache/commons/codec/language/**</exclude>
                   <exclude>mozilla/**</exclude>
-                  <!-- Classes for newer JVMs that nothing here uses, and what is for other tools. -->
+                  <!-- Unused classes for newer JVMs, and metadata for other tools. -->
                   <exclude>META-INF/versions/**</exclude>
                   <exclude>META-INF/native-image/**</exclude>
                   <exclude>META-INF/proguard/**</exclude>
-                  <!-- Neither does dnsjava resolve for the JVM, nor BlockHound watch it. -->
+                  <!-- Do not register dnsjava as the JVM's resolver, or the BlockHound integration. -->
                   <exclude>META-INF/services/*Resolver*</exclude>
                   <exclude>META-INF/services/sun.net.*</exclude>
                   <exclude>META-INF/services/reactor.*</exclude>
@@ -684,7 +684,7 @@
         <version>3.6.0</version>
         <configuration>
           <configLocation>${maven.multiModuleProjectDirectory}/.ci/public-api.xml</configLocation>
-          <!-- The packages for users, and what their types lead to. -->
+          <!-- The public packages, and the types that they refer to. -->
           <includes>io/paceline/service/**,io/paceline/gossip/*,io/paceline/gossip/swim/SwimConfig.java,io/paceline/gossip/serf/SerfConfig.java,io/paceline/dns/**,io/paceline/consul/**,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**</includes>
           <violationSeverity>error</violationSeverity>
           <consoleOutput>true</consoleOutput>
@@ -718,7 +718,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>3.12.0</version>
         <configuration>
-          <!-- A wrong comment is a fault. A missing one is the matter of .ci/public-api.xml. -->
+          <!-- Invalid Javadoc fails the build here; .ci/public-api.xml checks for missing Javadoc. -->
           <doclint>all,-missing</doclint>
           <failOnWarnings>${failOnWarnings}</failOnWarnings>
           <quiet>true</quiet>
@@ -756,7 +756,7 @@
 
   <profiles>
     <profile>
-      <!-- With -DskipTests nothing is compiled or made but what runs: seconds in the place of minutes. -->
+      <!-- -DskipTests builds only what is needed to run, which takes seconds instead of minutes. -->
       <id>no-checks</id>
       <activation>
         <property>
@@ -775,8 +775,8 @@
 
     <profile>
       <!--
-        In verify, javac reads all sources a second time, with Error Prone, NullAway and its own warnings, and writes no classes: a test that is
-        run after each change does not wait for the checks. Error Prone reaches into javac (.mvn/jvm.config opens it), so it has a range of JDKs.
+        In verify, javac reads all sources again with Error Prone, NullAway and lint, and writes no classes. A single test therefore
+        does not wait for the checks. Error Prone uses javac's internals (opened in .mvn/jvm.config), so it supports only a range of JDKs.
       -->
       <id>code-checks</id>
       <activation>
@@ -798,7 +798,7 @@
                   <goal>testCompile</goal>
                 </goals>
                 <configuration>
-                  <!-- Any source that was changed within 23 days before its class was made counts as changed: then all are read. -->
+                  <!-- Forces a full pass: a source modified up to 23 days before its class was built counts as stale. -->
                   <staleMillis>-2000000000</staleMillis>
                   <proc>none</proc>
                   <showWarnings>true</showWarnings>
@@ -847,7 +847,7 @@
     </profile>
 
     <profile>
-      <!-- One JDK decides what a warning is: each newer javac adds some, and a new JDK must not break an old commit. -->
+      <!-- Warnings are errors on one JDK only: each javac release adds some, and a new JDK must not break an old commit. -->
       <id>warnings-are-errors</id>
       <activation>
         <jdk>17</jdk>

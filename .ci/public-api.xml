@@ -1,8 +1,8 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
 <!--
-  What users can call has a comment. Parameters and results need none of their own where the sentence says it, which javadoc's own
-  "missing" group cannot tell apart. A compact constructor is described by its record.
+  The public API must have Javadoc. Tags for parameters and results are optional, which javadoc's own
+  "missing" group cannot express. A compact constructor is described by its record.
 -->
 <module name="Checker">
   <module name="JavadocPackage"/>

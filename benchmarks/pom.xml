@@ -14,7 +14,7 @@
 
   <properties>
     <module.name>io.paceline.benchmarks</module.name>
-    <!-- Nobody depends on it. -->
+    <!-- No module depends on this one. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -47,7 +47,7 @@
       <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
-      <!-- gson's class files name its annotations: javac wants to see them. -->
+      <!-- javac needs the annotations that gson's class files refer to. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <scope>provided</scope>

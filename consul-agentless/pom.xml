@@ -57,7 +57,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- io.paceline.testing.ConsulProcess, where there is an image in place of the program -->
+      <!-- For io.paceline.testing.ConsulProcess, when Consul runs in a container. -->
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>

@@ -10,7 +10,7 @@
 
   <artifactId>dnssd-bridge</artifactId>
   <name>Paceline dnssd-bridge</name>
-  <description>Answers DNS and mDNS questions from a service catalog</description>
+  <description>Answers DNS and mDNS queries from a service catalog</description>
 
   <properties>
     <module.name>io.paceline.dns</module.name>
@@ -48,7 +48,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- io.paceline.testing.ConsulProcess, where there is an image in place of the program -->
+      <!-- For io.paceline.testing.ConsulProcess, when Consul runs in a container. -->
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>

@@ -14,7 +14,7 @@
 
   <properties>
     <module.name>io.paceline.examples</module.name>
-    <!-- Nobody depends on it. -->
+    <!-- No module depends on this one. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -54,7 +54,7 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <!-- The demo starts its program in processes of their own; nothing is compiled against it. -->
+      <!-- The demo runs it in separate processes; nothing is compiled against it. -->
       <groupId>io.paceline</groupId>
       <artifactId>sidecar</artifactId>
       <scope>runtime</scope>

@@ -57,7 +57,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- The kit's tests are TestNG's; this runs them beside the others. -->
+      <!-- Runs the TCK's TestNG tests with the other tests. -->
       <groupId>org.junit.support</groupId>
       <artifactId>testng-engine</artifactId>
       <scope>test</scope>
@@ -93,7 +93,7 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
-              <!-- With -DskipTests it is empty, but there: the other modules name it. -->
+              <!-- Built even with -DskipTests, when it is empty, because other modules depend on it. -->
               <skip>false</skip>
               <includes>
                 <include>io/paceline/testing/**</include>
@@ -108,7 +108,7 @@
 
   <profiles>
     <profile>
-      <!-- What .ci/fuzz runs the fuzz targets with. -->
+      <!-- The class path for .ci/fuzz. -->
       <id>fuzz</id>
       <dependencies>
         <dependency>

@@ -10,7 +10,7 @@
 
   <artifactId>sidecar</artifactId>
   <name>Paceline sidecar</name>
-  <description>The one process: command line, HTTP API, wiring</description>
+  <description>The agent: command line, HTTP API, wiring</description>
 
   <properties>
     <module.name>io.paceline.sidecar</module.name>
@@ -50,7 +50,7 @@
       <artifactId>re2j</artifactId>
     </dependency>
     <dependency>
-      <!-- gson's class files name its annotations: javac wants to see them, nobody needs them at run time. -->
+      <!-- javac needs the annotations that gson's class files refer to; they are not needed at run time. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <scope>provided</scope>
@@ -66,7 +66,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Also for io.paceline.testing.ConsulProcess, where there is an image in place of the program. -->
+      <!-- Also for io.paceline.testing.ConsulProcess, when Consul runs in a container. -->
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>
@@ -82,7 +82,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- A client of Consul that sees no difference: EcwidClientIT. -->
+      <!-- An unmodified Consul client, for EcwidClientIT. -->
       <groupId>com.ecwid.consul</groupId>
       <artifactId>consul-api</artifactId>
       <scope>test</scope>
@@ -101,13 +101,13 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <!-- Beside the module's own jar, which stays as small as its classes for those who depend on it. -->
+              <!-- A separate file, so that dependent modules get the thin jar. -->
               <outputFile>${project.build.directory}/paceline.jar</outputFile>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.paceline.sidecar.Paceline</mainClass>
                   <manifestEntries>
-                    <!-- Netty loads its epoll library; from JDK 24 on that is warned of unless it is said to be meant. -->
+                    <!-- Netty loads its epoll library. JDK 24 and later warn about that unless native access is enabled. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Implementation-Title>${project.artifactId}</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
@@ -145,7 +145,7 @@
 
   <profiles>
     <profile>
-      <!-- ProGuard needs the JDK's own classes as it ships them beside its runtime; some newer JDKs do not, and the jar stays whole. -->
+      <!-- ProGuard needs the JDK's jmods. Some newer JDKs have none; the jar is then not shrunk. -->
       <id>without-what-nothing-calls</id>
       <activation>
         <file>

@@ -29,7 +29,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
-      <!-- For the runnable jar: who depends on the module's own jar has a logger already. -->
+      <!-- For the runnable jar only: users of the library bring their own logger. -->
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -57,7 +57,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <!-- Beside the module's own jar, which stays as small as its classes for those who depend on it. -->
+              <!-- A separate file, so that dependent modules get the thin jar. -->
               <outputFile>${project.build.directory}/simulator.jar</outputFile>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">

@@ -46,7 +46,7 @@ func main() {
 		log.Fatal(err)
 	}
 	go func() {
-		io.Copy(io.Discard, os.Stdin) // whoever started it has ended
+		io.Copy(io.Discard, os.Stdin) // returns when the parent process exits
 		os.Exit(0)
 	}()
 	if *join != "" {

@@ -16,8 +16,8 @@
   <properties>
     <module.name>io.paceline.resolver</module.name>
     <!--
-      Not release: that would hide java.net.spi (JEP 418), which came with JDK 18. The classes are Java 17's all the same, so that
-      the jar may lie on the class path of any JVM that Paceline runs on.
+      The release option would hide java.net.spi (JEP 418), added in JDK 18. The classes still target Java 17, so that
+      the jar can be on the class path of any JVM that Paceline runs on.
     -->
     <maven.compiler.release />
     <maven.compiler.source>17</maven.compiler.source>
@@ -43,7 +43,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <excludes>
-            <!-- The compiler plugin's note of the option below: a path of the machine that built it. -->
+            <!-- The compiler plugin records the option below here, with a path of the build machine. -->
             <exclude>META-INF/jpms.args</exclude>
           </excludes>
         </configuration>
@@ -60,7 +60,7 @@
   <profiles>
     <profile>
       <!--
-        JDK 17 does not have the four types, so there their signatures are compiled against, and nothing of them is packaged.
+        JDK 17 lacks the four SPI types, so it compiles against stubs, which are not packaged.
         The tests run on a newer JDK with the real ones; there they would fail on any difference.
       -->
       <id>signatures-of-jdk-18</id>

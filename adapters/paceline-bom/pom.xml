@@ -3,8 +3,8 @@
   <modelVersion>4.0.0</modelVersion>
 
   <!--
-    No parent: a project that imports a BOM imports what its parent manages too, and the versions of libraries and of test tools are
-    ours to choose, not our users'. BomTest keeps the version and the list right.
+    No parent: importing a BOM also imports what its parent manages, which would impose our versions of libraries and test tools
+    on users. BomTest verifies the version and the list.
   -->
   <groupId>io.paceline</groupId>
   <artifactId>paceline-bom</artifactId>
@@ -103,7 +103,7 @@
           <version>3.1.4</version>
         </plugin>
         <plugin>
-          <!-- Nothing is formatted here, but "mvn spotless:apply" at the root wants to know it in every module. -->
+          <!-- Nothing is formatted here, but "mvn spotless:apply" at the root needs the plugin in every module. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>2.46.1</version>

@@ -122,7 +122,7 @@
         <configuration>
           <annotationProcessorPaths combine.children="append">
             <path>
-              <!-- Writes down the properties, for completion in an editor. -->
+              <!-- Generates property metadata for IDE completion. -->
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
               <version>${spring-boot.version}</version>

@@ -1,6 +1,6 @@
 /*
- * The limit that the kernel sets: answers every datagram with SIZE bytes whose first twelve are the query's header as a
- * response. It parses nothing and knows nothing; 32 datagrams by one system call in each direction.
+ * Measures the kernel's share of the cost: answers every datagram with SIZE bytes whose first twelve are the query's header as a
+ * response. It parses nothing, and handles 32 datagrams per system call in each direction.
  *
  *   echo PORT SIZE
  */

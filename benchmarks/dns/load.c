@@ -1,11 +1,11 @@
 /*
- * Asks a DNS server as fast as it answers, or at a fixed rate, and says what an answer costs it: the CPU time of its
- * processes (/proc/PID/stat, user and system) over the answers that came back.
+ * Queries a DNS server at saturation or at a fixed rate, and reports the cost of a response: the CPU time of its
+ * processes (/proc/PID/stat, user and system) divided by the responses received.
  *
  *   load PORT NAMES SECONDS [-p PID,PID] [-r RATE] [-w WINDOW] [-t CONNECTIONS] [-e EDNS]
  *
- * NAMES is a file with one name per line, asked in turn for SRV. Without -r, WINDOW queries are always under way. With -t
- * they go pipelined over so many TCP connections. Prints one line: answers per second, µs of the server's CPU per answer,
+ * NAMES is a file with one name per line, queried in turn for SRV. Without -r, WINDOW queries are always in flight. With -t
+ * they are pipelined over that many TCP connections. Prints one line: answers per second, µs of the server's CPU per answer,
  * median and 99th percentile of the time to an answer in µs, lost queries, mean bytes of an answer, mean answer records.
  */
 #define _GNU_SOURCE
@@ -32,7 +32,7 @@ static struct link links[SOCKETS];
 static int link_count = 8;
 static int tcp, measuring;
 static long answered, lost, answer_bytes, answer_records, bad;
-static long times[TIMES + 1]; /* how many answers took so many µs */
+static long times[TIMES + 1]; /* histogram of response times in µs */
 
 static int64_t now(void) {
   struct timespec t;
@@ -136,7 +136,7 @@ static void send_udp(struct link *l, int count) {
     part[i] = (struct iovec){data[i], q->length};
     message[i].msg_hdr = (struct msghdr){.msg_iov = &part[i], .msg_iovlen = 1};
   }
-  sendmmsg(l->fd, message, count, 0); /* what did not go out is lost, and counted as that */
+  sendmmsg(l->fd, message, count, 0); /* unsent queries count as lost */
 }
 
 static void receive_udp(struct link *l) {

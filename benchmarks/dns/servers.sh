@@ -1,5 +1,5 @@
 # The servers that are measured, one function each, all with the same names: start_NAME PORT starts the server on core 0 and
-# sets pids. A function that returns 1 has no server here. Sourced by run, which sets dir, jar and the like.
+# sets pids. A function returns 1 if its server is not installed. Sourced by run, which sets dir, jar and the like.
 
 server=(taskset -c 0)
 
@@ -36,7 +36,7 @@ wait_for() {
   return 1
 }
 
-# descendants PID: it and all its children, with commas
+# descendants PID: the process and its children, comma-separated
 descendants() {
   local all=$1 child
   for child in $(pgrep -P "$1"); do all+=,$(descendants "$child"); done
@@ -173,7 +173,7 @@ start_paceline() {
     [ "$(curl -sf "http://$http/v1/catalog/service/svc$((services - 1))" | grep -o '"ServiceID"' | wc -l)" -eq "$instances" ] && break
     sleep 1
   done
-  # Many members in one JVM pause together for its first collections, and the measured one logs whom it suspects.
+  # Many members in one JVM pause together for its first collections, and the measured agent logs suspicions.
   until [ $(($(date +%s) - $(date +%s -r "$dir/log"))) -ge 10 ]; do sleep 1; done
   wait_for "$1" && pids=$started
 }

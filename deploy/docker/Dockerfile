@@ -4,8 +4,8 @@ FROM eclipse-temurin:17-jdk AS build
 COPY deploy/launcher /build
 COPY sidecar/target/paceline.jar /build/
 RUN /build/build /build/paceline.jar /opt/paceline && rm /opt/paceline/lib/classlist /opt/paceline/lib/archive-classes
-# What the runtime asks of a system: the shared libraries that it names, a user, a place for data and one for temporary files. Only libjvm.so
-# cannot be found by ldd: it is loaded before those that name it.
+# The runtime needs its shared libraries, a user, a data directory and a temporary directory. ldd finds all libraries except
+# libjvm.so, which is loaded before those that depend on it.
 RUN ldd /opt/paceline/bin/java /opt/paceline/lib/*.so /opt/paceline/lib/server/libjvm.so > /libraries \
  && ! grep 'not found' /libraries | grep -v libjvm.so \
  && grep -o '/[^ :]*\.so[^ :]*' /libraries | grep -v ^/opt | sort -u | xargs -I FILE install -D FILE /root-of-image/FILE \

@@ -61,7 +61,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 15
-      # Wherever an application may run.
+      # Run on every node that may run an application.
       tolerations:
         - operator: Exists
       securityContext:
@@ -71,7 +71,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       initContainers:
-        # A secret volume is readable by the group, and the agent refuses a key that others may read: a copy of its own.
+        # A secret volume is group-readable, and the agent rejects such a key file, so make a private copy.
         - name: secrets
           image: busybox:1.37
           command: ["sh", "-c", "umask 077 && cp /secret/keyring.json /secret/token /run/paceline/"]
@@ -83,7 +83,7 @@ spec:
           volumeMounts:
             - {name: secret, mountPath: /secret, readOnly: true}
             - {name: run, mountPath: /run/paceline}
-        # The kubelet makes the directory on the node for root, and fsGroup does not apply to it.
+        # The kubelet creates the host directory as root, and fsGroup does not apply to it.
         - name: data
           image: busybox:1.37
           command: ["sh", "-c", "chmod 700 /var/lib/paceline && chown -R 65532:65532 /var/lib/paceline"]
@@ -130,7 +130,7 @@ spec:
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 10
-          # Whether it has joined.
+          # Ready once the agent has joined.
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 5

@@ -1,5 +1,5 @@
-# An application with an agent of its own: the application asks 127.0.0.1, registers there, and goes with it. As a restartable init
-# container the agent answers before the application starts, and ends after it. The namespace, the secret and the headless service are
+# An application with its own agent, which it uses at 127.0.0.1 for lookups and registration. As a restartable init
+# container the agent is ready before the application starts, and stops after it. The namespace, the secret and the headless service are
 # those of daemonset.yaml.
 apiVersion: apps/v1
 kind: Deployment
@@ -43,7 +43,7 @@ spec:
           ports:
             - {name: gossip, containerPort: 7946, protocol: TCP}
             - {name: gossip-udp, containerPort: 7946, protocol: UDP}
-          # The kubelet cannot reach HTTP on 127.0.0.1, so a command in the container asks there.
+          # The kubelet cannot reach HTTP on 127.0.0.1, so the probe runs inside the container.
           startupProbe:
             exec: {command: [/opt/paceline/bin/java, -jar, /opt/paceline/lib/paceline.jar, members]}
             periodSeconds: 1

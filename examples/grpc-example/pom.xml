@@ -11,11 +11,11 @@
 
   <artifactId>grpc-example</artifactId>
   <name>Paceline example for gRPC</name>
-  <description>A gRPC client that finds its servers; apart, so that the other examples do not inherit gRPC</description>
+  <description>A gRPC client that finds its servers; a separate module, so that the other examples do not inherit gRPC</description>
 
   <properties>
     <module.name>io.paceline.examples.grpc</module.name>
-    <!-- Nobody depends on it. -->
+    <!-- No module depends on this one. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>

@@ -11,11 +11,11 @@
 
   <artifactId>spring-cloud-example</artifactId>
   <name>Paceline example for Spring Cloud</name>
-  <description>A Spring Boot application that is a member; apart, so that the other examples do not inherit Spring</description>
+  <description>A Spring Boot application that is a member; a separate module, so that the other examples do not inherit Spring</description>
 
   <properties>
     <module.name>io.paceline.examples.spring</module.name>
-    <!-- Nobody depends on it. -->
+    <!-- No module depends on this one. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>

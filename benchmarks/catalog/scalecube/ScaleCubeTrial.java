@@ -88,7 +88,7 @@ public final class ScaleCubeTrial implements Contestant {
     wanted = new Wanted(change, "", seen);
     seen.begin();
     clusters.get(origin).updateMetadata(change).subscribe();
-    seen.seenBy(origin); // nobody tells a member of its own change
+    seen.seenBy(origin); // a member gets no event for its own change
   }
 
   @Override
