@@ -143,7 +143,7 @@ final class NodeOperationsTest {
     query.respond(new byte[] {1}).join();
     assertThatThrownBy(() -> query.respond(new byte[] {2}).join())
         .hasCauseInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("answered before");
+        .hasMessageContaining("already answered");
 
     assertThat(result.join().answers()).containsEntry("a", Bytes.copyOf(new byte[] {1}));
     assertThat(query.timeLeft()).isLessThan(Duration.ofSeconds(1));

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * A  <-- Blocks ------------------------------------  B
  * }</pre>
  *
- * <p>Records are only ever sent to who asks for them, since only the receiver knows whether it can
- * take them: whether the owner is up in its table, and whether it has room. The comparison ends by
- * itself, since a summary is answered only where one side is ahead.
+ * <p>Records are sent only on request, since only the receiver knows whether it can accept them:
+ * whether the owner is alive or suspect in its table, and whether it has room. The comparison ends
+ * by itself, since a summary is answered only where one side is ahead.
  */
 final class AntiEntropy {
   private final CatalogConfig config;
@@ -38,7 +38,7 @@ final class AntiEntropy {
 
   private final TokenBucket answers = new TokenBucket(CatalogLimits.ANSWER_BYTES);
 
-  /** Owners beyond a limit, and until when they are not asked for. */
+  /** Owners that exceed a limit, and the time until which their logs are not requested. */
   private final Map<String, Long> refusedUntil = new HashMap<>();
 
   private @Nullable List<Long> encodedFolds;
@@ -58,9 +58,9 @@ final class AntiEntropy {
   }
 
   /**
-   * Opens a comparison of everything.
+   * Starts a comparison of all logs.
    *
-   * @param asks whether an answer is wanted even if all is equal
+   * @param asks whether to request a response even if all logs are equal
    */
   void compareWith(CatalogPeer peer, boolean asks) {
     if (asks) {
@@ -70,7 +70,7 @@ final class AntiEntropy {
     }
   }
 
-  /** A digest of everything, encoded once for each change. */
+  /** The digest of all logs; its encoding is cached until the next change. */
   Bytes digestOfAll() {
     List<Long> folds = replicas.folds(HashRange.ALL);
     if (folds != encodedFolds) {
@@ -80,7 +80,7 @@ final class AntiEntropy {
     return encodedDigest;
   }
 
-  /** Whether a message is a digest that says of everything what ours does. */
+  /** Whether a message is a digest of all logs that equals the local one. */
   boolean isOurDigest(Bytes message) {
     return CatalogCodec.isSameDigest(message, digestOfAll());
   }
@@ -89,7 +89,7 @@ final class AntiEntropy {
     return new Digest(localName, range, replicas.folds(range), asks);
   }
 
-  /** The log of this owner was refused: there is no use in asking for it again soon. */
+  /** This owner's log was rejected; backs off from requesting it. */
   void onRefused(long nowNanos, String owner) {
     refusedUntil.put(owner, nowNanos + CatalogLimits.REFUSAL_NANOS);
   }
@@ -98,7 +98,7 @@ final class AntiEntropy {
     refusedUntil.remove(owner);
   }
 
-  /** Tells a peer what is remembered of its own log. */
+  /** Sends a peer the state of the local replica of its own log. */
   void remind(CatalogPeer peer) {
     OwnerLog log = replicas.log(peer.name());
     List<LogState> remembered = log == null ? List.of() : List.of(LogState.of(log));
@@ -115,14 +115,14 @@ final class AntiEntropy {
     transmitter.send(peer, new Request(localName, List.of(wanted(log))));
   }
 
-  /** Only a whole log helps who is behind the floor, whatever floor the other one has. */
+  /** A replica that is behind the floor needs the whole log, regardless of the peer's floor. */
   private static LogState wanted(OwnerLog log) {
     return log.isBehindFloor() ? LogState.none(log.owner()) : LogState.of(log);
   }
 
   void onDigest(CatalogPeer sender, Digest digest) {
     if (digest.asks()) {
-      remind(sender); // first, since the sender publishes as soon as it hears anything
+      remind(sender); // first, because the sender publishes on the first response
     }
     HashRange range = digest.range();
     List<Long> ours = replicas.folds(range);
@@ -176,7 +176,7 @@ final class AntiEntropy {
   }
 
   /**
-   * Requests what the sender is ahead in, and tells it where we are.
+   * Requests the logs in which the sender is ahead, and reports those in which this node is.
    *
    * @return whether anything was requested
    */
@@ -216,7 +216,7 @@ final class AntiEntropy {
     }
   }
 
-  /** Whether the log would be taken in. The local one is nobody else's to tell. */
+  /** Whether the log would be accepted. The local log is never accepted from a peer. */
   private boolean isAcceptable(long nowNanos, String owner) {
     Long refused = refusedUntil.get(owner);
     return peers.capable(owner) != null && (refused == null || refused - nowNanos <= 0);
@@ -224,7 +224,7 @@ final class AntiEntropy {
 
   void onRequest(long nowNanos, CatalogPeer sender, Request request) {
     if (!answers.hasCredit(nowNanos)) {
-      return; // anybody can forge a small request for a large answer; the next digest asks again
+      return; // prevents amplification by forged requests; the next digest retries
     }
     List<LogBlock> blocks = new ArrayList<>();
     long bytesLeft = CatalogLimits.ANSWER_BYTES;
@@ -239,7 +239,7 @@ final class AntiEntropy {
     answers.charge(nowNanos, transmitter.send(List.of(sender), blocks, false));
   }
 
-  /** Whether this copy of a log may help somebody who holds that much. */
+  /** Whether this replica can help a peer that has the given state. */
   private boolean isUseful(OwnerLog log, LogState theirs) {
     return replicas.isShown(log) && !log.isBehindFloor() && LogState.of(log).isAheadOf(theirs);
   }

@@ -11,7 +11,7 @@ import java.util.List;
  * larger than wanted; it then holds one block.
  */
 final class BlockPacker {
-  /** What a body has around its blocks. */
+  /** The overhead of a message body. */
   private static final int HEAD_BYTES = 16;
 
   private final boolean broadcast;

@@ -82,7 +82,7 @@ final class BlockReceiver {
     }
   }
 
-  /** An owner that publishes under an older life than we remember does not know of the later. */
+  /** Notifies an owner that publishes under an older epoch than the one known here. */
   private void remindIfOutlived(@Nullable CatalogPeer sender, LogBlock block) {
     OwnerLog log = replicas.log(block.owner());
     if (log != null

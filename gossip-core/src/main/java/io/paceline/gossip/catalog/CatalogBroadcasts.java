@@ -9,14 +9,14 @@ import java.util.ListIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads changes. Each member that hears of a change for the first time sends it at once to a few
- * others at random [1]: a wave that passes through 60 members in four hops and reaches 94 % of them
- * with a fan-out of 3. The same few go out again at intervals and on packets that leave anyway, as
- * long as the rate allows, so that at quiet times nobody is left to the digest. Under load the wave
- * alone runs, and the digest repairs the rest.
+ * Broadcasts catalog changes. A member that first receives a change forwards it immediately to a
+ * few random peers [1]. With a fan-out of 3, this first round reaches 94 % of 60 members in four
+ * hops. Changes are also retransmitted at intervals and piggybacked while the rate limit allows, so
+ * a quiet cluster does not depend on digests. Under load only the first round is sent, and digests
+ * repair the rest.
  *
- * <p>A broadcast is kept as a range of versions, not as bytes: what is sent again is what the log
- * holds then, so that an overtaken record does not travel.
+ * <p>A broadcast is stored as a range of versions, not as bytes. A retransmission reads the current
+ * log, so superseded records are not sent.
  *
  * <p>[1] P. Eugster et al., "Epidemic information dissemination in distributed systems", IEEE
  * Computer 37(5), 2004: infect and die.
@@ -40,7 +40,7 @@ final class CatalogBroadcasts {
     }
   }
 
-  /** What a body has around its blocks. */
+  /** The overhead of a message body. */
   private static final long HEAD_BYTES = 32;
 
   private final CatalogConfig config;
@@ -70,10 +70,10 @@ final class CatalogBroadcasts {
   }
 
   /**
-   * The first wave.
+   * Sends the first round.
    *
-   * @param news what was learnt; the ranges are sent as the log holds them now
-   * @param except members who know it: the owner, and who told us
+   * @param news the new blocks; their ranges are read from the current log
+   * @param except members that already have them: the owner and the sender
    */
   void spread(long nowNanos, List<LogBlock> news, List<String> except) {
     List<LogBlock> blocks = new ArrayList<>();
@@ -114,9 +114,7 @@ final class CatalogBroadcasts {
     }
   }
 
-  /**
-   * One more round: the newest broadcasts, a few datagrams full, to a few members each at random.
-   */
+  /** Retransmits a few datagrams of the newest broadcasts, each to a few random members. */
   private void retransmit(long nowNanos) {
     for (int i = 0; i < CatalogLimits.PACKETS_PER_ROUND && budget.hasCredit(nowNanos); i++) {
       List<LogBlock> blocks = take(config.packetBytesMax(), config.fanOut());
@@ -133,7 +131,7 @@ final class CatalogBroadcasts {
     return waiting.isEmpty();
   }
 
-  /** A body for a packet that goes to a capable member anyway; empty if there is nothing to say. */
+  /** A body to piggyback on a packet to a capable member; empty if there is nothing to send. */
   Bytes piggyback(long nowNanos, int bytesMax) {
     if (waiting.isEmpty() || !budget.hasCredit(nowNanos)) {
       return Bytes.EMPTY;

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * +------+---------+------+---------------------------+
  * }</pre>
  *
- * <p>Keys of a map that are not known are passed over, and so is what follows the known elements of
- * an array, so that a later version may add to both.
+ * <p>Keys of a map that are not known are skipped, and so is what follows the known elements of an
+ * array, so that a later version may add to both.
  */
 final class CatalogCodec {
   private static final FieldNames FIELDS = FieldNames.of("s", "r", "f", "a", "l", "b");
@@ -82,8 +82,8 @@ final class CatalogCodec {
   }
 
   /**
-   * Whether a message says the same as a digest that does not ask, whoever sent it: the sender
-   * stands between the head and all the rest.
+   * Whether a message equals a digest that requests no response. The sender field, which follows
+   * the header, is ignored.
    */
   static boolean isSameDigest(Bytes message, Bytes digest) {
     if (message.size() <= HEADER_BYTES + DIGEST_TAIL_BYTES) {

@@ -3,21 +3,21 @@ package io.paceline.gossip.catalog;
 import java.time.Duration;
 
 /**
- * How the catalog spreads, repairs and bounds itself.
+ * Settings for the catalog's broadcasts, anti-entropy and limits.
  *
  * @param digestInterval how often a random member's digest is compared with ours, 1 to 5 s. Raising
  *     it saves about 300 bytes per exchange and lengthens the repair of a change that every
  *     broadcast missed
- * @param fanOut how many random members a change is sent to at once, by each member that hears of
- *     it first. With 3, 94 % of the members hear of it in that first wave
- * @param retransmits how many more times a change is sent to as many members, with time between
- * @param retransmitInterval that time
- * @param broadcastBytesPerSecond retransmission rests while broadcasts exceed this rate; the first
- *     wave never does
- * @param packetBytesMax largest body sent as a datagram. What is larger goes by stream
+ * @param fanOut how many random members a change is sent to immediately, by each member on first
+ *     receipt. With 3, this first round reaches 94 % of the members
+ * @param retransmits how many more times a change is sent to as many members
+ * @param retransmitInterval the time between retransmissions
+ * @param broadcastBytesPerSecond retransmission pauses while broadcasts exceed this rate; the first
+ *     round never does
+ * @param packetBytesMax largest body sent as a datagram. Larger ones are sent on a stream
  * @param epochHold how long the first publication waits for a peer to tell which epochs of the
  *     local node it has seen
- * @param tombstoneKeep for how long a removal is remembered. A member that was out of reach for
+ * @param tombstoneKeep for how long a removal is remembered. A member that was unreachable for
  *     longer gets the whole log instead of the difference
  * @param downKeep for how long the log of a dead or left member is kept, hidden, so that a healed
  *     partition needs no transfer
@@ -41,7 +41,7 @@ public record CatalogConfig(
   private static final Duration DIGEST_INTERVAL_MIN = Duration.ofSeconds(1);
   private static final Duration DIGEST_INTERVAL_MAX = Duration.ofSeconds(5);
 
-  /** What suits one data centre. Defined after what its validation needs. */
+  /** Defaults for one datacenter. Declared after the constants that validation needs. */
   public static final CatalogConfig DEFAULT =
       new CatalogConfig(
           Duration.ofSeconds(2),
@@ -67,14 +67,14 @@ public record CatalogConfig(
     require("retransmits", retransmits, 0, 16);
     require("broadcast bytes per second", broadcastBytesPerSecond, 0, Integer.MAX_VALUE);
     require("packet bytes", packetBytesMax, 512, 65_000);
-    require("records of one owner", ownerRecordsMax, 1, 1_000_000);
+    require("records per owner", ownerRecordsMax, 1, 1_000_000);
     // a whole log travels as one reliable user message, of which memberlist takes 20 MiB
-    require("bytes of one owner", ownerBytesMax, CatalogLimits.SMALL_RECORD_BYTES, 16 << 20);
+    require("bytes per owner", ownerBytesMax, CatalogLimits.SMALL_RECORD_BYTES, 16 << 20);
     require("bytes of all owners", totalBytesMax, ownerBytesMax, Long.MAX_VALUE);
     requirePositive("retransmit interval", retransmitInterval);
     requirePositive("epoch hold", epochHold);
-    requirePositive("time to keep tombstones", tombstoneKeep);
-    requirePositive("time to keep logs of members that are down", downKeep);
+    requirePositive("tombstone retention", tombstoneKeep);
+    requirePositive("log retention for dead and left members", downKeep);
   }
 
   private static void require(String what, long value, long min, long max) {

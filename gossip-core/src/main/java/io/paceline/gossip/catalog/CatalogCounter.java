@@ -1,6 +1,6 @@
 package io.paceline.gossip.catalog;
 
-/** What the catalog counts of its peers' traffic; see {@link CatalogProtocol#counters}. */
+/** The catalog's traffic counters; see {@link CatalogProtocol#counters}. */
 public enum CatalogCounter {
   /** Messages dropped because their bytes break the protocol. */
   MALFORMED,
@@ -10,9 +10,9 @@ public enum CatalogCounter {
   UNKNOWN_SENDER,
   /** Blocks dropped because their owner is not alive or suspect here. */
   UNKNOWN_OWNER,
-  /** Blocks refused because their owner, or all owners together, would exceed their limit. */
+  /** Blocks rejected because their owner, or all owners together, would exceed their limit. */
   REFUSED,
-  /** Records taken in but not shown, because this version does not understand them. */
+  /** Records stored but hidden, because this version does not understand them. */
   NOT_UNDERSTOOD,
   /** Digests sent. */
   DIGESTS_SENT,
@@ -20,8 +20,8 @@ public enum CatalogCounter {
   PACKETS_SENT,
   /** Messages sent by stream. */
   STREAMS_SENT,
-  /** Bytes of both, and of what was piggybacked. */
+  /** Bytes sent in datagrams, on streams and piggybacked. */
   BYTES_SENT,
-  /** Times that the local log had to begin a new life, because a peer knew a later one. */
+  /** Times that the local log had to start a new epoch, because a peer knew a later one. */
   EPOCHS_RAISED
 }

@@ -2,7 +2,7 @@ package io.paceline.gossip.catalog;
 
 import java.util.concurrent.TimeUnit;
 
-/** The bounds of the catalog that nobody configures. */
+/** The fixed limits of the catalog. */
 final class CatalogLimits {
   /** One encoded record. */
   static final int RECORD_BYTES = 32 << 10;
@@ -28,31 +28,31 @@ final class CatalogLimits {
   /** Different datagrams of broadcasts that are sent again at one time. */
   static final int PACKETS_PER_ROUND = 4;
 
-  /** What one piggyback may add to a packet that leaves anyway. */
+  /** The bytes that may be piggybacked on one packet. */
   static final int PIGGYBACK_BYTES = 512;
 
-  /** Datagrams that one answer may take; a larger one goes by stream. */
+  /** Datagrams that one response may take; a larger one goes by stream. */
   static final int PACKETS_PER_ANSWER = 4;
 
-  /** Where an answer by stream is cut, unless one log alone is larger. */
+  /** The size at which a response on a stream is split, unless a single log is larger. */
   static final int STREAM_BYTES = 1 << 20;
 
-  /** What one request may draw, and all of one second. The next digest goes on from there. */
+  /** Response bytes per request, and in total per second. The next digest fetches the rest. */
   static final int ANSWER_BYTES = 32 << 20;
 
   /** Owners in a bucket beyond which it is folded again instead of listed. */
   static final int LISTED_OWNERS = 64;
 
-  /** Logs of owners that are down; the one that is down longest is forgotten for a new one. */
+  /** Logs of dead or left owners; at the limit, the oldest is evicted. */
   static final int LOGS_DOWN = 10_000;
 
-  /** Broadcasts kept for owners that membership has not yet told us of. */
+  /** Broadcasts buffered for owners that are not yet known as members. */
   static final int EARLY_BLOCKS = 256;
 
   /** Their bytes. */
   static final int EARLY_BYTES = 256 << 10;
 
-  /** How long the log of an owner beyond its limit is not asked for again. */
+  /** The back-off before a log that exceeds its limit is requested again. */
   static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** Messages that are sent in fragments at once, and as many that are received. */

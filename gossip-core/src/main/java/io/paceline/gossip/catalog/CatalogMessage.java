@@ -3,7 +3,7 @@ package io.paceline.gossip.catalog;
 import io.paceline.service.Bytes;
 import java.util.List;
 
-/** The messages of the catalog. Each is one-way: what answers one is a message of its own. */
+/** The messages of the catalog. Each is one-way: a response is a separate message. */
 sealed interface CatalogMessage {
   /** The third byte of the body. */
   int kind();
@@ -14,11 +14,12 @@ sealed interface CatalogMessage {
   }
 
   /**
-   * Folds of the logs that the sender shows, one for each part of a range. Who finds a part
-   * different answers with {@link Summary}, or with a digest of that part if it is crowded.
+   * Checksums (folds) of the sender's visible logs, one for each part of a range. For a part that
+   * differs, the receiver responds with a {@link Summary}, or with a digest of that part if it has
+   * many logs.
    *
-   * @param asks whether an answer is wanted in any case: the sender has just started and wants to
-   *     know what is remembered of its own log
+   * @param asks whether to respond in any case: the sender has just started and needs the state of
+   *     its own log at the peer
    */
   record Digest(String sender, HashRange range, List<Long> folds, boolean asks)
       implements CatalogMessage {
@@ -58,7 +59,7 @@ sealed interface CatalogMessage {
   /**
    * Pieces of logs.
    *
-   * @param broadcast whether who learns something from it passes that on
+   * @param broadcast whether the receiver rebroadcasts what is new to it
    */
   record Blocks(List<LogBlock> blocks, boolean broadcast) implements CatalogMessage {
     static final int ANSWER_KIND = 4;
@@ -95,7 +96,7 @@ sealed interface CatalogMessage {
     }
   }
 
-  /** How much of a log somebody holds. */
+  /** How much of a log a member holds. */
   record LogState(String owner, LogId life, long upTo, long floor) {
     /** Nothing at all. */
     static LogState none(String owner) {

@@ -4,8 +4,8 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.Bytes;
 
 /**
- * What the catalog wants done. Calls come in order, on the engine's thread, and must never re-enter
- * the catalog. Bodies are those of memberlist user messages and begin with {@link
+ * The catalog's output. Calls come in order, on the engine's thread, and must never re-enter the
+ * catalog. Bodies are those of memberlist user messages and begin with {@link
  * CatalogProtocol#FIRST_BYTE}.
  */
 public interface CatalogOutbox {
@@ -24,8 +24,8 @@ public interface CatalogOutbox {
   default void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {}
 
   /**
-   * The local log has begun a life under this epoch. A node with a data directory keeps the number
-   * before anything is sent that follows.
+   * The local log has started this epoch. A node with a data directory persists the number before
+   * it sends any later message.
    */
   void epochChosen(long epoch);
 }

@@ -12,7 +12,7 @@ import io.paceline.service.Suspicion;
  * @param node how the catalog shows it
  * @param protocol its catalog protocol, from its tag {@value CatalogProtocol#TAG}; 0 if it does not
  *     have one, and then it is never sent anything
- * @param suspicion whether failure detection doubts it
+ * @param suspicion whether it is suspect
  */
 public record CatalogPeer(
     String name, PeerAddress address, NodeEntry node, int protocol, Suspicion suspicion) {

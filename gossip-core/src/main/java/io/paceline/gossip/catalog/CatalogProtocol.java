@@ -19,18 +19,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated service catalog of one node. Inputs come with the time; what follows goes to the
- * {@link CatalogOutbox}. It knows members only from what it is told of them, and sends only to
- * those whose tag says that they speak its protocol. One thread owns it.
+ * The replicated service catalog of one node. Inputs come with the time; output goes to the {@link
+ * CatalogOutbox}. It learns of members from its caller, and sends only to capable ones, whose tag
+ * announces this protocol. One thread owns it.
  *
  * <p>The parts, from the inside out:
  *
  * <ul>
  *   <li>{@link OwnerLog}: a copy of one owner's log, and the rules of its merge
  *   <li>{@link Replicas}: all logs, which of them are shown, and their limits
- *   <li>{@link LocalLog}: the one log that is ours; {@link Publication}: how it begins and is sent
- *   <li>{@link CatalogBroadcasts}: changes on their way out, at once and a few times more
- *   <li>{@link BlockReceiver}: changes on their way in
+ *   <li>{@link LocalLog}: the local node's log; {@link Publication}: its epoch and publication
+ *   <li>{@link CatalogBroadcasts}: outgoing changes and their retransmission
+ *   <li>{@link BlockReceiver}: incoming changes
  *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
  *   <li>{@link CatalogView}: what readers see
  * </ul>
@@ -62,7 +62,7 @@ public final class CatalogProtocol {
   private final FragmentReceiver received;
 
   /**
-   * @param timers the engine's, who runs what is due
+   * @param timers the engine's timer queue, which the engine runs
    */
   public CatalogProtocol(
       String localName,
@@ -95,11 +95,11 @@ public final class CatalogProtocol {
   // Inputs.
 
   /**
-   * Begin; the first input.
+   * Starts the catalog; must be the first input.
    *
-   * @param epochStored what {@link CatalogOutbox#epochChosen} said last before the restart; 0 if
-   *     that is not known
-   * @param bootId a random number, another one for each start
+   * @param epochStored what {@link CatalogOutbox#epochChosen} last reported before the restart; 0
+   *     if that is not known
+   * @param bootId a random number, different for each start
    */
   public void start(long nowNanos, long epochStored, long bootId) {
     local.start(epochStored, bootId);
@@ -107,7 +107,7 @@ public final class CatalogProtocol {
     digests.start(nowNanos);
   }
 
-  /** A member is alive or suspect, or changed while it is; the local member as well. */
+  /** A member, possibly the local one, became alive or suspect, or was updated. */
   public void onMemberUp(long nowNanos, CatalogPeer peer) {
     if (peer.name().equals(localName)) {
       view.showLocal(peer, local.registrations());
@@ -132,8 +132,9 @@ public final class CatalogProtocol {
   }
 
   /**
-   * A member that was down is forgotten by membership. Its log is not: membership forgets within
-   * seconds, and a heal after that must neither transfer the log again nor show an older copy.
+   * A dead or left member was purged from the member table, which happens within seconds. Its log
+   * is kept, so that a partition that heals later neither transfers it again nor exposes an older
+   * copy.
    */
   public void onMemberPurged(long nowNanos, String name) {
     antiEntropy.onPurged(name);
@@ -141,7 +142,7 @@ public final class CatalogProtocol {
 
   /**
    * Streams to a member are blocked. What was sent by stream since then is lost, so the logs are
-   * compared; that the digest comes as a fragment tells the member why.
+   * compared. The digest is sent as a fragment, which signals the blocked streams to the member.
    */
   public void onTcpBlocked(String name) {
     CatalogPeer peer = peers.capable(name);
@@ -158,7 +159,7 @@ public final class CatalogProtocol {
    */
   public void onMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
     if (antiEntropy.isOurDigest(body)) {
-      return; // mostly so, once all have heard all: not worth reading
+      return; // the common case in a converged cluster: skip decoding
     }
     try {
       CatalogMessage message = CatalogCodec.decode(body);
@@ -175,7 +176,7 @@ public final class CatalogProtocol {
   /**
    * Registers a service of the local node, or replaces the one with its id.
    *
-   * @throws IllegalArgumentException if it breaks a limit; nothing has changed then
+   * @throws IllegalArgumentException if it breaks a limit; nothing is changed
    */
   public void register(long nowNanos, ServiceInstance instance) {
     if (local.register(instance)) {
@@ -201,16 +202,16 @@ public final class CatalogProtocol {
     return removed;
   }
 
-  // Questions.
+  // Accessors.
 
-  /** Whether something waits for a ride: without it {@link #piggyback} need not be asked. */
+  /** Whether there is anything to piggyback; if not, {@link #piggyback} need not be called. */
   public boolean wantsRide(long nowNanos) {
     return !broadcasts.isEmpty() || digests.mayRide(nowNanos);
   }
 
   /**
-   * What the catalog adds to a packet that goes to a member anyway: the body of a user message, or
-   * nothing. Asking counts as sending.
+   * The body of a user message to piggyback on a packet to a member; may be empty. The call counts
+   * as a transmission.
    */
   public Bytes piggyback(long nowNanos, String member, int bytesMax) {
     if (peers.capable(member) == null) {
@@ -304,7 +305,7 @@ public final class CatalogProtocol {
     digests.onSentAlone(nowNanos);
   }
 
-  /** Before each digest, so that it does not speak of what is to be forgotten. */
+  /** Runs before each digest, so that the digest excludes expired state. */
   private void tidyUp(long nowNanos) {
     local.forgetTombstones(nowNanos);
     replicas.expire(nowNanos);

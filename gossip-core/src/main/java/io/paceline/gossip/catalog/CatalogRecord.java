@@ -5,14 +5,14 @@ import io.paceline.service.ServiceInstance;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an owner last said about one of its services.
+ * The latest record of one service in an owner's log.
  *
  * @param id the service's id, the key within the owner's log
- * @param version the owner's count of changes when it said so
+ * @param version the owner's change counter at the time of writing
  * @param body the record as it was encoded by its owner, passed on byte for byte; empty for a
  *     tombstone
- * @param instance what the body says; absent for a tombstone, and for a body that this version of
- *     the catalog does not understand: that one is kept and passed on, but not shown
+ * @param instance the decoded body; absent for a tombstone, and for a body that this version of the
+ *     catalog does not understand: that one is kept and passed on, but not shown
  */
 record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInstance instance) {
   /** What earlier releases read in the place of a large body: an empty map, which is not shown. */

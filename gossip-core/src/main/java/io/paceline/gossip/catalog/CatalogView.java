@@ -9,28 +9,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the local node shows of all logs: every member that is alive or suspect as a node, the
- * services of those whose log is shown, and the external nodes that they speak for.
+ * The visible catalog: every member that is alive or suspect as a node, the services of those whose
+ * log is shown, and the external nodes that they register.
  */
 final class CatalogView {
   private final Peers peers;
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final ExternalNodes external = new ExternalNodes(builder, name -> up(name) != null);
 
-  /** The local member, who is not its own peer; null while it is not up. */
+  /** The local member, which is not among the peers; null unless it is alive or suspect. */
   private @Nullable CatalogPeer local;
 
   CatalogView(Peers peers) {
     this.peers = peers;
   }
 
-  /** The local member is up, or changed while it is; these are its services. */
+  /** Adds or updates the local member and its services. */
   void showLocal(CatalogPeer peer, List<ServiceInstance> instances) {
     local = peer;
     show(peer, instances);
   }
 
-  /** A peer is up, or changed while it is; these are its services. */
+  /** Adds or updates a peer and its services. */
   void show(CatalogPeer peer, List<ServiceInstance> instances) {
     builder.putNode(peer.node());
     external.onMember(peer.name());
@@ -39,7 +39,7 @@ final class CatalogView {
     }
   }
 
-  /** A member is no longer up. */
+  /** Hides a member that is dead or has left. */
   void hide(String name, List<ServiceInstance> instances) {
     if (local != null && local.name().equals(name)) {
       local = null;
@@ -49,12 +49,12 @@ final class CatalogView {
     external.onMember(name);
   }
 
-  /** A member stays up, but its services are not to be shown. */
+  /** Hides the services of a member that stays visible. */
   void hideServices(String owner, List<ServiceInstance> instances) {
     instances.forEach(instance -> remove(owner, instance));
   }
 
-  /** A service of a member changed, if both are there, or appeared or went. */
+  /** Adds, updates or removes a service of a member. */
   void change(String owner, @Nullable ServiceInstance before, @Nullable ServiceInstance after) {
     CatalogPeer peer = up(owner);
     if (peer == null) {

@@ -6,11 +6,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the next digest leaves. From three quarters of the interval on it rides on the first packet
- * that goes to a capable member anyway, so that a large cluster at rest sends a fifth fewer packets
- * and its members wake up less often. If there is none it gets a packet of its own: after the
- * interval or so, or half an interval later where the last one found a ride, since each member
- * probes another one in that time.
+ * Schedules the next digest. After three quarters of the interval, it is piggybacked on the first
+ * packet to a capable member. A large idle cluster thus sends a fifth fewer packets, and its
+ * members wake up less often. Without such a packet, the digest is sent separately after about one
+ * interval. If the previous digest was piggybacked it waits half an interval longer, because a
+ * probe is due in that time.
  */
 final class DigestSchedule {
   /** How much sooner than usual the next digest follows one that found us behind. */
@@ -43,7 +43,7 @@ final class DigestSchedule {
     leaveAt(nowNanos + random.nextLong(intervalNanos));
   }
 
-  /** Whether a packet that leaves now should take a digest along. */
+  /** Whether a digest should be piggybacked on a packet that is sent now. */
   boolean mayRide(long nowNanos) {
     return nowNanos - rideFromNanos >= 0;
   }
@@ -53,7 +53,7 @@ final class DigestSchedule {
   }
 
   void onSentAlone(long nowNanos) {
-    // not in step with the others, or else all would meet the same load at the same time
+    // jittered, so that the members' load is not synchronized
     onSent(nowNanos, random.nextLong(intervalNanos / 2));
   }
 
@@ -64,7 +64,10 @@ final class DigestSchedule {
     rideFromNanos = earliestNanos;
   }
 
-  /** Who was behind in something is likely to be behind in more: at a storm, after a partition. */
+  /**
+   * Sends the next digest sooner. After a burst or a partition, a node that was behind in one log
+   * is probably behind in others.
+   */
   void hasten(long nowNanos) {
     if (!isHastened) {
       isHastened = true;
@@ -72,7 +75,7 @@ final class DigestSchedule {
     }
   }
 
-  /** With a packet of its own, and not before. */
+  /** Schedules a separate packet, without piggybacking before then. */
   private void leaveAt(long atNanos) {
     if (alone != null) {
       alone.cancel();

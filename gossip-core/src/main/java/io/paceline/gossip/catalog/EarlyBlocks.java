@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * CatalogBroadcasts about owners that membership has not told us of yet: both spread at random, and
- * a new member's first registration may overtake the news that it joined. Without these the digest
- * would have to repair it. Bounded; the oldest owner is forgotten first.
+ * Buffers broadcasts from owners that are not yet known as members. A new member's first
+ * registration may overtake its join broadcast, and would otherwise have to wait for a digest. At
+ * the limit, the oldest owner is evicted.
  */
 final class EarlyBlocks {
   private final Map<String, List<LogBlock>> byOwner = new LinkedHashMap<>();
@@ -27,7 +27,7 @@ final class EarlyBlocks {
     }
   }
 
-  /** What is waiting for an owner, which is then forgotten. */
+  /** Removes and returns the buffered blocks of an owner. */
   List<LogBlock> take(String owner) {
     List<LogBlock> blocks = byOwner.remove(owner);
     if (blocks == null) {

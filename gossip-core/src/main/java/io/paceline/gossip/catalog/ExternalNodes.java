@@ -13,10 +13,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes without a member, and the services that members register there. A node is shown while
- * it has a service or a {@link NodeRecord}. Should several members speak for the same service of
- * the same node, the first of them by name is believed: so all show the same, whoever was heard
- * last. Of a node that has a member's name nothing is shown: nobody else speaks for a member.
+ * External nodes, which have no member, and the services that members register on them. A node is
+ * visible while it has a service or a {@link NodeRecord}. If several members register the same
+ * service on the same node, the first by name wins, so the result does not depend on arrival order.
+ * An external node with a member's name is hidden: only a member defines its own services.
  */
 final class ExternalNodes {
   private record Claim(String id, String owner) {
@@ -34,7 +34,7 @@ final class ExternalNodes {
     this.isMember = isMember;
   }
 
-  /** A member says so of a service. */
+  /** Adds or replaces a member's registration on an external node. */
   void put(String owner, ServiceEntry entry) {
     String node = entry.node().name();
     String id = entry.instance().id();
@@ -46,7 +46,7 @@ final class ExternalNodes {
     showNode(node, claims);
   }
 
-  /** A member no longer does. */
+  /** Removes a member's registration. */
   void remove(String owner, ServiceInstance instance) {
     NavigableMap<Claim, ServiceEntry> claims = byNode.get(instance.node());
     if (claims == null) {
@@ -61,7 +61,10 @@ final class ExternalNodes {
     showNode(instance.node(), claims);
   }
 
-  /** A member came up or went: a node of its name gives way to it, or comes back. */
+  /**
+   * Hides or restores the external node with this name, after such a member appeared or
+   * disappeared.
+   */
   void onMember(String name) {
     NavigableMap<Claim, ServiceEntry> claims = byNode.get(name);
     if (claims == null) {

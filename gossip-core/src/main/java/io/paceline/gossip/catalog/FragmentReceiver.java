@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Puts fragments together; see {@link FragmentSender}. */
+/** Reassembles fragments; see {@link FragmentSender}. */
 final class FragmentReceiver {
   /** Digests without a new fragment, after which a transfer is forgotten. */
   private static final int IDLE_MAX = 5;
@@ -30,7 +30,9 @@ final class FragmentReceiver {
   private final CatalogTransmitter transmitter;
   private final String localName;
 
-  /** Those that are complete stay for a while without their bytes: their last ack may get lost. */
+  /**
+   * Completed transfers are kept briefly, without their bytes, because the last ack may be lost.
+   */
   private final Map<Key, Transfer> transfers = new LinkedHashMap<>();
 
   private long bytes;
@@ -89,7 +91,7 @@ final class FragmentReceiver {
     transfer.early.clear();
   }
 
-  /** Before each digest: forgets transfers that do not go on. */
+  /** Drops stalled transfers; runs before each digest. */
   void forgetIdle() {
     for (Iterator<Transfer> it = transfers.values().iterator(); it.hasNext(); ) {
       Transfer transfer = it.next();

@@ -20,7 +20,7 @@ final class FragmentSender {
   static final int WINDOW = 16;
   private static final int ATTEMPTS_MAX = 5;
 
-  /** So many acks in vain mean a loss; fewer mean that datagrams overtook each other. */
+  /** This many duplicate acks indicate a loss; fewer indicate reordering. */
   private static final int DUPLICATE_ACKS = 3;
 
   private static final class Transfer {

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The local node's own log, and which life of it is the current one.
+ * The local node's own log and its current epoch.
  *
- * <p>A process that restarts begins again at version 1, and must not be taken for a stale copy of
- * what it was. So each life has an epoch above all epochs that the owner knows of: the one in its
- * data directory, and those that peers remember. A peer that remembers a later one, or another boot
- * id, is answered like an accusation in SWIM: the owner raises its epoch and publishes all again.
+ * <p>A restarted process begins again at version 1, and must not be mistaken for a stale copy of
+ * its previous run. So each run uses an epoch above all that the owner knows of, from its data
+ * directory or from peers. If a peer knows a later epoch or another boot id, the owner refutes it
+ * as in SWIM: it raises its epoch and publishes all records again.
  */
 final class LocalLog {
   private record Tombstone(long version, long atNanos) {}
@@ -37,7 +37,9 @@ final class LocalLog {
     return log;
   }
 
-  /** The epoch that a data directory kept, 0 without one, and a number that no other start has. */
+  /**
+   * Takes the stored epoch (0 without a data directory) and a boot id that is unique to this run.
+   */
   void start(long epochStored, long bootId) {
     hear(epochStored);
     log.beginLife(new LogId(0, bootId));
@@ -47,17 +49,20 @@ final class LocalLog {
     return log.life().epoch() > 0;
   }
 
-  /** Nothing was ever written in it, and nobody knows of an earlier life. */
+  /** Whether the log was never written to, and no earlier epoch is known. */
   boolean isBlank() {
     return log.upTo() == 0 && log.life().epoch() <= 1;
   }
 
-  /** Someone knows of a life with this epoch. */
+  /** Records an epoch that a peer has seen. */
   void hear(long epoch) {
     epochHeard = Math.max(epochHeard, epoch);
   }
 
-  /** Whether a peer holds something under the local name that the current life did not write. */
+  /**
+   * Whether a peer holds something under the local name that was not written under the current log
+   * id.
+   */
   boolean isContradictedBy(LogId life, long upTo) {
     return isPublished()
         && (life.isAfter(log.life())
@@ -65,7 +70,7 @@ final class LocalLog {
             || (life.equals(log.life()) && upTo > log.upTo()));
   }
 
-  /** Begins a life above every epoch heard of, with the same records. */
+  /** Starts an epoch above all known ones, with the same records. */
   long beginLife() {
     epochHeard = Math.max(epochHeard, log.life().epoch()) + 1;
     log.beginLife(new LogId(epochHeard, log.life().bootId()));
@@ -76,7 +81,7 @@ final class LocalLog {
    * Registers or replaces a service.
    *
    * @return whether anything changed
-   * @throws IllegalArgumentException if it breaks a limit; nothing has changed then
+   * @throws IllegalArgumentException if it breaks a limit; nothing is changed
    */
   boolean register(ServiceInstance instance) {
     ServiceInstance own = instance.toBuilder().node(node).build();

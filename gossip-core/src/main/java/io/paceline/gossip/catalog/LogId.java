@@ -1,10 +1,10 @@
 package io.paceline.gossip.catalog;
 
 /**
- * One life of an owner's log. A higher epoch replaces a lower one with all its records. The boot id
- * tells apart two lives that chose the same epoch because neither knew of the other; which of them
- * wins does not matter, since the owner answers it with a higher epoch, but every replica must pick
- * the same.
+ * Identifies one generation of an owner's log. A higher epoch replaces a lower one with all its
+ * records. The boot id distinguishes two generations that chose the same epoch because neither knew
+ * of the other. Every replica must pick the same winner. Either will do, because the owner responds
+ * with a higher epoch.
  *
  * @param epoch 1 or more; 0 for a log that was never published
  * @param bootId drawn at random when the owner's process started

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * every change, so a version names one change, and a removal is a record without a body.
  *
  * <p>Merging is commutative, associative and idempotent: per id the higher version wins; a later
- * life of the log (see {@link LogId}) replaces an earlier one. Two things keep a replica from
- * showing what is gone:
+ * generation of the log (see {@link LogId}) replaces an earlier one. Two things keep a replica from
+ * showing removed services:
  *
  * <ol>
  *   <li>The <em>floor</em>. An owner forgets old tombstones and raises the floor to the last
- *       forgotten version. A record up to the floor is therefore believed only from a whole block,
+ *       forgotten version. A record up to the floor is therefore accepted only from a whole block,
  *       and a replica that has not seen everything up to the floor needs one.
  *   <li><em>Completeness</em>. Having seen version 7 says nothing about version 6. {@link
  *       VersionRanges} keeps what was seen, and only the gapless part counts when replicas compare
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class OwnerLog {
-  /** Told what a merge changes, before the log is changed further. */
+  /** Notified of each change in a merge, before the next one is applied. */
   interface ChangeListener {
     void onChange(@Nullable ServiceInstance before, @Nullable ServiceInstance after);
   }
@@ -50,7 +50,7 @@ final class OwnerLog {
   private long bytes;
   private int tombstones;
 
-  /** Every digest asks for it, and it changes only with the life, the floor or what was seen. */
+  /** Cached for digests. It changes only with the log id, the floor or the seen versions. */
   private long fold;
 
   private boolean foldIsCurrent;
@@ -85,12 +85,12 @@ final class OwnerLog {
     return seen.upTo();
   }
 
-  /** It knows later changes than one that it lacks. */
+  /** Whether a version is missing below the highest known one. */
   boolean hasGap() {
     return seen.hasGap();
   }
 
-  /** It lacks changes whose tombstones are forgotten, so that only the whole log can help. */
+  /** Whether it lacks changes whose tombstones were dropped, so that it needs the whole log. */
   boolean isBehindFloor() {
     return seen.upTo() < floor;
   }
@@ -105,7 +105,7 @@ final class OwnerLog {
     return byId.size();
   }
 
-  /** Records that are no tombstones. */
+  /** The number of records other than tombstones. */
   int services() {
     return byId.size() - tombstones;
   }
@@ -138,7 +138,7 @@ final class OwnerLog {
     listener = newListener;
   }
 
-  /** Who is to know that {@link #fold} may have changed. */
+  /** Sets the listener for possible changes of {@link #fold}. */
   void foldWatcher(Runnable newWatcher) {
     foldWatcher = newWatcher;
   }
@@ -148,7 +148,7 @@ final class OwnerLog {
     foldWatcher.run();
   }
 
-  /** Stands for the log in a digest: two copies with the same fold hold the same records. */
+  /** The log's checksum in a digest: two copies with the same fold hold the same records. */
   long fold() {
     if (!foldIsCurrent) {
       long sum = StableHash.with(hash, life.epoch());
@@ -179,7 +179,7 @@ final class OwnerLog {
     return version;
   }
 
-  /** The same records under a new life. */
+  /** Starts a new generation with the same records. */
   void beginLife(LogId newLife) {
     forgetFold();
     life = newLife;
@@ -215,7 +215,7 @@ final class OwnerLog {
     return new LogBlock(owner, life, floor, 0, upTo(), true, List.copyOf(byVersion.values()));
   }
 
-  /** Replaces everything by an empty log of a later life. */
+  /** Replaces everything by an empty log of a later generation. */
   void restart(LogId newLife) {
     forgetFold();
     for (CatalogRecord record : List.copyOf(byId.values())) {
@@ -227,7 +227,7 @@ final class OwnerLog {
   }
 
   /**
-   * Takes in a block of this same life.
+   * Merges a block of the same generation.
    *
    * @return whether it held anything new
    */
@@ -279,7 +279,7 @@ final class OwnerLog {
     }
   }
 
-  /** How many bytes a block of this same life would add. */
+  /** How many bytes a block of the same generation would add. */
   long growth(LogBlock block) {
     long growth = block.whole() ? -bytes : 0;
     for (CatalogRecord record : block.records()) {
@@ -289,7 +289,7 @@ final class OwnerLog {
     return growth;
   }
 
-  /** How many ids it would have after a block of this same life, at most. */
+  /** How many ids it would have after a block of the same generation, at most. */
   int sizeWith(LogBlock block) {
     if (block.whole()) {
       return block.records().size();
@@ -300,7 +300,7 @@ final class OwnerLog {
 
   private boolean isNewer(CatalogRecord record) {
     CatalogRecord held = byId.get(record.id());
-    // one version names one change; an owner that breaks this is not followed
+    // one version identifies one change; ignore records that violate this
     return (held == null || held.version() < record.version())
         && !byVersion.containsKey(record.version());
   }

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The members other than the local one that are alive or suspect, and chance among them. */
+/** The alive and suspect peers, with random selection. */
 final class Peers {
   private final RandomGenerator random;
   private final Map<String, CatalogPeer> up = new HashMap<>();
   private final Map<PeerAddress, CatalogPeer> byAddress = new HashMap<>();
 
-  /** Those that speak the catalog's protocol. Nobody else is ever chosen. */
+  /** Peers that support the catalog protocol. Only these are selected. */
   private final List<CatalogPeer> capable = new ArrayList<>();
 
   Peers(RandomGenerator random) {
@@ -57,7 +57,7 @@ final class Peers {
     return peer != null && peer.isCapable() ? peer : null;
   }
 
-  /** Different capable members at random, as many as wanted if there are. */
+  /** Up to {@code wanted} distinct capable members, chosen at random. */
   List<CatalogPeer> random(int wanted, List<String> except) {
     List<CatalogPeer> chosen = new ArrayList<>(wanted);
     for (int i = 0; i < capable.size() && chosen.size() < wanted; i++) {

@@ -8,17 +8,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the local log before the others: under which epoch its life begins, and when its changes
- * are sent.
+ * Publishes the local log: chooses its epoch and decides when changes are sent.
  *
- * <p>A node that starts keeps its log to itself until there is somebody to tell. It asks the first
- * members that it meets what they remember of it, and chooses its epoch when one has answered, or
- * none within {@link CatalogConfig#epochHold}. Should somebody remember more of it later, it begins
- * a new life above that.
+ * <p>A starting node holds back its log until it has a peer. It asks its first peers which epoch
+ * they know for it. It chooses its epoch on the first response, or after {@link
+ * CatalogConfig#epochHold}. If a peer later reports a more recent state, it starts a higher epoch.
  *
- * <p>A log in which nothing was ever written, of an owner that nobody remembers, is no news: it is
- * published with its first change. In a large cluster most members own no service, and each log
- * would be held by everybody.
+ * <p>A log that was never written to and has no known earlier epoch is published only with its
+ * first change. In a large cluster most members own no service, and every member would have to
+ * store their empty logs.
  */
 final class Publication {
   /** Local changes that follow each other closer than this share their packets. */
@@ -27,7 +25,7 @@ final class Publication {
   /** Two nodes that claim one name raise their epochs no faster than this. */
   private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Members asked for what they remember of us, if none answers. */
+  /** How many members are asked for the previous epoch if none responds. */
   private static final int ASKS = 4;
 
   private final CatalogConfig config;
@@ -44,7 +42,7 @@ final class Publication {
   private @Nullable Timer flush;
   private @Nullable Timer raise;
 
-  /** Whether the others know that the log is there. */
+  /** Whether the log has been announced to peers. */
   private boolean told;
 
   /** Local changes up to here were sent. */
@@ -81,7 +79,7 @@ final class Publication {
 
   // The epoch.
 
-  /** There is somebody to tell. Asks members one after the other, until one answers. */
+  /** A peer is available. Asks members in turn until one responds. */
   void onAudience(long nowNanos) {
     if (hold != null || local.isPublished()) {
       return;
@@ -100,7 +98,7 @@ final class Publication {
     }
   }
 
-  /** Somebody told what it remembers of us, or nobody did in time. */
+  /** Publishes the log, after a peer's response or the timeout. */
   void publish(long nowNanos) {
     if (hold != null) {
       hold.cancel();

@@ -24,9 +24,9 @@ import java.util.Optional;
 
 /**
  * A service instance as a msgpack map with keys of one letter; see docs/wire.md. Parts that have
- * their default value are left out. The node and the id are not in it: the log that a record lies
- * in says them, unless it is an external node. Unknown keys are passed over, and survive because a
- * replica keeps and passes on the bytes that it got.
+ * their default value are left out. The node and the id are not in it: they come from the enclosing
+ * log, unless it is an external node. Unknown keys are skipped, and survive because a replica keeps
+ * and passes on the bytes that it got.
  */
 public final class RecordCodec {
   private static final FieldNames FIELDS =
@@ -91,7 +91,7 @@ public final class RecordCodec {
     return fields.toBytes();
   }
 
-  /** In the place of the service: who does not know of such nodes shows nothing wrong. */
+  /** Replaces the service field, so that releases without external nodes show nothing wrong. */
   private static void writeExternal(MsgpackWriter out, String service, NodeEntry node) {
     out.arrayHeader(6).string(service);
     out.string(node.name()).string(node.address()).string(node.datacenter());
@@ -147,8 +147,7 @@ public final class RecordCodec {
       }
       return builder.build();
     } catch (IllegalArgumentException e) {
-      throw new WireFormatException(
-          Reason.INVALID_VALUE, "record that breaks a rule of its fields");
+      throw new WireFormatException(Reason.INVALID_VALUE, "record with an invalid field");
     }
   }
 

@@ -13,20 +13,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All logs of the cluster that this node holds. Those of owners that are up and capable are
- * <em>shown</em>: they take part in digests and are visible. Those of owners that are down are kept
- * for a while, hidden and closed to change.
+ * All logs of the cluster that this node holds. Those of capable owners that are alive or suspect
+ * are <em>shown</em>: they take part in digests and are visible. Those of dead or left owners are
+ * kept for a while, hidden and read-only.
  */
 final class Replicas {
-  /** What became of a block. */
+  /** The result of merging a block. */
   enum Outcome {
     /** Something in it was new. */
     NEWS,
-    /** All of it was known, or belongs to an earlier life of the log. */
+    /** All of it was known, or belongs to an earlier generation of the log. */
     KNOWN,
-    /** It continues a later life of the log, of which the beginning is missing. */
+    /** It belongs to a later generation of the log, whose beginning is missing. */
     NEEDS_WHOLE,
-    /** Its owner is not up here, or not capable. */
+    /** Its owner is not alive or suspect here, or is not capable. */
     UNKNOWN_OWNER,
     /** It would exceed a limit. */
     REFUSED
@@ -50,12 +50,12 @@ final class Replicas {
   private final Map<String, OwnerLog> logs = new LinkedHashMap<>();
   private final TreeMap<Place, OwnerLog> shown = new TreeMap<>(Place.ORDER);
 
-  /** Owners that are down, longest first, with the time since when. */
+  /** Dead or left owners and when they became so, oldest first. */
   private final Map<String, Long> downSince = new LinkedHashMap<>();
 
   private long bytes;
 
-  /** Of the whole space: every digest asks for them, and they rarely change. */
+  /** The folds of the whole hash space, cached because every digest needs them. */
   private @Nullable List<Long> folds;
 
   Replicas(CatalogConfig config, Peers peers, CatalogView view, Counters<CatalogCounter> counters) {
@@ -142,7 +142,7 @@ final class Replicas {
     return shown.remove(Place.of(log)) != null;
   }
 
-  // What membership says.
+  // Membership changes.
 
   void onUp(CatalogPeer peer) {
     OwnerLog log = logs.get(peer.name());
@@ -199,7 +199,7 @@ final class Replicas {
     downSince.remove(log.owner());
   }
 
-  // What peers say.
+  // Blocks from peers.
 
   Outcome merge(LogBlock block) {
     if (peers.capable(block.owner()) == null) {
@@ -211,7 +211,7 @@ final class Replicas {
     }
     boolean begins = log == null || block.life().isAfter(log.life());
     if (begins && log != null && !block.whole() && log.size() > 0) {
-      return Outcome.NEEDS_WHOLE; // or else what lives on would vanish for a moment
+      return Outcome.NEEDS_WHOLE; // otherwise surviving services would briefly disappear
     }
     if (!hasRoomFor(log, begins, block)) {
       return Outcome.REFUSED;
@@ -233,7 +233,7 @@ final class Replicas {
 
   private OwnerLog newLog(LogBlock block) {
     String owner = block.owner();
-    OwnerLog log = new OwnerLog(owner, new LogId(-1, 0)); // before every life
+    OwnerLog log = new OwnerLog(owner, new LogId(-1, 0)); // precedes every generation
     log.listener((before, after) -> view.change(owner, before, after));
     add(log);
     return log;
@@ -244,7 +244,7 @@ final class Replicas {
     long ownerBytes = base.bytes() + base.growth(block);
     long heldBytes = log == null ? 0 : log.bytes();
     if (ownerBytes <= heldBytes) {
-      return true; // whoever is above a limit may still remove
+      return true; // an owner above its limit may still remove services
     }
     return ownerBytes <= config.ownerBytesMax()
         && base.sizeWith(block) <= config.ownerRecordsMax() + CatalogLimits.TOMBSTONES

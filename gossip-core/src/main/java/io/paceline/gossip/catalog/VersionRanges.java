@@ -16,7 +16,7 @@ final class VersionRanges {
     return upTo;
   }
 
-  /** Something is known beyond something that is not. */
+  /** Whether a version is missing below the highest known one. */
   boolean hasGap() {
     return !beyond.isEmpty();
   }

@@ -7,7 +7,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.ReceivedQuery;
 import io.paceline.gossip.serf.SerfEvents;
 
-/** Tells the node's owner what the Serf layer reports. */
+/** Forwards the Serf layer's events to the node's owner. */
 final class Announcer implements SerfEvents {
   private final Outbox out;
   private final EngineTally tally;

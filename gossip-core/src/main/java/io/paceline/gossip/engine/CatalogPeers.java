@@ -9,9 +9,9 @@ import io.paceline.service.Suspicion;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** A member of the cluster as the catalog sees it: a node that services may live on. */
+/** Converts cluster members to catalog nodes. */
 final class CatalogPeers {
-  /** Consul's name for the only datacenter of those who name none. */
+  /** Consul's default datacenter name. */
   private static final String DEFAULT_DATACENTER = "dc1";
 
   private static final Pattern PROTOCOL = Pattern.compile("[1-9][0-9]{0,3}");

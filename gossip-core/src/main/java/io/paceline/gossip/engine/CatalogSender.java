@@ -7,7 +7,7 @@ import io.paceline.gossip.swim.SwimProtocol;
 import io.paceline.service.Bytes;
 import io.paceline.service.Transport;
 
-/** Sends the catalog's messages as user messages of the engine beneath. */
+/** Sends the catalog's messages as user messages of the SWIM layer. */
 final class CatalogSender implements CatalogOutbox {
   private final SwimProtocol swim;
   private final Outbox out;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the owner of a node wants of its engine. A command that breaks a rule is refused with an
- * {@link IllegalArgumentException} before anything changed.
+ * A request from a node's owner to its engine. An invalid command is rejected with an {@link
+ * IllegalArgumentException} before anything is changed.
  */
 public sealed interface Command {
   /** Join through these seeds, {@code HOST} or {@code HOST:PORT} each, and keep trying. */
@@ -22,9 +22,9 @@ public sealed interface Command {
   }
 
   /**
-   * Ping the peers of the last life by their names, the most promising first, and join through
-   * those that answer: often while no other member is alive, now and then afterwards, and at most
-   * for a day, since unlike seeds they may be gone for good.
+   * Ping the peers of the previous run by name, the most promising first, and join through those
+   * that ack. Retries are frequent while no peer is alive, and occasional afterwards. They stop
+   * after a day, because unlike seeds these peers may never return.
    */
   record Rejoin(List<LastPeer> peers) implements Command {
     public Rejoin {
@@ -32,10 +32,10 @@ public sealed interface Command {
     }
   }
 
-  /** A peer of the last life, and where it was. */
+  /** A peer of the previous run, and its last address. */
   record LastPeer(String name, PeerAddress address) {}
 
-  /** Leave gracefully; {@link EngineEvent.LeaveFinished} tells when peers were told. */
+  /** Leave gracefully; {@link EngineEvent.LeaveFinished} reports completion. */
   record Leave() implements Command {}
 
   /** Advertise another address. */
@@ -58,26 +58,26 @@ public sealed interface Command {
   record FireEvent(String name, Bytes payload, boolean coalesce) implements Command {}
 
   /**
-   * Ask other members; {@link EngineEvent.QueryProgressed} tells what comes of it.
+   * Send a query; {@link EngineEvent.QueryProgressed} reports the results.
    *
-   * @param token the owner's own name for this query
+   * @param token the owner's identifier for this query
    */
   record Ask(long token, QueryRequest request) implements Command {}
 
   /**
-   * Answer the query with this {@link io.paceline.gossip.serf.ReceivedQuery#number}; it is refused
-   * with an {@link IllegalStateException} if it comes too late or was given before.
+   * Answer the query with this {@link io.paceline.gossip.serf.ReceivedQuery#number}; it is rejected
+   * with an {@link IllegalStateException} if the query has timed out or was already answered.
    */
   record Respond(long query, Bytes payload) implements Command {}
 
   /**
-   * List or change the keys of all members; {@link EngineEvent.KeysOperated} tells what came of it.
+   * List or change the keys of all members; {@link EngineEvent.KeysOperated} reports the result.
    *
-   * @param token the owner's own name for this operation
+   * @param token the owner's identifier for this operation
    * @param key empty for a listing
    */
   record OperateKeys(long token, KeyOperation operation, Bytes key) implements Command {}
 
-  /** Say of a failed member that it left; with prune everybody forgets it altogether. */
+  /** Mark a failed member as left; with prune, remove it from all member lists. */
   record ForceLeave(String name, boolean prune) implements Command {}
 }

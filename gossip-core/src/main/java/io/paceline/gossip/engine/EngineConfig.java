@@ -11,20 +11,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an engine has to know before it starts.
+ * The configuration of an engine.
  *
  * @param name the local member's name
- * @param address where peers are told to talk to
- * @param tags what the local member says of itself; the catalog's own tag is added
- * @param swim the pace of failure detection and gossip
+ * @param address the advertised address
+ * @param tags the local member's tags; the catalog's own tag is added
+ * @param swim the timing of failure detection and gossip
  * @param serf how the Serf layer behaves
  * @param catalog how the service catalog behaves
- * @param joinPolicy who may become a member
- * @param authenticated whether the driver hands in only what was encrypted with a key of the
+ * @param joinPolicy decides which processes may join
+ * @param authenticated whether the driver delivers only messages encrypted with a key of the
  *     cluster
- * @param lastEpoch the catalog epoch of this node's last life, 0 if it has no memory
- * @param preloaded members that all of the cluster knows, this engine from its start: for
- *     simulations that begin with a large cluster; otherwise none
+ * @param lastEpoch the catalog epoch of this node's previous run, 0 if unknown
+ * @param preloaded members known to the whole cluster from the start; only for simulations that
+ *     begin with a large cluster
  */
 public record EngineConfig(
     String name,
@@ -43,7 +43,7 @@ public record EngineConfig(
     preloaded = List.copyOf(preloaded);
   }
 
-  /** The defaults at the given pace, for a node without a memory. */
+  /** The defaults for the given timing, for a node without stored state. */
   public static EngineConfig of(
       String name, PeerAddress address, Map<String, String> tags, SwimConfig swim) {
     return new EngineConfig(

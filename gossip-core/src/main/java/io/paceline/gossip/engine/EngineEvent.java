@@ -8,7 +8,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.ReceivedQuery;
 import io.paceline.service.Transport;
 
-/** What the engine tells its owner, in order. */
+/** An event that the engine reports to its owner, in order. */
 public sealed interface EngineEvent {
   /** Something happened to a member. */
   record Membership(MembershipEvent event) implements EngineEvent {}
@@ -20,7 +20,7 @@ public sealed interface EngineEvent {
    * A seed's address was tried.
    *
    * @param error empty if the push/pull was merged
-   * @param pending how many other addresses of the seed still have to show what comes of them
+   * @param pending how many other addresses of the seed have no result yet
    */
   record SeedTried(String seed, PeerAddress address, String error, int pending)
       implements EngineEvent {}
@@ -32,7 +32,7 @@ public sealed interface EngineEvent {
    * UDP or TCP is blocked between the local member and a peer; the other one is used instead.
    *
    * @param peer the peer's name
-   * @param to where it does not arrive: the peer's address, or the local member's
+   * @param to the blocked destination: the peer's address or the local member's
    */
   record TransportBlocked(String peer, PeerAddress to, Transport transport)
       implements EngineEvent {}
@@ -40,25 +40,25 @@ public sealed interface EngineEvent {
   /** A seed lists the local address only: there is no peer to join yet. */
   record SeedIsLocal(String seed) implements EngineEvent {}
 
-  /** Peers were told that we leave, as well as could be. */
+  /** The leave broadcasts have finished or timed out. */
   record LeaveFinished() implements EngineEvent {}
 
   /** A query arrived that {@link Command.Respond} may answer. */
   record QueryReceived(ReceivedQuery query) implements EngineEvent {}
 
-  /** Something came of a query that was asked here. */
+  /** Progress of a query that this node sent. */
   record QueryProgressed(long token, QueryProgress progress) implements EngineEvent {}
 
-  /** Something came of a {@link Command.OperateKeys}. */
+  /** The result of a {@link Command.OperateKeys}. */
   record KeysOperated(long token, KeyringReport report) implements EngineEvent {}
 
   /**
-   * Another process keeps the local member's name: the node has to end.
+   * Another process keeps the local member's name: the node must shut down.
    *
    * @param keeper the address of the other process
    */
   record NameLost(PeerAddress keeper) implements EngineEvent {}
 
-  /** The catalog's log of this node has begun a life under this epoch: it should outlast us. */
+  /** The local catalog log has started this epoch, which should be persisted. */
   record EpochChosen(long epoch) implements EngineEvent {}
 }

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an engine has counted since its start, and what waits in it, at one moment. Immutable.
+ * An immutable snapshot of an engine's counters and queue lengths.
  *
  * @param swim what the failure detector counted
  * @param dropped messages of peers that the Serf layer dropped, by reason
  * @param catalog what the service catalog counted
- * @param queued news that wait to be sent, by the queue that they wait in
- * @param healthScore our own doubt in ourselves: 0 is healthy
- * @param tally what was handed through
+ * @param queued queued broadcasts, by queue
+ * @param healthScore the local health score (memberlist: awareness); 0 is healthy
+ * @param tally counts of events, queries, push/pulls and round trips
  */
 public record EngineMetrics(
     Map<SwimCounter, Long> swim,
@@ -26,7 +26,7 @@ public record EngineMetrics(
     Map<String, Integer> queued,
     int healthScore,
     Tally tally) {
-  /** Before anything happened. */
+  /** The initial values. */
   public static final EngineMetrics NONE =
       new EngineMetrics(
           new Counters<>(SwimCounter.class).snapshot(),
@@ -44,7 +44,7 @@ public record EngineMetrics(
   }
 
   /**
-   * What an engine handed through.
+   * Counts of events, queries, push/pulls and round trips.
    *
    * @param userEvents delivered to listeners
    * @param queriesReceived handed to the application
@@ -62,14 +62,14 @@ public record EngineMetrics(
       RoundTrips roundTrips) {}
 
   /**
-   * How long direct pings took until their ack came.
+   * A histogram of the round-trip times of direct pings.
    *
    * @param atMost for each of {@link #BOUNDS_NANOS}, how many took no longer
    * @param count how many there were
-   * @param sumNanos what they took together
+   * @param sumNanos their total time
    */
   public record RoundTrips(List<Long> atMost, long count, long sumNanos) {
-    /** From a quarter of a millisecond, within a rack, to what the WAN profile waits for an ack. */
+    /** From a quarter of a millisecond, within a rack, to the WAN profile's probe timeout. */
     public static final List<Long> BOUNDS_NANOS =
         List.of(
             250_000L,

@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One node's gossip: membership, failure detection, events and the service catalog. It does nothing
- * by itself: inputs and the time come in, an {@link Outbox} takes what follows. One thread owns it.
+ * One node's gossip: membership, failure detection, events and the service catalog. It is passive:
+ * inputs carry the time, and output goes to an {@link Outbox}. One thread owns it.
  *
- * <p>After a stall the owner hands in what waits in its sockets before it calls {@link
- * #onDeadline}: acks that already arrived are read before anybody is accused.
+ * <p>After a pause, the owner must drain its sockets before it calls {@link #onDeadline}. Acks that
+ * have already arrived are then read before any member is suspected.
  */
 public interface GossipEngine {
-  /** Begin; the first input. */
+  /** Starts the engine; must be the first input. */
   void start(long nowNanos);
 
   /** The messages of one packet; {@code from} is the datagram's source. */
@@ -34,14 +34,14 @@ public interface GossipEngine {
   /** A stream ended that the engine did not close. */
   void onStreamClosed(long nowNanos, StreamId stream, CloseReason reason);
 
-  /** A datagram could not be sent: the operating system knows that nobody listens there. */
+  /** A datagram could not be sent: the operating system reports the destination as unreachable. */
   void onSendFailed(long nowNanos, PeerAddress to);
 
   /**
-   * The owner wants something.
+   * Executes a command.
    *
-   * @throws IllegalArgumentException if the command breaks a rule; nothing has changed then
-   * @throws IllegalStateException if it comes too late; nothing has changed then
+   * @throws IllegalArgumentException if the command is invalid; nothing is changed
+   * @throws IllegalStateException if it comes too late; nothing is changed
    */
   void onCommand(long nowNanos, Command command);
 
@@ -56,10 +56,10 @@ public interface GossipEngine {
   /** The addresses of a seed, none if it could not be resolved. */
   void onResolved(long nowNanos, String seed, List<PeerAddress> addresses);
 
-  /** Time has passed. Late is safe, early does nothing. */
+  /** Runs the timers that are due. A late call is safe; an early call does nothing. */
   void onDeadline(long nowNanos);
 
-  /** When {@link #onDeadline} is wanted, {@link Long#MAX_VALUE} if never. */
+  /** When {@link #onDeadline} is next due, {@link Long#MAX_VALUE} if never. */
   long nextDeadline();
 
   /** All members in any status, ordered by name: the same object as long as nothing changed. */
@@ -71,13 +71,13 @@ public interface GossipEngine {
   /** The visible catalog: the same object as long as nothing changed. */
   CatalogSnapshot catalog();
 
-  /** What was said against a member and what came of it, oldest first. */
+  /** The suspicion history of a member, oldest first. */
   List<Accusation> accusations(String member);
 
-  /** What was counted, and what waits, at this moment. */
+  /** The current counters and queue lengths. */
   EngineMetrics metrics();
 
-  /** The coordinates of this member and of all that answered a ping of it, by name. */
+  /** The coordinates of this member and of all peers that acked its pings, by name. */
   Map<String, Coordinate> coordinates();
 
   /** The estimated round trip between two members; empty if one never answered a ping. */

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts the engine's questions about members to the user's rules, in the words of the API. */
+/** Adapts the user's join policy to the engine's {@link AdmissionPolicy}. */
 final class JoinPolicyAdmission implements AdmissionPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(JoinPolicyAdmission.class);
 
@@ -55,7 +55,7 @@ final class JoinPolicyAdmission implements AdmissionPolicy {
     }
   }
 
-  /** How often a hook throws is up to strangers: the log gets it loudly once. */
+  /** Remote parties control how often a hook throws, so only the first failure is a warning. */
   private void onThrown(RuntimeException e) {
     if (warned) {
       LOG.debug("join hook failed; member rejected", e);

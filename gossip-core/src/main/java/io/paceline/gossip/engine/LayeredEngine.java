@@ -43,7 +43,7 @@ public final class LayeredEngine implements GossipEngine {
   private final EngineTally tally = new EngineTally();
 
   /**
-   * @param random the engine's only source of chance
+   * @param random the engine's only source of randomness
    * @param keys null if nothing is encrypted
    */
   public LayeredEngine(
@@ -106,7 +106,9 @@ public final class LayeredEngine implements GossipEngine {
     swim.preload(nowNanos, config.preloaded());
   }
 
-  /** The catalog's tag goes out with the user's, so that peers know whom to send services. */
+  /**
+   * Adds the catalog's tag to the user's tags, so that peers know this node supports the catalog.
+   */
   public static Bytes meta(Map<String, String> tags) {
     Map<String, String> all = new LinkedHashMap<>(tags);
     all.put(CatalogProtocol.TAG, Integer.toString(CatalogProtocol.VERSION));
@@ -214,7 +216,7 @@ public final class LayeredEngine implements GossipEngine {
       tally.onQueryAsked();
     } else if (command instanceof Command.Respond respond) {
       if (!serf.respond(nowNanos, respond.query(), respond.payload())) {
-        throw new IllegalStateException("the query was answered before, or its time is over");
+        throw new IllegalStateException("the query was already answered or has timed out");
       }
     } else if (command instanceof Command.OperateKeys operate) {
       long token = operate.token();
@@ -230,7 +232,7 @@ public final class LayeredEngine implements GossipEngine {
     }
   }
 
-  // ---- what the owner may see ----
+  // ---- accessors ----
 
   @Override
   public List<Member> members() {

@@ -13,8 +13,8 @@ import io.paceline.service.Suspicion;
 import io.paceline.service.Transport;
 
 /**
- * What lies above SWIM: passes on what SWIM reports to the Serf layer, which knows members by their
- * tags, and to the catalog, which knows them as owners of services.
+ * Forwards SWIM's events to the Serf layer, which knows members by their tags, and to the catalog,
+ * which knows them as owners of services.
  */
 final class Layers implements SwimDelegate {
   /** The type byte of a user message. */
@@ -27,9 +27,7 @@ final class Layers implements SwimDelegate {
   private CatalogProtocol catalog;
   private SeedJoiner seeds;
 
-  /**
-   * SWIM needs its delegate to come into being, and these need SWIM: {@link #connect} them next.
-   */
+  /** SWIM and the layers above need each other at construction, so call {@link #connect} next. */
   @SuppressWarnings("NullAway.Init")
   Layers(EngineTally tally, TransportWarnings warnings) {
     this.tally = tally;
@@ -64,7 +62,7 @@ final class Layers implements SwimDelegate {
     }
   }
 
-  /** The catalog is not asked: its news go out on its own timers, to those who understand it. */
+  /** Excludes the catalog, which broadcasts on its own timers and only to capable members. */
   @Override
   public boolean hasBroadcasts() {
     return serf.hasBroadcasts();

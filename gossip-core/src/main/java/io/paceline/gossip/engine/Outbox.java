@@ -3,9 +3,9 @@ package io.paceline.gossip.engine;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.SwimOutbox;
 
-/** What the whole engine wants done; the contract is that of {@link SwimOutbox}. */
+/** The output of the whole engine; the contract is that of {@link SwimOutbox}. */
 public interface Outbox extends SwimOutbox {
-  /** Tell the node's owner. Its code must run elsewhere, never within this call. */
+  /** Report an event to the node's owner. Its code must run elsewhere, never within this call. */
   void event(EngineEvent event);
 
   /**

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds back into the cluster of the last life without a seed. It pings each remembered peer until
- * that name is a member: from then on the Serf layer looks after it. Only a peer that acks is
- * joined, since its address may belong to a member of another cluster by now.
+ * Rejoins the cluster of the previous run without a seed (Serf: rejoin from the snapshot). It pings
+ * each remembered peer until that name is a member; then the Serf layer takes over. Only a peer
+ * that acks is joined, because its address may now belong to another cluster.
  *
- * <p>Alone it pings a few at every {@link #ALONE}. After a total outage the first to come back
- * reaches no peer, but each later one pings those before it. In company it pings one at every
- * {@link #IN_COMPANY}: of two halves of a cluster each may have restarted without the other. All
- * waits are jittered between half and the whole.
+ * <p>Without alive peers it pings a few every {@link #ALONE}. After a total outage the first node
+ * to return reaches no peer, but later ones ping it. With alive peers it pings one every {@link
+ * #IN_COMPANY}, because two halves of a cluster may have restarted separately. All delays are
+ * jittered between 50 and 100 %.
  */
 final class Rejoiner {
   static final Duration ALONE = Duration.ofSeconds(8);
@@ -48,7 +48,7 @@ final class Rejoiner {
 
   private void onTick(long nowNanos) {
     int count = Math.min(isAlone() ? LATER_PINGS : 1, missing.size());
-    for (int i = 0; i < count; i++) { // those to the front that are pinged this time
+    for (int i = 0; i < count; i++) { // move this round's targets to the front
       Collections.swap(missing, i, i + random.nextInt(missing.size() - i));
     }
     ping(nowNanos, count);

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Counts round trips by how long they took. Recording one touches one cell and the sum; adding the
- * cells up is left to whoever reads, which is rare. Not thread-safe.
+ * A histogram of round-trip times. Recording updates one bucket and the sum; cumulative counts are
+ * computed on the rare reads. Not thread-safe.
  */
 final class RoundTripHistogram {
   private static final List<Long> BOUNDS = EngineMetrics.RoundTrips.BOUNDS_NANOS;

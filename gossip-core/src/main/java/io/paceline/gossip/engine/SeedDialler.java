@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 /**
  * Dials the addresses of seeds: joins through them by a push/pull. The next dial does not wait for
  * the end of the last: a connection that was opened while the network was cut hangs until its
- * time-out, and TCP itself tries it again after longer and longer times only. So the halves of a
- * partition are one within ten seconds of its heal.
+ * time-out, and TCP's own retries back off. The halves of a partition thus merge within ten seconds
+ * after it heals.
  *
  * <p>Where a member failed or left, its address may have been given to a member of another cluster,
  * and a push/pull would merge both. So the former member is first pinged by its name. If it does
@@ -39,7 +39,8 @@ final class SeedDialler {
   private static final int PAUSE_DOUBLINGS_MAX = 2;
 
   /**
-   * An address that answers but is no member's, such as a load balancer's, is dialled this often.
+   * An address that responds but belongs to no member, such as a load balancer's, is dialled this
+   * often.
    */
   private static final Duration REVISIT = Duration.ofSeconds(60);
 
@@ -52,7 +53,7 @@ final class SeedDialler {
   /** How long resolvers may still serve the address of a process that is gone. */
   private static final Duration DNS_CACHED_MAX = Duration.ofSeconds(30);
 
-  /** How long a process stays alone that has no cluster to join. */
+  /** How long a process must stay alone before it counts as having no cluster to join. */
   private static final Duration ALONE_LEAST = Duration.ofSeconds(2);
 
   private static final int DIALS_AT_ONCE_MAX = 8;
@@ -61,19 +62,19 @@ final class SeedDialler {
   private static final class Target {
     final PeerAddress address;
 
-    /** Dials that are not over, among them push/pulls. */
+    /** Dials in progress, including push/pulls. */
     int underWay;
 
     int joining;
 
-    /** Whether nothing is known yet of the first of these dials. */
+    /** Whether the first of these dials has no result yet. */
     boolean awaited;
 
     boolean dialled;
     long dialledNanos;
     int failures;
 
-    /** Whether something answered that no member advertises this address for. */
+    /** Whether the address responded although no member advertises it. */
     boolean reached;
 
     /** The process that is alone there, and since when that is known. */
@@ -106,7 +107,7 @@ final class SeedDialler {
     return member != null && member.state().isUp();
   }
 
-  /** Whether the address leads to a peer at the moment, be it through a load balancer. */
+  /** Whether the address leads to a peer at the moment, possibly through a load balancer. */
   boolean isPeer(long nowNanos, PeerAddress address) {
     Target target = targets.get(address);
     return isAliveMember(address)
@@ -193,9 +194,9 @@ final class SeedDialler {
   }
 
   /**
-   * A process showed which members it knows.
+   * Handles the member list of an inspected process.
    *
-   * @param nodes none if nothing answered
+   * @param nodes empty if there was no response
    */
   private void onInspected(long nowNanos, Target target, List<PushPullNode> nodes) {
     List<String> alive =

@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Joins the cluster through seeds, and resolves them for as long as the node runs. Each address of
- * a seed that belongs to no alive member is dialled by {@link SeedDialler}; the local address is no
- * seed. So a node may start before its seeds, before its network, or before its DNS records are
+ * a seed that belongs to no alive member is dialled by {@link SeedDialler}; the local address is
+ * skipped. So a node may start before its seeds, before its network, or before its DNS records are
  * complete, and the halves of a partition find each other again.
  *
  * <p>While a seed leads to no peer it is resolved and dialled every {@link #RETRY}, the first few
@@ -34,7 +34,7 @@ final class SeedJoiner {
   /** Each further wait is twice as long, up to {@link #RETRY}. */
   private static final Duration FIRST_RETRY = RETRY.dividedBy(16);
 
-  /** A lookup that takes longer is not waited for any more. */
+  /** The timeout of a lookup. */
   private static final Duration LOOKUP_MAX = Duration.ofSeconds(60);
 
   private static final int ADDRESSES_MAX = 1024;
@@ -119,7 +119,7 @@ final class SeedJoiner {
     return !settled || nowNanos - seed.resolvedNanos >= forClusterSize(REFRESH.toNanos());
   }
 
-  /** Each member of a large cluster turns to the seeds less often; together they do it enough. */
+  /** Stretches the interval in a large cluster, where many members contact the same seeds. */
   private long forClusterSize(long intervalNanos) {
     return SwimMath.pushPullIntervalNanos(intervalNanos, serf.membersUp());
   }
@@ -168,7 +168,7 @@ final class SeedJoiner {
     }
   }
 
-  /** Of a long list a few at random, so that no dead address keeps others from being dialled. */
+  /** Picks a few addresses of a long list at random, so that dead ones cannot starve the rest. */
   private List<PeerAddress> chosen(List<PeerAddress> others) {
     List<PeerAddress> missing = new ArrayList<>(others);
     missing.removeIf(dialler::isAliveMember);

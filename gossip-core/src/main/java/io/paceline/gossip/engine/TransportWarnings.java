@@ -15,7 +15,7 @@ final class TransportWarnings {
 
   private final Outbox out;
 
-  /** When each peer was named, the longest ago first. */
+  /** When each peer was last reported, oldest first. */
   private final Map<String, Long> namedNanos = new LinkedHashMap<>();
 
   TransportWarnings(Outbox out) {
@@ -25,7 +25,7 @@ final class TransportWarnings {
   /**
    * One of the two protocols is blocked.
    *
-   * @param to where it does not arrive: at the peer, or at the local member
+   * @param to the blocked destination: the peer or the local member
    */
   void warn(long nowNanos, String peer, PeerAddress to, Transport blocked) {
     namedNanos.values().removeIf(named -> nowNanos - named >= INTERVAL_NANOS);

@@ -3,7 +3,7 @@ package io.paceline.gossip.message;
 import io.paceline.service.Bytes;
 
 /**
- * The word that a member is alive, with all that peers know of it.
+ * Announces that a member is alive, with its address and metadata.
  *
  * @param incarnation at least 1 to have any effect
  * @param node the member's name

@@ -4,8 +4,8 @@ import io.paceline.service.OrderedMap;
 import java.util.Map;
 
 /**
- * A member's answer to Serf's internal query who owns a name: the member that it knows by that
- * name. "None" is a nil on the wire and an empty {@code Optional} beside this record.
+ * A member's response to Serf's name conflict query: the member that it knows by that name. "None"
+ * is a nil on the wire and an empty {@code Optional} beside this record.
  *
  * @param name the name in question
  * @param address where its owner listens

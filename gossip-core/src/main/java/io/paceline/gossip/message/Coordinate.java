@@ -1,12 +1,12 @@
 package io.paceline.gossip.message;
 
 /**
- * A place in the space of round trips (Vivaldi): the distance between two coordinates estimates the
- * round-trip time between their owners. All lengths are seconds. It is carried as received; whether
- * it makes sense is the reader's question.
+ * A network coordinate (Vivaldi): the distance between two coordinates estimates the round-trip
+ * time between their owners. All lengths are seconds. It is carried as received; the reader must
+ * validate it.
  *
  * @param vector the Euclidean part, eight dimensions at Serf's agents
- * @param error how little the owner trusts it, without unit
+ * @param error the owner's error estimate, without unit
  * @param adjustment correction for what the model cannot express, may be negative
  * @param height the part of each round trip that is spent at the owner's own access link
  */

@@ -1,11 +1,11 @@
 package io.paceline.gossip.message;
 
 /**
- * The verdict that a member failed, or its own word that it leaves.
+ * Declares a member dead, or announces that it leaves.
  *
- * @param incarnation the incarnation that is meant
- * @param node who is dead
- * @param from who says so; the node itself when it leaves on purpose
+ * @param incarnation the incarnation that it refers to
+ * @param node the dead member
+ * @param from the declaring member; equal to {@code node} for a graceful leave
  */
 public record Dead(long incarnation, String node, String from) implements Message {
   @Override

@@ -1,9 +1,9 @@
 package io.paceline.gossip.message;
 
 /**
- * The answer to a stream whose frame could not be read.
+ * The response to a stream whose frame could not be read.
  *
- * @param error text for people
+ * @param error a human-readable description
  */
 public record ErrorMessage(String error) implements Message {
   @Override

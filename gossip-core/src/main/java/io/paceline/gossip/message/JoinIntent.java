@@ -1,10 +1,10 @@
 package io.paceline.gossip.message;
 
 /**
- * A member's word that it joined; it overrides older leave intents.
+ * Announces that a member has joined; it overrides older leave intents.
  *
  * @param lTime member clock
- * @param node who joined
+ * @param node the joining member
  */
 public record JoinIntent(long lTime, String node) implements SerfMessage {
   @Override

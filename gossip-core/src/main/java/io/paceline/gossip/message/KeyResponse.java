@@ -3,10 +3,10 @@ package io.paceline.gossip.message;
 import java.util.List;
 
 /**
- * A member's answer to one of Serf's internal key queries.
+ * A member's response to one of Serf's internal key queries.
  *
- * @param result whether what was asked for was done
- * @param message why not, or what else is to say; may be empty
+ * @param result whether the operation succeeded
+ * @param message the error or a remark; may be empty
  * @param keys all keys in base64, only in answers to a listing
  * @param primaryKey the one in use, in base64, only in answers to a listing, else empty
  */

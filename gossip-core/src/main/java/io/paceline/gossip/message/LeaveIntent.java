@@ -1,10 +1,10 @@
 package io.paceline.gossip.message;
 
 /**
- * A member's word that it is about to leave, or an operator's that a failed one is gone.
+ * Announces that a member is about to leave, or that an operator forced a failed one to leave.
  *
  * @param lTime member clock
- * @param node who leaves
+ * @param node the leaving member
  * @param prune whether peers should forget it altogether
  */
 public record LeaveIntent(long lTime, String node, boolean prune) implements SerfMessage {

@@ -6,17 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An IP address and a port; never a host name, so that nothing here resolves one. IPv4 addresses
- * that were sent in their IPv6-mapped form are the IPv4 address. Immutable, and like a record but
- * that it makes its text only once: a cluster's view shows it for every member.
+ * that were sent in their IPv6-mapped form are the IPv4 address. Immutable. Not a record, because
+ * it caches its text, which a cluster view needs for every member.
  */
 public final class PeerAddress {
   private final InetAddress ip;
   private final int port;
 
-  /** With every packet somebody is looked up by an address. */
+  /** Cached, because every packet causes a lookup by address. */
   private final int hash;
 
-  /** Made when it is first asked for; two threads that race make the same. */
+  /** Computed lazily; racing threads compute the same value. */
   private @Nullable String host;
 
   /**

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * sender of the datagram.
  *
  * @param seqNo copied into the ack
- * @param node the intended recipient's name; empty is accepted by anybody
+ * @param node the intended recipient's name; empty is accepted by any member
  * @param sourceNode the sender's name, empty if unknown
  * @param source where the ack should go
  * @param target if present, only a process that advertises this address acks. This field is

@@ -12,8 +12,8 @@ public record PushPullNode(
     SwimState state,
     Versions versions) {
   /**
-   * As a record's own, which takes 70 hidden classes to compare the first two: each node compares
-   * the members of its peers with those that it knows.
+   * Hand-written, because the generated method loads 70 hidden classes on first use. Every node
+   * compares its peers' member lists with its own.
    */
   @Override
   public boolean equals(@Nullable Object other) {

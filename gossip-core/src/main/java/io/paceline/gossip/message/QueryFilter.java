@@ -2,7 +2,7 @@ package io.paceline.gossip.message;
 
 import java.util.List;
 
-/** Whom a query is meant for. On the wire a type byte and a msgpack value. */
+/** Selects the members that a query addresses. On the wire a type byte and a msgpack value. */
 public sealed interface QueryFilter {
   /** Members with one of these names (type 0: an array). */
   record Nodes(List<String> names) implements QueryFilter {

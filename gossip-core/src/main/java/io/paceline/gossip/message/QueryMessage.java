@@ -8,12 +8,12 @@ import java.util.List;
  *
  * @param lTime query clock
  * @param id random, unsigned 32 bits
- * @param source where answers go
- * @param sourceNode who asks
+ * @param source where responses go
+ * @param sourceNode the originating member
  * @param filters each one filter type byte and a msgpack value; all must pass
  * @param flags {@link #FLAG_ACK} and {@link #FLAG_NO_BROADCAST}
- * @param relayFactor how many copies of each answer go by way of other members
- * @param timeoutNanos how long answers are awaited
+ * @param relayFactor how many copies of each response are relayed by other members
+ * @param timeoutNanos how long responses are awaited
  * @param name names that start with {@code _serf_} are internal
  * @param payload for the application
  */
@@ -29,7 +29,7 @@ public record QueryMessage(
     String name,
     Bytes payload)
     implements SerfMessage {
-  /** The asker wants an ack from every node that the filters let pass. */
+  /** Requests an ack from every member that matches the filters. */
   public static final long FLAG_ACK = 1;
 
   /** Do not pass the query on. */

@@ -3,13 +3,13 @@ package io.paceline.gossip.message;
 import io.paceline.service.Bytes;
 
 /**
- * An answer to a query, sent straight to the asker.
+ * A response to a query, sent directly to its originator.
  *
  * @param lTime the query's
  * @param id the query's
- * @param from who answers
+ * @param from the responding member
  * @param flags {@link #FLAG_ACK} for an acknowledgement without payload
- * @param payload the answer
+ * @param payload the response
  */
 public record QueryResponse(long lTime, long id, String from, long flags, Bytes payload)
     implements SerfMessage {

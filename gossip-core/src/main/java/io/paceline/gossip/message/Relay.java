@@ -3,9 +3,9 @@ package io.paceline.gossip.message;
 import io.paceline.service.Bytes;
 
 /**
- * A message that the receiver passes on to somebody else.
+ * A message that the receiver forwards to another member.
  *
- * @param destination where to
+ * @param destination the address to forward to
  * @param destinationName the name of the member there
  * @param message a complete Serf message, type byte first
  */

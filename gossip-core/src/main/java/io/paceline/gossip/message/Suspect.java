@@ -1,11 +1,11 @@
 package io.paceline.gossip.message;
 
 /**
- * An accusation: {@code from} got no answer from {@code node}.
+ * A suspicion: {@code from} got no ack from {@code node}.
  *
- * @param incarnation the incarnation that is accused
- * @param node the accused
- * @param from the accuser
+ * @param incarnation the suspected incarnation
+ * @param node the suspect
+ * @param from the suspecting member
  */
 public record Suspect(long incarnation, String node, String from) implements Message {
   @Override

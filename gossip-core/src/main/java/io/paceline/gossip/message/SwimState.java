@@ -2,13 +2,13 @@ package io.paceline.gossip.message;
 
 /** The state of a member in SWIM, with memberlist's numbers. */
 public enum SwimState {
-  /** Answers probes, as far as anybody knows. */
+  /** Acks probes, as far as is known. */
   ALIVE,
-  /** Accused; dead when its time runs out without a refutation. */
+  /** Suspected; declared dead unless it refutes before the suspicion times out. */
   SUSPECT,
   /** Declared failed. */
   DEAD,
-  /** Gone by its own word. */
+  /** Left gracefully. */
   LEFT;
 
   /** The number on the wire. */

@@ -8,7 +8,7 @@ import io.paceline.service.Bytes;
  * @param lTime event clock
  * @param name the event's name
  * @param payload for the application
- * @param coalesce whether receivers may fold several of one name into the latest
+ * @param coalesce whether receivers may coalesce several of one name into the latest
  */
 public record UserEventMessage(long lTime, String name, Bytes payload, boolean coalesce)
     implements SerfMessage {

@@ -3,8 +3,8 @@ package io.paceline.gossip.message;
 import java.util.Arrays;
 
 /**
- * An immutable row of numbers with value equality. It holds them unboxed: a node keeps one for each
- * member that it ever measured.
+ * An immutable sequence of numbers with value equality. It holds them unboxed: a node keeps one for
+ * each member that it ever measured.
  */
 public final class Vector {
   private final double[] components;

@@ -28,7 +28,7 @@ public record Versions(
   /** From this maximum on a member understands checksummed packets. */
   public static final int CRC = 5;
 
-  /** As a record's own, at less cost: see {@link PushPullNode#equals}. */
+  /** Hand-written for speed: see {@link PushPullNode#equals}. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Versions that

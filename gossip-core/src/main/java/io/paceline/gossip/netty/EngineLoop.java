@@ -14,17 +14,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place where inputs reach the engine. An input that throws is our bug: it is counted and
- * logged, and the next one is handled. What the inputs of a batch led to goes out once at its end:
- * a changed state is published, the owner is told, datagrams are flushed, the timer is set. The
- * owner comes before the datagrams, because some of what it is told has to be kept before peers may
- * hear of it.
+ * The one place where inputs reach the engine. An exception is a bug: it is counted and logged, and
+ * the next input is handled. At the end of each batch the loop publishes changed state, notifies
+ * the owner, flushes datagrams and sets the timer. The owner is notified before the flush, because
+ * some events must be persisted before peers learn of them.
  *
  * <p>Confined to the engine's event loop, except {@link #submit} and {@link #state}. Before {@link
- * #start} and after {@link #stop} inputs are lost.
+ * #start} and after {@link #stop} inputs are dropped.
  */
 final class EngineLoop {
-  /** Something for the engine. */
+  /** One input to the engine. */
   @FunctionalInterface
   interface Input {
     void apply(GossipEngine engine, long nowNanos);
@@ -51,7 +50,7 @@ final class EngineLoop {
   /**
    * Takes an engine over and starts it.
    *
-   * @param flush lets out the datagrams of a batch
+   * @param flush sends the datagrams of a batch
    */
   void start(GossipEngine started, Runnable flush) {
     this.engine = started;
@@ -68,7 +67,7 @@ final class EngineLoop {
   /**
    * Stops; later commands fail for this reason.
    *
-   * @param reason for people
+   * @param reason a human-readable description
    */
   void stopBecause(String reason) {
     stopReason = reason;
@@ -80,7 +79,7 @@ final class EngineLoop {
     return new IllegalStateException(stopReason);
   }
 
-  /** An input on its own, from any thread. Lost if the loop has ended. */
+  /** Submits a single input from any thread. It is dropped if the loop has ended. */
   void submit(Input input) {
     if (!loop.isShuttingDown()) {
       loop.execute(
@@ -105,10 +104,10 @@ final class EngineLoop {
   }
 
   /**
-   * A command on its own; what it changed is published when this returns.
+   * Executes a single command; its changes are published when this returns.
    *
    * @param then runs right after the engine accepted it
-   * @throws IllegalArgumentException if the engine refused it
+   * @throws IllegalArgumentException if the engine rejected it
    * @throws IllegalStateException if there is no engine any more
    */
   <T> T command(Command command, Supplier<T> then) {
@@ -148,7 +147,7 @@ final class EngineLoop {
   }
 
   /**
-   * Asks the engine something that changes nothing.
+   * Reads from the engine without changing it.
    *
    * @throws IllegalStateException if there is no engine any more
    */
@@ -161,7 +160,7 @@ final class EngineLoop {
     return published;
   }
 
-  /** Lets out what the inputs since the last call led to. */
+  /** Emits the output of all inputs since the last call. */
   void endBatch() {
     GossipEngine owned = engine;
     if (owned != null) {
@@ -214,7 +213,7 @@ final class EngineLoop {
     events.add(event);
   }
 
-  /** The sockets brought something: they may hold more. */
+  /** Data was read from a socket, and more may be waiting. */
   void onSocketActivity() {
     timer.onSocketActivity();
   }

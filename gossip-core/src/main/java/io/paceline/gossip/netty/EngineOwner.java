@@ -3,8 +3,8 @@ package io.paceline.gossip.netty;
 import io.paceline.gossip.engine.EngineEvent;
 
 /**
- * Whom a driver tells. It is called on the engine's thread after the engine has finished with its
- * input: it must hand over whatever takes time, and must not throw.
+ * Receives a driver's state and events. Called on the engine's thread after an input has been
+ * handled. It must hand off slow work, and must not throw.
  */
 public interface EngineOwner {
   /** A new state; always before the events that led to it. */

@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The one timer of an engine, set again after every batch of inputs. Confined to the event loop.
  *
- * <p>A timer that fires late means that this process stood still: a collection of garbage, a
- * suspended machine, a busy host. Acks may have arrived meanwhile and wait in the socket. If the
- * engine heard of the time first, it would accuse members whose answer is already here. So before a
- * late deadline is reported, the sockets are drained.
+ * <p>A timer that fires late means that this process was paused: garbage collection, a suspended
+ * machine or a busy host. Acks may be waiting in the socket. If the engine handled the deadline
+ * first, it would suspect members whose ack has already arrived. So before a late deadline is
+ * reported, the sockets are drained.
  *
- * <p>How: Netty's loop alternates between one pass over the sockets and the tasks that are due, and
- * a task that is scheduled by a task runs only after the next pass. A round of draining is such a
+ * <p>Netty's loop alternates between one pass over the sockets and the tasks that are due, and a
+ * task that is scheduled by a task runs only after the next pass. A round of draining is such a
  * task; it is repeated until a pass brought no datagram. {@link #ROUNDS_MAX} bounds it: a flood
- * must not keep deadlines away for ever.
+ * must not postpone deadlines indefinitely.
  */
 final class EngineTimer {
-  /** Later than this is not the ordinary lateness of timers. */
+  /** A longer delay than this indicates a pause. */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final int ROUNDS_MAX = 256;
@@ -41,7 +41,7 @@ final class EngineTimer {
     this.onDeadline = onDeadline;
   }
 
-  /** Sets the timer to the engine's next deadline. One that would fire earlier is left alone. */
+  /** Sets the timer to the engine's next deadline. One that would fire earlier is kept. */
   void arm() {
     long deadline = nextDeadline.getAsLong();
     if (draining || deadline == NEVER || (armed != null && armedAtNanos - deadline <= 0)) {
@@ -55,7 +55,7 @@ final class EngineTimer {
     armed = loop.schedule(this::onFired, delayNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** The sockets brought something in this pass of the loop. */
+  /** Data was read from a socket in this pass of the loop. */
   void onSocketActivity() {
     active = true;
   }
@@ -86,7 +86,7 @@ final class EngineTimer {
   }
 
   void stop() {
-    draining = true; // arms no more
+    draining = true; // prevents rearming
     if (armed != null) {
       armed.cancel(false);
     }

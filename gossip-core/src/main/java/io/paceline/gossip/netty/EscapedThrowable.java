@@ -3,10 +3,7 @@ package io.paceline.gossip.netty;
 import io.paceline.service.DisplayText;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A throwable made fit for a log: the same stack, but no text that a stranger may have chosen the
- * characters of.
- */
+/** A throwable that is safe to log: the same stack trace, with possibly remote text escaped. */
 final class EscapedThrowable extends Exception {
   private static final long serialVersionUID = 1;
   private static final int CAUSES_MAX = 8;

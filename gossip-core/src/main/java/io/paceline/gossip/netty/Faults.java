@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What went wrong, counted by kind: faults of peers and clients, and bugs that they set off. Each
- * kind is logged at once the first time and then at most every ten seconds, so that a stranger
- * cannot fill a disk. Safe for use by many threads.
+ * Counts faults by kind: those of peers and clients, and the bugs that they trigger. Each kind is
+ * logged at once the first time and then at most every ten seconds, so that a remote party cannot
+ * fill a disk. Safe for use by many threads.
  *
  * <p>A kind is made of constants of the code, never of received text: their number is bounded.
  */
@@ -23,9 +23,9 @@ public final class Faults {
   private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
 
   /**
-   * None yet.
+   * Creates empty counters.
    *
-   * @param source the class whose log lines they are
+   * @param source the class whose logger is used
    */
   public Faults(Class<?> source) {
     this.log = LoggerFactory.getLogger(source);
@@ -41,7 +41,7 @@ public final class Faults {
       count.increment();
     }
 
-    /** How many of this kind came since the last line in the log, 0 to stay silent. */
+    /** The count since this kind was last logged, or 0 if it should not be logged now. */
     synchronized long toReport(long nowNanos) {
       long total = count.sum();
       if (loggedCount > 0 && nowNanos - loggedAtNanos < LOG_EVERY_NANOS) {
@@ -55,11 +55,11 @@ public final class Faults {
   }
 
   /**
-   * Counts one.
+   * Counts and logs a fault.
    *
    * @param kind a constant of the code
-   * @param peer whose fault it is, or with whom it happened
-   * @param detail may hold text of the peer
+   * @param peer the peer involved
+   * @param detail may contain text from the peer
    */
   public void count(String kind, Object peer, String detail) {
     Kind counted = kinds.computeIfAbsent(kind, k -> new Kind());
@@ -73,7 +73,7 @@ public final class Faults {
   }
 
   /**
-   * Counts a bug of ours that some input set off. The input is lost, the next one is handled.
+   * Counts a bug that an input triggered. The input is dropped, and the next one is handled.
    *
    * @param where a constant of the code
    */
@@ -83,7 +83,7 @@ public final class Faults {
     long since = counted.toReport(System.nanoTime());
     if (since > 0) {
       log.error(
-          "a bug in the {}, {} times; the input is lost, the next one is handled",
+          "internal error in the {} ({} times); dropping the input and continuing",
           where,
           since,
           new EscapedThrowable(thrown));

@@ -7,7 +7,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.StreamId;
 import java.util.List;
 
-/** Hands what the engine wants to those who do it. Confined to the engine's event loop. */
+/** Routes the engine's output to the parts of the driver. Confined to the engine's event loop. */
 record LoopOutbox(
     EngineLoop engineLoop,
     PacketSender packets,

@@ -38,13 +38,13 @@ public final class NettyDriver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NettyDriver.class);
 
   /**
-   * What a driver has to know.
+   * The settings of a driver.
    *
    * @param nodeName names the threads
    * @param bind where to listen; port 0 for any that is free
-   * @param wire how bytes are wrapped
+   * @param wire label, encryption and compression
    * @param streamTimeout how long connecting, one message and its answer may take, each
-   * @param allowed whose packets and streams are looked at
+   * @param allowed the permitted sources of packets and streams
    */
   public record Settings(
       String nodeName,
@@ -104,7 +104,7 @@ public final class NettyDriver implements AutoCloseable {
     EventLoops loops = new EventLoops(io, settings.nodeName());
     try {
       NettyDriver driver = new NettyDriver(settings, owner, loops);
-      LOG.info("listening on {} by {}", driver.address(), io);
+      LOG.info("listening on {} using {}", driver.address(), io);
       return driver;
     } catch (IOException | RuntimeException e) {
       loops.close();
@@ -148,12 +148,12 @@ public final class NettyDriver implements AutoCloseable {
   /**
    * Listens at another IP address from now on, on the same port, and no longer at the old one.
    *
-   * @throws java.net.BindException saying why that is not possible; nothing has changed then
+   * @throws java.net.BindException saying why that is not possible; nothing is changed
    */
   public synchronized void rebind(InetAddress ip) throws IOException {
     PacketSender started = sender;
     if (closed || started == null) {
-      throw new IllegalStateException("the driver does not run");
+      throw new IllegalStateException("the driver is not running");
     }
     Sockets old = sockets;
     Sockets next =
@@ -168,8 +168,8 @@ public final class NettyDriver implements AutoCloseable {
 
   /**
    * Hands a command to the engine. The future fails with {@link IllegalArgumentException} if the
-   * engine refuses it, with {@link IllegalStateException} if the node is closed. It is never
-   * completed on a thread of the driver, so that no code chained to it can hold one.
+   * engine rejects it, with {@link IllegalStateException} if the node is closed. It is never
+   * completed on a thread of the driver, so that no code chained to it can block one.
    *
    * @param then runs on the engine's thread right after the command was accepted; it must not block
    */
@@ -189,7 +189,7 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /**
-   * Asks the engine something that changes nothing, between two inputs.
+   * Reads from the engine without changing it, between two inputs.
    *
    * @param question runs on the engine's thread; what it returns must be immutable
    */
@@ -237,7 +237,7 @@ public final class NettyDriver implements AutoCloseable {
     return loops.engine().inEventLoop();
   }
 
-  /** What came and what went since the start. */
+  /** Traffic received and sent since the start. */
   public Traffic.BothWays traffic() {
     return traffic;
   }

@@ -5,7 +5,7 @@ import io.paceline.service.CatalogSnapshot;
 import java.util.List;
 
 /**
- * What an engine shows at one moment, immutable.
+ * An immutable snapshot of an engine's state.
  *
  * @param members all members in any status, ordered by name
  * @param localMember the local one

@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The daemon threads of one executor, all under one name. An executor that says it has ended may
- * still have a thread on its way out; this one waits until it is really gone.
+ * The daemon threads of one executor, all under one name. A terminated executor may still have an
+ * exiting thread; this class waits until it has exited.
  */
 public final class OwnedThreads implements ThreadFactory {
   private final String name;
@@ -37,7 +37,7 @@ public final class OwnedThreads implements ThreadFactory {
   /**
    * Waits for the end of all threads but the caller's, after their executor was told to stop.
    *
-   * @param patience how long in all
+   * @param patience the total timeout
    */
   public void join(Duration patience) {
     long deadline = System.nanoTime() + patience.toNanos();

@@ -33,7 +33,7 @@ final class PacketSender {
 
   void send(PeerAddress to, List<Message> parts, boolean checksum) {
     if (!channel.isWritable()) {
-      // The operating system takes no more. Datagrams may be lost; memory may not.
+      // The send queue is full. Drop the datagram to keep memory bounded.
       faults.count("packet dropped: send queue full", to, parts.size() + " messages");
       return;
     }

@@ -24,15 +24,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One TCP connection with a peer: the opener sends one message, the other may answer with one and
- * closes. It ends after the profile's time in any case. Confined to the stream loop.
+ * closes. It ends after the profile's stream timeout in any case. Confined to the stream loop.
  *
- * <p>Neither side closes one half: a Go peer that has sent its message keeps its side open while it
- * waits, so the end of a message is found by decoding, never by the end of the stream.
+ * <p>Neither side half-closes the connection: a Go peer that has sent its message keeps its side
+ * open while it waits, so the end of a message is found by decoding, never by the end of the
+ * stream.
  */
 final class PeerStream extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(PeerStream.class);
 
-  /** Who opens a stream has something to say: silence only holds a place. */
+  /** A peer sends immediately after connecting; a silent connection only occupies a slot. */
   private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(2);
 
   /** What all streams of a driver have in common. */
@@ -47,12 +48,12 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Is told on the stream loop. */
+  /** Called on the stream loop. */
   interface Listener {
     /** {@link PeerStream#release} follows once the message is handled. */
     void onMessage(PeerStream stream, Message message);
 
-    /** The stream ended; also if its end was asked for. */
+    /** The stream ended, possibly on request. */
     void onClosed(PeerStream stream, CloseReason reason);
   }
 
@@ -69,7 +70,10 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   private @Nullable CloseReason reason;
   private long openedNanos;
 
-  /** Of the common budget: what is received and not handled yet. What is sent is counted apart. */
+  /**
+   * Bytes of the shared budget that are received but not yet handled. Sent bytes are counted
+   * separately.
+   */
   private long bytesHeld;
 
   private boolean begun;
@@ -86,7 +90,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     this.decoder = shared.codec().decoder(!id.outgoing(), this::onLeftOut);
   }
 
-  /** A member in a push/pull breaks a rule; the others are taken. */
+  /** An invalid member in a push/pull was skipped; the rest are merged. */
   private void onLeftOut(WireFormatException problem) {
     String kind = "member left out of a push/pull: " + problem.reason();
     shared.faults().count(kind, peer, String.valueOf(problem.getMessage()));
@@ -122,7 +126,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   void onConnectFailed(Throwable cause) {
-    LOG.debug("no stream to {}", peer, cause);
+    LOG.debug("could not open a stream to {}", peer, cause);
     listener.onClosed(this, CloseReason.CONNECT_FAILED);
   }
 
@@ -177,8 +181,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * The opener is told why its frame could not be read, as memberlist does; but not one of another
-   * cluster, which could not read the answer either.
+   * Replies to the opener with an error, as memberlist does. A peer of another cluster gets none,
+   * because it could not read the reply.
    */
   private void onMalformed(ChannelHandlerContext ctx, WireFormatException problem) {
     complete = true;
@@ -268,7 +272,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof IOException) {
-      LOG.debug("stream with {} broke", peer, cause);
+      LOG.debug("stream with {} failed", peer, cause);
     } else {
       shared.faults().bug("handling of streams", cause);
     }

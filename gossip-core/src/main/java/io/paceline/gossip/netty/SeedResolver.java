@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks up the addresses of seeds on threads of its own, because the JVM's resolver blocks, for
- * many seconds where a name server is away. The threads end when there is nothing to look up. The
- * JVM itself caches what it found for 30 seconds, unless {@code networkaddress.cache.ttl} says
+ * many seconds if a name server is unreachable. The threads end when there is nothing to look up.
+ * The JVM itself caches what it found for 30 seconds, unless {@code networkaddress.cache.ttl} says
  * otherwise.
  */
 final class SeedResolver implements AutoCloseable {
@@ -81,7 +81,8 @@ final class SeedResolver implements AutoCloseable {
       threads.execute(() -> then.accept(find(seed)));
     } catch (RejectedExecutionException e) {
       LOG.warn(
-          "too many seeds wait to be resolved, \"{}\" has to try again", DisplayText.excerpt(seed));
+          "could not resolve seed \"{}\"; retrying later: too many pending lookups",
+          DisplayText.excerpt(seed));
       then.accept(Found.NOTHING);
     }
   }
@@ -100,7 +101,7 @@ final class SeedResolver implements AutoCloseable {
       }
       return new Found(others, local);
     } catch (UnknownHostException | SocketException e) {
-      LOG.debug("seed \"{}\" cannot be resolved", DisplayText.excerpt(seed), e);
+      LOG.debug("could not resolve seed \"{}\"", DisplayText.excerpt(seed), e);
       return Found.NOTHING;
     }
   }

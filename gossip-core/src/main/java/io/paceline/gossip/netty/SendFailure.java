@@ -5,9 +5,9 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
 
-/** Tells a peer that cannot be reached from a fault on our side. */
+/** Distinguishes an unreachable peer from a local fault. */
 final class SendFailure {
-  // Linux's numbers: epoll is nowhere else
+  // Linux errno values: epoll is Linux-only
   private static final int ENETUNREACH = 101;
   private static final int ECONNREFUSED = 111;
   private static final int EHOSTUNREACH = 113;
@@ -15,8 +15,8 @@ final class SendFailure {
   private SendFailure() {}
 
   /**
-   * Whether the operating system says that nobody is there: refused, or no way to the host. A
-   * message that is too long or a forbidden operation says nothing about the peer.
+   * Whether the operating system reports the peer as unreachable: connection refused, or no route
+   * to host. A message that is too long or a forbidden operation says nothing about the peer.
    */
   static boolean namesThePeer(Throwable cause) {
     if (cause instanceof Errors.NativeIoException failed) {

@@ -20,7 +20,7 @@ import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 /**
- * The two listening sockets of a node, UDP and TCP under one number, bound but not reading yet.
+ * The two listening sockets of a node, UDP and TCP on the same port, bound but not reading yet.
  *
  * @param packets the UDP socket, whose pipeline is still empty
  * @param server the TCP socket
@@ -113,7 +113,7 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
     throw new ListenException(ListenException.Protocol.GOSSIP, transport, address, cause);
   }
 
-  /** Gives the port free. The end of the loops would do it too, but only some time later. */
+  /** Releases the port immediately; shutting down the loops would release it only later. */
   void close() {
     packets.close().awaitUninterruptibly();
     server.close().awaitUninterruptibly();

@@ -9,8 +9,8 @@ import java.net.InetSocketAddress;
 import java.util.function.Predicate;
 
 /**
- * Keeps out what comes from addresses that are not allowed, before a byte of it is looked at. Safe
- * for use by many threads.
+ * Drops traffic from addresses that are not allowed, before it is parsed. Safe for use by many
+ * threads.
  */
 @ChannelHandler.Sharable
 final class SourceFilter extends ChannelInboundHandlerAdapter {

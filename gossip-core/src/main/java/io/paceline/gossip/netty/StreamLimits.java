@@ -8,21 +8,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
- * How much of this node the openers of streams may hold at once. Confined to the stream loop; the
+ * Limits concurrent incoming streams and the memory of streams. Confined to the stream loop; the
  * two sums may be read by any thread.
  *
- * <p>Members and this host itself are exempt from the limit per address: behind one address may be
- * many of them, and they have joined already. And the last places are theirs alone: strangers from
- * many addresses must not keep members from exchanging states.
+ * <p>Members and this host itself are exempt from the limit per address, because many members may
+ * share an address and have already joined. The last slots are reserved for them, so that
+ * non-members with many addresses cannot block push/pulls.
  */
 final class StreamLimits {
-  /** Streams of peers at once. memberlist drops the 128th push/pull as well. */
+  /** Concurrent incoming streams. memberlist drops the 128th push/pull as well. */
   static final int STREAMS_MAX = 128;
 
-  /** Streams at once of one address that no member has. */
+  /** Concurrent streams from one address that belongs to no member. */
   static final int STREAMS_PER_STRANGER_MAX = 8;
 
-  /** Of all, so many are kept free for those that are exempt. */
+  /** The slots reserved for members and this host. */
   static final int STREAMS_RESERVED = 32;
 
   private static final long BYTES_MAX = 64L << 20;
@@ -48,7 +48,7 @@ final class StreamLimits {
     return Math.min(BYTES_MAX, heapBytesMax / 4);
   }
 
-  /** Takes a place for a peer's stream; false if there is none for it. */
+  /** Acquires a slot for an incoming stream; false if none is available. */
   boolean open(InetAddress address) {
     int ofAddress = perAddress.getOrDefault(address, 0);
     boolean fewForStranger =

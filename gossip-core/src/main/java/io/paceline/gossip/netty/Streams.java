@@ -69,7 +69,7 @@ final class Streams implements PeerStream.Listener {
   /** A peer opened a stream. Called on the stream loop. */
   void onAccepted(Channel channel) {
     InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
-    if (remote == null || !sources.allowsStream(remote)) { // null: gone again already
+    if (remote == null || !sources.allowsStream(remote)) { // null: already closed
       channel.close();
       return;
     }

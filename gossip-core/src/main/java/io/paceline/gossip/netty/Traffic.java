@@ -4,17 +4,14 @@ import io.paceline.gossip.message.MessageType;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * Messages by type, datagrams, and the bytes of datagrams and streams, that went one way. Safe for
- * any thread.
- */
+/** Counts the messages, datagrams and bytes of one direction. Safe for any thread. */
 public final class Traffic {
   private final AtomicLongArray messages = new AtomicLongArray(MessageType.values().length);
   private final LongAdder packets = new LongAdder();
   private final LongAdder packetBytes = new LongAdder();
   private final LongAdder streamBytes = new LongAdder();
 
-  /** What came and what went. */
+  /** Received and sent traffic. */
   public record BothWays(Traffic received, Traffic sent) {}
 
   Traffic() {}

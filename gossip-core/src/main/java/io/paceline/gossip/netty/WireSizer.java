@@ -5,7 +5,7 @@ import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.wire.MessageCodec;
 
 /**
- * Sizes as this node's wire has them.
+ * Message sizes under this node's wire options.
  *
  * @param overheadBytes what label and encryption add to a datagram
  */

@@ -1,7 +1,7 @@
 /**
  * Sockets for the gossip engine: one event loop that owns the engine and listens, a second one that
  * carries and decodes the streams. The only package that knows Netty's transport, and the only one
- * of gossip-core that knows what time it is.
+ * of gossip-core that reads the clock.
  */
 @NullMarked
 package io.paceline.gossip.netty;

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * nested repetitions take gigabytes to compile, so their cost is estimated first.
  */
 public final class BoundedPattern {
-  /** About as far as Go's own library goes, whose limit is a thousand repetitions. */
+  /** Roughly the limit of Go's regexp package, which allows a thousand repetitions. */
   static final int COST_MAX = 4096;
 
   private BoundedPattern() {}

@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
  * Remembers the user events of the last 512 Lamport times, to tell new ones from those that were
  * seen, and to hand them to peers at push/pull. Not thread-safe.
  *
- * <p>A ring indexed by Lamport time modulo its size. What a stranger can make it hold is bounded in
- * number and in bytes: beyond that the oldest events go, and whatever is as old as they is refused
- * from then on, because it could no longer be told from a repetition.
+ * <p>A ring indexed by Lamport time modulo its size. It is bounded in events and in bytes. Beyond
+ * that the oldest events are evicted. Events of their age are rejected from then on, because
+ * duplicates could no longer be detected.
  */
 final class EventBuffer {
   static final int SLOTS = 512;
   static final int EVENTS_PER_SLOT_MAX = 64;
   static final int BYTES_MAX = 4 << 20;
 
-  /** What an event turned out to be. */
+  /** The classification of a received event. */
   enum Verdict {
     /** Never seen: to be delivered and passed on. */
     NEW,
     /** Seen before. */
     DUPLICATE,
-    /** From too long ago to know whether it was seen. */
+    /** Too old for duplicate detection. */
     OLD,
-    /** One too many of its Lamport time. */
+    /** Exceeds the limit for its Lamport time. */
     EXCESS
   }
 
@@ -49,7 +49,7 @@ final class EventBuffer {
   private int bytes;
 
   /**
-   * Judges an event and remembers it if it is new.
+   * Classifies an event and remembers it if it is new.
    *
    * @param clock the event clock after it has witnessed the event
    */

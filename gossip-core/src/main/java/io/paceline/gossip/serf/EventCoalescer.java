@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back user events that may be folded, so that of a burst of one name only the latest is
- * delivered: when nothing came for a while, or the longest time is over. Others pass at once. Not
- * thread-safe.
+ * Coalesces user events: of a burst with one name, only the latest is delivered, after the
+ * quiescent period or the coalesce period. Events without the coalesce flag are delivered
+ * immediately. Not thread-safe.
  */
 final class EventCoalescer {
-  /** Names that are held back at once; one more sets them all free. */
+  /** The limit on pending names; exceeding it flushes all of them. */
   static final int NAMES_MAX = 1024;
 
   /** Events of one name and one Lamport time: none of them is later, so all are kept. */

@@ -5,7 +5,7 @@ package io.paceline.gossip.serf;
  * {@code (a{100}){100}} takes ten thousand steps. Matching in linear time is no protection as long
  * as the compiled form may take any amount of memory.
  *
- * <p>It reads no more of the syntax than it needs, and errs upwards.
+ * <p>It reads no more of the syntax than it needs, and overestimates when unsure.
  */
 final class ExpressionCost {
   private static final long UNBOUNDED = Long.MAX_VALUE / 2;
@@ -17,7 +17,7 @@ final class ExpressionCost {
     this.expression = expression;
   }
 
-  /** The number of steps, or more. */
+  /** An upper bound on the number of steps. */
   static long of(String expression) {
     ExpressionCost cost = new ExpressionCost(expression);
     long total = 0;

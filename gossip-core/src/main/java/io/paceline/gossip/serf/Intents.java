@@ -16,9 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The words of members that they come or go, ordered by the member clock: of two about one member
- * the later one counts, in whatever order they arrive. What it then does is {@link MemberStates}'
- * business.
+ * Serf's join and leave intents, ordered by the member clock. Of two intents about one member the
+ * later one wins, regardless of arrival order. {@link MemberStates} applies it.
  */
 final class Intents {
   private final String localName;
@@ -49,14 +48,14 @@ final class Intents {
 
   // ---- from peers ----
 
-  /** An intent from gossip; if it says something new it is passed on. */
+  /** Handles a gossiped intent, and rebroadcasts it if it is new. */
   void onLeave(long nowNanos, LeaveIntent intent, Bytes body) {
     if (heedLeave(nowNanos, intent)) {
       passOn(intent.node(), body);
     }
   }
 
-  /** An intent from gossip; if it says something new it is passed on. */
+  /** Handles a gossiped intent, and rebroadcasts it if it is new. */
   void onJoin(long nowNanos, JoinIntent intent, Bytes body) {
     if (heedJoin(nowNanos, intent)) {
       passOn(intent.node(), body);
@@ -64,11 +63,11 @@ final class Intents {
   }
 
   /**
-   * The states that a peer knows, read as the intents that led to them; nothing is passed on.
+   * Merges a peer's member statuses as the intents that led to them, without rebroadcasting these.
    *
-   * <p>That a member left at a peer counts for one that failed here, at whatever time: peers add
-   * one to that end. A member that is up here in spite of it has come back, and one that is unknown
-   * here will have; Serf's agents take it for leaving.
+   * <p>A member that has left at the peer and is failed here becomes left; its Lamport time is
+   * raised by one for that purpose. If it is alive here, or appears later, it has rejoined. Serf's
+   * agents mark it as leaving instead.
    */
   void merge(long nowNanos, SerfState state) {
     clock.witness(state.lTime() - 1);
@@ -96,14 +95,14 @@ final class Intents {
   }
 
   /**
-   * A member that is not gone, and the time of its status. A time of ours that we do not know may
-   * stem from the leave of an earlier life, which that peer still expects us to carry out: say that
-   * we stay.
+   * Merges the status time of a member that has not left. An unknown time for the local member may
+   * come from a leave before a restart, which the peer still expects to complete. A join intent
+   * overrides it.
    */
   private void mergeStatus(long nowNanos, String name, long lTime) {
     MemberEntry entry = directory.get(name);
     if (entry != null && lTime == entry.statusLTime()) {
-      return; // a peer's word for a leaving member is the same as for one that stays
+      return; // a peer's state does not distinguish leaving from alive
     }
     boolean news = heedJoin(nowNanos, new JoinIntent(lTime, name));
     if (news && name.equals(localName) && !leaving) {
@@ -123,7 +122,7 @@ final class Intents {
       return false;
     }
     if (intent.node().equals(localName) && !leaving) {
-      announceJoin(nowNanos); // somebody remembers an earlier life of ours
+      announceJoin(nowNanos); // a peer remembers an earlier run of this node
       return false;
     }
     states.onLeaveIntent(entry, intent.lTime(), intent.prune());
@@ -134,8 +133,8 @@ final class Intents {
   }
 
   /**
-   * An older intent that is still on its way must not count as news about a stranger: it would take
-   * the place of this one among the broadcasts.
+   * An older intent still in transit must not count as a new intent about an unknown member. It
+   * would replace this one in the broadcast queue.
    */
   private void rememberPruned(long nowNanos, LeaveIntent intent) {
     recent.offer(nowNanos, intent.node(), false, intent.lTime());
@@ -156,7 +155,9 @@ final class Intents {
     return true;
   }
 
-  /** A join of the same time as a leave is of a later life, see {@link RecentIntents#offer}. */
+  /**
+   * A join with the same time as a leave comes from a later run; see {@link RecentIntents#offer}.
+   */
   private static boolean isLater(JoinIntent intent, MemberEntry entry) {
     return intent.lTime() > entry.statusLTime()
         || (intent.lTime() == entry.statusLTime() && entry.status() == MemberStatus.LEAVING);
@@ -178,16 +179,16 @@ final class Intents {
     }
   }
 
-  // ---- our own ----
+  // ---- local intents ----
 
-  /** Says that we are here to stay. */
+  /** Broadcasts a join intent. */
   void announceJoin(long nowNanos) {
     JoinIntent intent = new JoinIntent(clock.time(), localName);
     heedJoin(nowNanos, intent);
     broadcasts.intent(localName, SerfCodec.encode(intent));
   }
 
-  /** Says that we are about to leave; from now on nothing to that effect is refuted. */
+  /** Broadcasts a leave intent. Leave intents about the local member are no longer refuted. */
   Broadcast announceLeave(long nowNanos) {
     leaving = true;
     LeaveIntent intent = new LeaveIntent(clock.tick(), localName, false);
@@ -196,7 +197,7 @@ final class Intents {
     return broadcasts.intent(localName, farewell);
   }
 
-  /** Says the same once more, to whom it did not reach. */
+  /** Broadcasts the leave intent again, for peers that missed it. */
   void repeatLeave() {
     if (!farewell.isEmpty()) {
       broadcasts.intent(localName, farewell);
@@ -204,15 +205,15 @@ final class Intents {
   }
 
   /**
-   * Says of a member that it is gone for good. To prune one that is unknown here is to say it again
-   * to others: nothing repairs it if that word did not reach them.
+   * Broadcasts a leave intent for a member (Serf: force-leave). A prune is broadcast even if the
+   * member is unknown here, because nothing else repairs a missed prune.
    *
-   * @throws IllegalArgumentException if it is unknown; nothing has changed then
+   * @throws IllegalArgumentException if it is unknown; nothing is changed
    */
   void forceLeave(long nowNanos, String name, boolean prune) {
     MemberEntry entry = directory.get(name);
     if (entry == null && !(prune && MemberNames.isValid(name))) {
-      throw new IllegalArgumentException("no member is called \"" + name + "\"");
+      throw new IllegalArgumentException("unknown member \"" + name + "\"");
     }
     if (name.equals(localName)) {
       return; // the local member would refute its own intent at once

@@ -11,21 +11,21 @@ public interface KeyManager {
   /**
    * Adds a key to those that decrypt.
    *
-   * @throws IllegalArgumentException saying why not; nothing has changed then
+   * @throws IllegalArgumentException if that is not possible; nothing is changed
    */
   void install(Bytes key);
 
   /**
    * Makes an installed key the primary, which encrypts.
    *
-   * @throws IllegalArgumentException saying why not; nothing has changed then
+   * @throws IllegalArgumentException if that is not possible; nothing is changed
    */
   void use(Bytes key);
 
   /**
    * Removes a key that is not the primary.
    *
-   * @throws IllegalArgumentException saying why not; nothing has changed then
+   * @throws IllegalArgumentException if that is not possible; nothing is changed
    */
   void remove(Bytes key);
 

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes or lists the keys of the whole cluster by an internal query, and counts the answers
- * against the members that are up: one that did not answer may still lack the key.
+ * Changes or lists the keys of the whole cluster by an internal query, and counts the responses
+ * against the alive members. A member that did not respond may still lack the key.
  */
 final class KeyOperations {
   private final Queries queries;
@@ -38,8 +38,8 @@ final class KeyOperations {
    * Starts an operation.
    *
    * @param key empty for a listing
-   * @param out told once, as soon as every member answered or the time is over
-   * @throws IllegalArgumentException if too many queries run; nothing has changed then
+   * @param out called once, when all members have responded or the query times out
+   * @throws IllegalArgumentException if too many queries run; nothing is changed
    */
   void run(long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyringReport> out) {
     QueryRequest request =
@@ -66,7 +66,7 @@ final class KeyOperations {
       this.out = out;
     }
 
-    /** Our own answer comes before the query is handed to us. */
+    /** The local response arrives before this method is called. */
     void begun(long nowNanos, QueryMessage begun) {
       query = begun;
       finishIfAll(nowNanos);
@@ -105,7 +105,7 @@ final class KeyOperations {
     try {
       return SerfCodec.decodeKeyResponse(payload);
     } catch (WireFormatException e) {
-      return new KeyResponse(false, "malformed answer", List.of(), "");
+      return new KeyResponse(false, "malformed response", List.of(), "");
     }
   }
 }

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the internal queries that list and change keys. Whoever has a key may ask them: there is
- * no further authorisation in Serf's protocol.
+ * Answers the internal queries that list and change keys. Any process with a key may send them:
+ * there is no further authorisation in Serf's protocol.
  */
 final class KeyQueries {
   private static final String NO_KEYS = "Keyring is empty (encryption not enabled)";
@@ -54,11 +54,11 @@ final class KeyQueries {
       case INSTALL -> keys.install(key);
       case USE -> keys.use(key);
       case REMOVE -> keys.remove(key);
-      case LIST -> throw new IllegalStateException("a listing changes nothing");
+      case LIST -> throw new IllegalStateException("listing keys does not modify the keyring");
     }
   }
 
-  /** All keys, or as many as an answer holds. */
+  /** All keys, or as many as fit into a response. */
   private KeyResponse list(QueryMessage query) {
     if (keys == null) {
       return refused(NO_KEYS);

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads tags, and remembers what it read last: in most clusters thousands of members say the same
- * of themselves, and then share one map. Not thread-safe.
+ * Decodes tags and caches recent results. In most clusters thousands of members have the same tags,
+ * and then share one map. Not thread-safe.
  */
 final class KnownTags {
   private static final int REMEMBERED_MAX = 64;
@@ -23,7 +23,7 @@ final class KnownTags {
         }
       };
 
-  /** Tags that cannot be read leave a member without any, but a member it is. */
+  /** A member with malformed tags is treated as having none. */
   Map<String, String> of(Bytes meta) {
     Map<String, String> tags = byMeta.get(meta);
     if (tags == null) {

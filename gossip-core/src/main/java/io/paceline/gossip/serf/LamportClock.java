@@ -4,9 +4,9 @@ package io.paceline.gossip.serf;
  * Counts messages so that a later one has a higher number than all that its sender had seen
  * (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System").
  *
- * <p>A clock that only ever follows the highest number seen can be wrapped around by one forged
- * message, after which all honest ones look old, for everybody. An honest clock counts messages, so
- * a step of billions is refused.
+ * <p>If the clock accepted any time, one forged message could wrap it around. All members would
+ * then treat genuine messages as old. A genuine clock counts messages, so a step of billions is
+ * rejected.
  */
 final class LamportClock {
   /** The largest step that one message may cause. */
@@ -25,9 +25,9 @@ final class LamportClock {
   }
 
   /**
-   * Takes note of a message's number: from now on ours are higher.
+   * Advances the clock past a received Lamport time.
    *
-   * @return false if no honest peer could have sent it; nothing has changed then
+   * @return false if no honest peer could have sent it; nothing is changed
    */
   boolean witness(long seen) {
     if (!isPlausible(seen)) {

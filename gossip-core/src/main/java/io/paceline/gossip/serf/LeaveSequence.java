@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * A graceful leave, step by step: say that we are about to go, wait until that was said often
- * enough, say at the engine's level that we are gone, wait again, and stay up a little so that the
- * last word travels on before peers probe us in vain.
+ * The steps of a graceful leave. It broadcasts the leave intent, then SWIM's leave, and waits for
+ * each broadcast to finish. It then keeps running briefly, so that the leave propagates before
+ * probes start to fail.
  *
- * <p>The order matters: a member whose last word overtakes its intent counts as failed. In a small
- * cluster the intent is sent so few times that a member may miss it; so it is said again together
- * with the last word, in the same packets. Each wait has an end, whoever listens.
+ * <p>The order matters: a member whose SWIM leave overtakes its intent counts as failed. In a small
+ * cluster the intent is sent so few times that a peer may miss it. It is therefore repeated in the
+ * same packets as the SWIM leave. Every wait has a timeout.
  */
 final class LeaveSequence {
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
@@ -26,7 +26,7 @@ final class LeaveSequence {
   private boolean begun;
 
   /**
-   * @param hasPeers whether there is a member that could hear it
+   * @param hasPeers whether there is a peer to receive the broadcasts
    */
   LeaveSequence(
       SerfConfig.Leaving config,

@@ -6,8 +6,8 @@ import io.paceline.service.Bytes;
 import java.util.List;
 
 /**
- * The Serf layer's part of a push/pull, encoded anew only after a change: it names every member,
- * and mostly nothing happened since the last exchange. Not thread-safe.
+ * The Serf layer's part of a push/pull. The encoding is cached, because it lists every member and
+ * rarely changes between push/pulls. Not thread-safe.
  */
 final class LocalState {
   private final MemberDirectory directory;
@@ -16,8 +16,8 @@ final class LocalState {
   private final Queries queries;
 
   /**
-   * All that the state depends on. Not a record: the JVM makes their equals() when it is first
-   * called, and here it would be while the first seed waits for an answer, for 40 ms.
+   * The cache key. Not a record: its equals() is linked on first use, which would delay the first
+   * exchange with a seed by 40 ms.
    */
   private List<Object> basis = List.of();
 
@@ -57,8 +57,8 @@ final class LocalState {
   }
 
   /**
-   * Whether a peer's state is what we last showed: nothing in it can be news. Its bytes take the
-   * place of ours then, so that a thousand engines in one simulation share one copy.
+   * Whether a peer's state equals the last local one, so that there is nothing to merge. If so, its
+   * bytes replace ours, which lets a thousand simulated engines share one copy.
    */
   boolean isShownBy(Bytes state) {
     if (!state.equals(encoded)) {

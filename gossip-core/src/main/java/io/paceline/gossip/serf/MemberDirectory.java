@@ -92,7 +92,7 @@ final class MemberDirectory {
     changes++;
   }
 
-  /** Another number after each change. */
+  /** A counter that changes with every modification. */
   long changes() {
     return changes;
   }
@@ -114,7 +114,7 @@ final class MemberDirectory {
     return byName.size() - count(MemberStatus.FAILED) - count(MemberStatus.LEFT);
   }
 
-  /** Whether any member is failed or has left: mostly none is, and nobody needs to look. */
+  /** Whether any member is failed or left. Usually none is, which saves a scan. */
   boolean isAnyGone() {
     return up() < byName.size();
   }
@@ -123,7 +123,7 @@ final class MemberDirectory {
     return byName.stream().filter(wanted).toList();
   }
 
-  /** Up to {@code count} of those that match, each with the same chance. */
+  /** Up to {@code count} of those that match, chosen uniformly at random. */
   List<MemberEntry> random(RandomGenerator random, int count, Predicate<MemberEntry> wanted) {
     List<MemberEntry> candidates = new ArrayList<>(matching(wanted));
     int chosen = Math.min(count, candidates.size());
@@ -156,7 +156,7 @@ final class MemberDirectory {
     return byName.stream().anyMatch(entry -> !entry.isGone() && !entry.name().equals(name));
   }
 
-  /** The engine beneath raises our incarnation without telling: a refutation is no event. */
+  /** The SWIM layer raises the local incarnation without an event when it refutes. */
   @SuppressWarnings("ReferenceEquality") // what is known of a member is replaced by every change
   MemberEntry refreshLocal(SwimMember local) {
     MemberEntry entry = get(local.name());

@@ -7,7 +7,7 @@ import io.paceline.gossip.swim.SwimMember;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the Serf layer remembers of one member, longer than the engine beneath does. */
+/** The Serf layer's state of one member. It outlives the SWIM layer's entry. */
 final class MemberEntry {
   private SwimMember swim;
   private Map<String, String> tags;
@@ -54,7 +54,7 @@ final class MemberEntry {
     return !status.isUp();
   }
 
-  /** Whether it is to be forgotten as soon as it is gone. */
+  /** Whether to remove it as soon as it has failed or left. */
   boolean isPruneWhenGone() {
     return pruneWhenGone;
   }

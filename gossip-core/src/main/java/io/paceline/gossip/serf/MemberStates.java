@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to members in Serf's eyes. Two sources move a member: the engine beneath, which sees
- * it up or down, and intents, in which somebody says that it means to come or go.
+ * Serf's state machine of a member. Transitions come from the SWIM engine and from join and leave
+ * intents.
  *
  * <pre>
  *             engine: up               engine: dead    engine: left    leave intent   join intent
@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * LEFT        ALIVE                    –               –               –              –
  * </pre>
  *
- * <p>Serf's agents take a member for failed if they missed its intent, whatever its last word at
- * the engine's level was; of six members about one in a hundred does. To us that word is as good,
- * and push/pulls tell those agents later. Intents older than the last one that counted never get
- * here.
+ * <p>Serf's agents mark a member as failed if they missed its leave intent, even after a SWIM
+ * leave. With six members, that happens about once in a hundred times. Here the SWIM leave is
+ * sufficient, and push/pulls correct those agents later. Intents older than the last one that
+ * counted never get here.
  */
 final class MemberStates {
   private final MemberDirectory directory;
@@ -43,7 +43,7 @@ final class MemberStates {
   private final Consumer<String> forgotten;
 
   /**
-   * @param forgotten told of each name that is no longer remembered
+   * @param forgotten called with the name of each removed member
    */
   MemberStates(
       MemberDirectory directory,
@@ -58,10 +58,10 @@ final class MemberStates {
     this.forgotten = forgotten;
   }
 
-  // ---- what the engine beneath sees ----
+  // ---- SWIM events ----
 
   /**
-   * A member is up that was unknown or gone.
+   * An unknown, failed or left member is now alive.
    *
    * @param recent an intent that came before it, if it was unknown
    */
@@ -84,7 +84,7 @@ final class MemberStates {
     events.accept(new Joined(entry.view()));
   }
 
-  /** A member that is up changed, or is suspected, or cleared. */
+  /** A member was updated, became suspect, or refuted a suspicion. */
   void onUpdated(SwimMember before, SwimMember member) {
     MemberEntry entry = directory.get(member.name());
     if (entry == null) {
@@ -107,7 +107,7 @@ final class MemberStates {
         || (suspect && member.incarnation() != before.incarnation());
   }
 
-  /** A member is down, be it dead or gone by its own word. */
+  /** A member was declared dead or has left. */
   void onDown(long nowNanos, SwimMember member) {
     MemberEntry entry = directory.get(member.name());
     if (entry == null) {
@@ -127,9 +127,9 @@ final class MemberStates {
     }
   }
 
-  // ---- what intents say ----
+  // ---- intents ----
 
-  /** A member means to leave, or somebody says that a failed one will not come back. */
+  /** A member intends to leave, or a failed member is forced to leave. */
   void onLeaveIntent(MemberEntry entry, long lTime, boolean prune) {
     entry.statusLTime(lTime);
     directory.changed();
@@ -144,7 +144,7 @@ final class MemberStates {
     }
   }
 
-  /** A member means to stay. */
+  /** Applies a join intent. */
   void onJoinIntent(MemberEntry entry, long lTime) {
     entry.statusLTime(lTime);
     directory.changed();
@@ -166,7 +166,7 @@ final class MemberStates {
     }
   }
 
-  // ---- forgetting ----
+  // ---- removal ----
 
   void forget(MemberEntry entry) {
     directory.remove(entry);
@@ -175,7 +175,7 @@ final class MemberStates {
   }
 
   /**
-   * At the limit the member that is gone longest makes room; the engine limits those that are up.
+   * At the limit, evicts the member that failed or left first. The SWIM layer limits alive members.
    */
   private void makeRoom() {
     if (directory.size() >= membersMax) {

@@ -35,7 +35,7 @@ final class NetworkCoordinates {
     return payload;
   }
 
-  /** A ping was answered; members that are not Serf's send no payload. */
+  /** A ping was acked. Members without a Serf layer send no payload. */
   void onPingAcked(String peer, long rttNanos, Bytes received) {
     if (received.isEmpty()) {
       return;
@@ -53,7 +53,7 @@ final class NetworkCoordinates {
     vivaldi.forget(peer);
   }
 
-  /** Those of this member and of all that answered a ping of it, by name. */
+  /** The coordinates of this member and of all peers that acked its pings, by name. */
   Map<String, Coordinate> all() {
     Map<String, Coordinate> all = vivaldi.coordinates();
     all.put(localName, vivaldi.coordinate());

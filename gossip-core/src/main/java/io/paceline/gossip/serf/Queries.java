@@ -14,12 +14,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries, both ways: every new one is passed on, even by members that it is not meant for; those
- * that it is meant for acknowledge and answer straight to the asker. Names that start with {@code
- * _serf_} are answered here, all others by the application.
+ * Sends and receives Serf queries. Every new query is rebroadcast, even by members that its filters
+ * exclude. Matching members ack and respond directly to the originator. Names that start with
+ * {@code _serf_} are answered here, all others by the application.
  */
 final class Queries {
-  /** Serf's own queries start so. */
+  /** The name prefix of Serf's internal queries. */
   static final String INTERNAL = "_serf_";
 
   private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
@@ -66,9 +66,9 @@ final class Queries {
   // ---- asking ----
 
   /**
-   * Asks other members, and this one.
+   * Sends a query to the cluster, including this member.
    *
-   * @throws IllegalArgumentException if the request breaks a rule; nothing has changed then
+   * @throws IllegalArgumentException if the request is invalid; nothing is changed
    */
   QueryMessage ask(long nowNanos, QueryRequest request, QueryAsking.Listener listener) {
     asking.requireRoom();
@@ -117,14 +117,14 @@ final class Queries {
     return config.timeoutUnit().multipliedBy((long) Math.ceil(Math.log10(directory.up() + 1.0)));
   }
 
-  /** Ends a query before its time. */
+  /** Ends a query before its timeout. */
   void finish(long nowNanos, QueryMessage query) {
     asking.finish(nowNanos, query);
   }
 
   // ---- from peers ----
 
-  /** A query from gossip; if it is new it is passed on, unless it asks not to be. */
+  /** Handles a gossiped query. A new one is rebroadcast unless its flags forbid that. */
   void onQuery(long nowNanos, QueryMessage query, Bytes body) {
     if (!clock.witness(query.lTime())) {
       drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
@@ -154,7 +154,7 @@ final class Queries {
     }
   }
 
-  /** {@code _serf_ping} wants no more than its acknowledgement; unknown ones get no answer. */
+  /** {@code _serf_ping} needs only its ack; unknown internal queries get no response. */
   private void answerInternal(long nowNanos, QueryMessage query) {
     if (query.name().equals(ConflictQuery.NAME)) {
       conflict.answer(nowNanos, query);

@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Queries that the application may still answer: each once, before the asker's patience ends. A
- * limited number is kept; the oldest gives way.
+ * Queries that the application may still respond to, once each, until they time out. At the limit
+ * the oldest is evicted.
  */
 final class QueryAnswering {
   static final int PENDING_MAX = 1024;
 
-  /** However patient the asker says it is. */
+  /** Caps the timeout that the originator requests. */
   private static final long TIMEOUT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
   private record Pending(QueryMessage query, Timer timeout) {}
@@ -53,8 +53,8 @@ final class QueryAnswering {
   /**
    * The application's answer.
    *
-   * @return false if it comes too late, or was given before
-   * @throws IllegalArgumentException if it is too large; it may be answered again then
+   * @return false if the query has timed out or was already answered
+   * @throws IllegalArgumentException if it is too large; the caller may respond again
    */
   boolean respond(long nowNanos, long id, Bytes payload) {
     Pending found = pending.get(id);

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The queries that were asked here and still run: who acknowledged, who answered, each counted once
- * however many copies come by relays, until the time is over.
+ * The running queries of this node. Acks and responses are collected until the timeout, and relayed
+ * duplicates are counted once.
  */
 final class QueryAsking {
   static final int RUNNING_MAX = 256;
 
-  /** Who wants to know what comes of a query. */
+  /** Receives the progress of a query. */
   @FunctionalInterface
   interface Listener {
     void onProgress(long nowNanos, QueryProgress progress);
@@ -73,7 +73,7 @@ final class QueryAsking {
    */
   void requireRoom() {
     if (running.size() >= RUNNING_MAX) {
-      throw new IllegalArgumentException(RUNNING_MAX + " queries are running already");
+      throw new IllegalArgumentException(RUNNING_MAX + " queries are already running");
     }
   }
 
@@ -81,7 +81,7 @@ final class QueryAsking {
     running.put(query.lTime(), new Running(nowNanos, query, listener));
   }
 
-  /** Ends a query before its time: nothing more is expected. */
+  /** Ends a query before its timeout. */
   void finish(long nowNanos, QueryMessage query) {
     Running found = running.get(query.lTime());
     if (found != null) {

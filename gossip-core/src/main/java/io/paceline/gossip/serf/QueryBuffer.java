@@ -18,8 +18,8 @@ final class QueryBuffer {
   }
 
   /**
-   * Whether a query is new; it is not from then on. A query that is too old to know, or one too
-   * many of its Lamport time, counts as seen.
+   * Records a query and returns whether it is new. One that is too old, or exceeds the limit for
+   * its Lamport time, counts as seen.
    *
    * @param clock the query clock after it has witnessed the query
    */

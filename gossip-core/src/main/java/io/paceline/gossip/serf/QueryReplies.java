@@ -14,9 +14,8 @@ import io.paceline.service.Bytes;
 import java.util.random.RandomGenerator;
 
 /**
- * The way of an answer to the asker: straight, and if the asker wishes by way of other members too.
- * Nothing is ever sent to an address that is no member's, so that nobody can aim us at a third
- * party.
+ * Sends query responses to the originator: directly and, on request, relayed by other members. Only
+ * members' addresses are used, which prevents reflection attacks on third parties.
  */
 final class QueryReplies {
   private final SwimView swim;
@@ -44,7 +43,7 @@ final class QueryReplies {
   /**
    * Responds to a query.
    *
-   * @throws IllegalArgumentException if the response is too large; nothing was sent then
+   * @throws IllegalArgumentException if the response is too large; nothing is sent
    */
   void send(long nowNanos, QueryMessage query, long flags, Bytes payload) {
     SwimMember local = swim.local();
@@ -62,7 +61,7 @@ final class QueryReplies {
     }
   }
 
-  /** Whether an answer with this payload would not be too large. */
+  /** Whether a response with this payload is within the size limit. */
   boolean fits(QueryMessage query, Bytes payload) {
     return bytes(query, payload) <= bytesMax;
   }
@@ -98,7 +97,7 @@ final class QueryReplies {
         && !entry.name().equals(swim.local().name());
   }
 
-  /** Passes on what a peer sends by way of us. */
+  /** Relays a message for a peer. */
   void onRelay(Relay relay) {
     if (relay.message().size() <= bytesMax
         && isMember(relay.destinationName(), relay.destination())) {

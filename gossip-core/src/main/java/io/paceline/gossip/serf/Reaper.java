@@ -3,7 +3,9 @@ package io.paceline.gossip.serf;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.swim.DeadlineQueue;
 
-/** Forgets what has been gone for too long: members, and intents about members that never came. */
+/**
+ * Reaps failed and left members after their timeouts, and expires intents about unknown members.
+ */
 final class Reaper {
   private final SerfConfig.Memory config;
   private final String localName;

@@ -3,13 +3,13 @@ package io.paceline.gossip.serf;
 import io.paceline.service.Bytes;
 
 /**
- * A question that some member asks of this one, and that the application may answer.
+ * A received query that the application may respond to.
  *
- * @param number names it in an answer; unique within this node
- * @param name what it is about
+ * @param number identifies it in the response; unique within this node
+ * @param name the query's name
  * @param payload for the application
- * @param source the member that asks
- * @param deadlineNanos engine time until which the asker waits
+ * @param source the originating member
+ * @param deadlineNanos engine time at which the query times out
  */
 public record ReceivedQuery(
     long number, String name, Bytes payload, String source, long deadlineNanos) {}

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class RecentIntents {
-  /** What was said about a name. */
+  /** The latest intent for a name. */
   record Recent(boolean leave, long lTime, long heardNanos) {}
 
   private final int namesMax;
@@ -22,8 +22,9 @@ final class RecentIntents {
   }
 
   /**
-   * Keeps an intent if it is newer than what is kept of that name; tells whether it was. A join of
-   * the same time as a leave is of a later life: within one life a leave is later than the join.
+   * Stores an intent if it is newer than the stored one, and returns whether it was. A join with
+   * the same time as a leave comes from a later run, because within one run the leave follows the
+   * join.
    */
   boolean offer(long nowNanos, String name, boolean leave, long lTime) {
     Recent known = byName.remove(name);
@@ -42,12 +43,12 @@ final class RecentIntents {
     return lTime > known.lTime || (lTime == known.lTime && known.leave && !leave);
   }
 
-  /** Hands out what is kept of a name, once. */
+  /** Removes and returns the intent for a name. */
   @Nullable Recent take(String name) {
     return byName.remove(name);
   }
 
-  /** Drops what was heard before a time. */
+  /** Drops intents received before the given time. */
   void expire(long beforeNanos) {
     for (Iterator<Recent> it = byName.values().iterator(); it.hasNext(); ) {
       if (it.next().heardNanos - beforeNanos < 0) {

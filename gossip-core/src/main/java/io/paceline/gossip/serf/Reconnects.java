@@ -12,15 +12,15 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Reconnects to failed members, long after the engine beneath forgot them: so the halves of a
- * partition find each other again, within one interval and a little after its heal.
+ * Reconnects to failed members, long after the SWIM layer has removed them. The halves of a
+ * partition thus merge in little more than one interval after it heals.
  *
  * <p>A failed member is first pinged by its name, and only if it acks are states exchanged. Its
  * address may belong to a member of another cluster by now, and one exchange would merge the two.
  *
- * <p>All members together ping each failed one about once per interval: each of them as many as
- * there are failed ones for one that is up. Serf tries one at most, so that two halves that know
- * many crashed members may miss each other for minutes.
+ * <p>All members together ping each failed one about once per interval. Each member's share is the
+ * ratio of failed to alive members. Serf tries one at most, so that two halves that know many
+ * crashed members may miss each other for minutes.
  */
 final class Reconnects {
   /** A member that is cut off from a large cluster needs to reach a few of it, not all. */
@@ -103,7 +103,10 @@ final class Reconnects {
     swim.pushPull(nowNanos, address, true);
   }
 
-  /** A push/pull is over: tells whether it was one of these, and not a join that somebody wants. */
+  /**
+   * Handles the end of a push/pull. Returns whether it was a reconnect rather than a requested
+   * join.
+   */
   boolean onPushPullDone(PeerAddress peer) {
     return dialled.remove(peer);
   }

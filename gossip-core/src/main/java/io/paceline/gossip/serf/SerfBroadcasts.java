@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What the Serf layer wants spread: three queues, served in the order intents, queries, events.
- * What a peer sent is passed on byte for byte. Not thread-safe.
+ * The Serf layer's broadcasts: three queues, served in the order intents, queries, events. What a
+ * peer sent is passed on byte for byte. Not thread-safe.
  */
 final class SerfBroadcasts {
   /** Serf's agents prune a queue beyond this. */
@@ -22,7 +22,7 @@ final class SerfBroadcasts {
   private final BroadcastQueue queries;
   private final BroadcastQueue events;
 
-  /** In all three queues; asked for after each input of the engine, and mostly none does. */
+  /** The total of all three queues. Read after every input of the engine, and usually 0. */
   private int waiting;
 
   SerfBroadcasts(MessageSizer sizer) {
@@ -50,8 +50,8 @@ final class SerfBroadcasts {
   }
 
   /**
-   * Whether a body can be spread at all. A peer's message that came by stream may be too large for
-   * any packet: it is heeded, but not passed on.
+   * Whether a body can be broadcast at all. A peer's message that came by stream may be too large
+   * for any packet: it is applied, but not rebroadcast.
    */
   boolean fits(Bytes body) {
     return sizer.bytes(new UserMessage(body)) <= intents.packetBytesMax();
@@ -68,7 +68,7 @@ final class SerfBroadcasts {
     waiting = intents.size() + queries.size() + events.size();
   }
 
-  /** How many wait in each queue, by its name. */
+  /** The length of each queue, by name. */
   Map<String, Integer> sizes() {
     Map<String, Integer> sizes = new LinkedHashMap<>();
     sizes.put("intents", intents.size());

@@ -4,20 +4,21 @@ import io.paceline.gossip.swim.SwimConfig;
 import java.time.Duration;
 
 /**
- * How the Serf layer behaves, grouped by concern. The defaults are those of Serf's agent.
+ * Settings of the Serf layer, grouped by concern. The defaults are those of Serf's agent.
  *
- * @param leaving how a graceful leave goes
- * @param memory how long members that are gone are remembered, and sought
- * @param events limits and folding of user events
- * @param queries limits and patience of queries
+ * @param leaving timing of a graceful leave
+ * @param memory reaping of failed and left members, and reconnects
+ * @param events limits and coalescing of user events
+ * @param queries limits and timeouts of queries
  */
 public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries queries) {
 
   /**
    * A graceful leave.
    *
-   * @param broadcastTimeout how long each of the two words of parting may take to spread
-   * @param propagateDelay how long we answer probes after that, while the news travel on
+   * @param broadcastTimeout how long each of the two leave broadcasts may take to spread
+   * @param propagateDelay how long the node keeps acking probes afterwards, while the leave
+   *     propagates
    */
   public record Leaving(Duration broadcastTimeout, Duration propagateDelay) {
     public Leaving {
@@ -27,15 +28,15 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
   }
 
   /**
-   * Members that are gone.
+   * Retention of failed and left members.
    *
-   * @param reapInterval how often those that are gone for too long are sought out
-   * @param reconnectInterval how often a failed member may be dialled
-   * @param reconnectTimeout after how long a failed member is forgotten
-   * @param tombstoneTimeout after how long a member that left is forgotten
+   * @param reapInterval how often expired members are reaped
+   * @param reconnectInterval how often a reconnect to a failed member may be attempted
+   * @param reconnectTimeout how long a failed member is kept
+   * @param tombstoneTimeout how long a left member is kept
    * @param intentTimeout how long intents about unknown members are kept
-   * @param membersMax how many members are remembered in all; beyond it the one that is gone
-   *     longest is forgotten
+   * @param membersMax the limit on members in any status; beyond it, the member that failed or left
+   *     first is evicted
    */
   public record Memory(
       Duration reapInterval,
@@ -57,15 +58,15 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
   /**
    * User events.
    *
-   * @param bytesMax how large one that is fired here may be, encoded
+   * @param bytesMax the maximum encoded size of an event fired by this node
    * @param coalescePeriod how long at most events of one name are gathered before the latest is
    *     delivered; zero delivers each
-   * @param quiescentPeriod without news for so long they are delivered sooner
+   * @param quiescentPeriod coalesced events are delivered early if none arrives for this long
    * @param replay whether events from before our join are delivered
    */
   public record Events(
       int bytesMax, Duration coalescePeriod, Duration quiescentPeriod, boolean replay) {
-    /** Larger ones are refused whoever sends them. */
+    /** Larger events are rejected, both local and received. */
     public static final int BYTES_LIMIT = 9 * 1024;
 
     public Events {
@@ -84,10 +85,10 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
   /**
    * Queries.
    *
-   * @param bytesMax how large one that is asked here may be, encoded
-   * @param responseBytesMax how large an answer may be, encoded
+   * @param bytesMax the maximum encoded size of a query sent by this node
+   * @param responseBytesMax the maximum encoded size of a response
    * @param timeoutUnit the default timeout is this × ceil(log10(n + 1)); 16 gossip intervals, so
-   *     that a query can reach everybody
+   *     that a query can reach all members
    */
   public record Queries(int bytesMax, int responseBytesMax, Duration timeoutUnit) {
     private static final int GOSSIP_INTERVALS = 16;
@@ -99,7 +100,7 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
     }
   }
 
-  /** The defaults at the pace of an engine. */
+  /** The defaults for the given SWIM timing. */
   public static SerfConfig of(SwimConfig swim) {
     return new SerfConfig(
         new Leaving(Duration.ofSeconds(5), Duration.ofSeconds(1)),
@@ -131,12 +132,12 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
         serf.queries());
   }
 
-  /** The same with another memory of members that are gone. */
+  /** Returns a copy with the given retention settings. */
   public SerfConfig withMemory(Memory value) {
     return new SerfConfig(leaving, value, events, queries);
   }
 
-  /** The same with other bounds on user events. */
+  /** Returns a copy with the given user event settings. */
   public SerfConfig withEvents(Events value) {
     return new SerfConfig(leaving, memory, value, queries);
   }

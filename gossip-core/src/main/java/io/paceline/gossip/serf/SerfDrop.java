@@ -6,14 +6,14 @@ public enum SerfDrop {
   MALFORMED,
   /** Its Lamport time is beyond what any honest clock can have reached. */
   IMPLAUSIBLE_TIME,
-  /** An event or query from too long ago to know whether it is a repetition. */
+  /** An event or query that is too old for duplicate detection. */
   OLD,
   /** Larger than peers may send. */
   OVERSIZED,
-  /** One too many to remember. */
+  /** It exceeds the limit of a buffer. */
   EXCESS,
-  /** It wants something sent to an address that is no member's. */
+  /** It requests a message to an address that belongs to no member. */
   STRANGER,
-  /** A response to no query that is running here. */
+  /** A response that matches no running query. */
   UNASKED
 }

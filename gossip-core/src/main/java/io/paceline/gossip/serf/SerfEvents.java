@@ -6,8 +6,8 @@ import io.paceline.gossip.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
 
 /**
- * What the Serf layer tells its owner, in order. Called on the engine's thread in the middle of a
- * transition: an implementation takes note and returns, and never calls back.
+ * Receives the Serf layer's events, in order. Called on the engine's thread in the middle of a
+ * transition: an implementation must record the event and return without calling back.
  */
 public interface SerfEvents {
   void membership(MembershipEvent event);
@@ -17,16 +17,16 @@ public interface SerfEvents {
   /** A query for the application, which may answer it by {@link SerfProtocol#respond}. */
   void query(ReceivedQuery query);
 
-  /** Something came of a query that was asked here under this token. */
+  /** Reports progress of the local query with this token. */
   void queryProgress(long token, QueryProgress progress);
 
   /**
-   * Another process keeps the local member's name: the node has to end.
+   * Another process keeps the local member's name: the node must shut down.
    *
    * @param keeper the address of the other process
    */
   void nameLost(PeerAddress keeper);
 
-  /** Peers were told that we leave, as well as could be. */
+  /** The leave broadcasts have finished or timed out. */
   void leaveFinished();
 }

@@ -37,18 +37,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Serf layer: what makes a member of a SWIM cluster a member of a Serf cluster. It has no
- * clock, socket, thread or randomness of its own; its timers are the engine's beneath. One thread
- * owns it.
+ * The Serf layer on top of SWIM. It has no clock, socket, thread or randomness of its own; it uses
+ * the SWIM layer's timers. One thread owns it.
  *
- * <p>Where to read on:
+ * <p>The main parts:
  *
  * <ul>
- *   <li>{@link MemberStates}: alive, leaving, left, failed; {@link Intents}: how members say it;
+ *   <li>{@link MemberStates}: alive, leaving, left, failed; {@link Intents}: join and leave
+ *       intents;
  *   <li>{@link UserEvents} and {@link EventBuffer}: events, each delivered once;
- *   <li>{@link Queries}: asking and answering;
+ *   <li>{@link Queries}: queries and responses;
  *   <li>{@link Vivaldi}: network coordinates;
- *   <li>{@link Reconnects}, {@link Reaper}, {@link LeaveSequence}: what takes time.
+ *   <li>{@link Reconnects}, {@link Reaper}, {@link LeaveSequence}: timer-driven tasks.
  * </ul>
  */
 public final class SerfProtocol implements SwimDelegate {
@@ -73,12 +73,12 @@ public final class SerfProtocol implements SwimDelegate {
   private final Reaper reaper;
   private final LeaveSequence leaving;
 
-  /** Seeds that are being dialled because somebody wants to join. */
+  /** Seeds with a requested join in progress. */
   private final Set<PeerAddress> joining = new LinkedHashSet<>();
 
   /**
-   * @param swim the engine beneath, not started yet; this, or a delegate that passes everything on
-   *     to this, must be its delegate
+   * @param swim the SWIM layer, not started yet; this, or a delegate that passes everything on to
+   *     this, must be its delegate
    * @param keys null if nothing is encrypted
    */
   public SerfProtocol(
@@ -119,15 +119,15 @@ public final class SerfProtocol implements SwimDelegate {
             events::leaveFinished);
   }
 
-  // ---- what the owner wants ----
+  // ---- commands ----
 
-  /** Begins; before or after the engine beneath. */
+  /** Starts this layer, before or after the SWIM layer. */
   public void start(long nowNanos) {
     reaper.start(nowNanos);
     reconnects.start(nowNanos);
   }
 
-  /** Joins through a seed; {@link #onPushPullDone} hears what came of it. */
+  /** Joins through a seed; {@link #onPushPullDone} receives the result. */
   public void join(long nowNanos, PeerAddress seed) {
     joining.add(seed);
     swim.pushPull(nowNanos, seed, true);
@@ -144,22 +144,26 @@ public final class SerfProtocol implements SwimDelegate {
   /**
    * Sends an event to all members, this one included.
    *
-   * @throws IllegalArgumentException if it is too large; nothing has changed then
+   * @throws IllegalArgumentException if it is too large; nothing is changed
    */
   public void fireEvent(long nowNanos, String name, Bytes payload, boolean coalesce) {
     userEvents.fire(nowNanos, name, payload, coalesce);
   }
 
   /**
-   * Asks other members, and this one; {@link SerfEvents#queryProgress} hears what comes of it.
+   * Sends a query to the cluster, including this member; {@link SerfEvents#queryProgress} receives
+   * the results.
    *
-   * @param token the owner's own name for this query
-   * @throws IllegalArgumentException if the request breaks a rule; nothing has changed then
+   * @param token the owner's identifier for this query
+   * @throws IllegalArgumentException if the request is invalid; nothing is changed
    */
   public void ask(long nowNanos, long token, QueryRequest request) {
     if (request.name().startsWith(Queries.INTERNAL)) {
       throw new IllegalArgumentException(
-          "query names that start with " + Queries.INTERNAL + " are Serf's own: " + request.name());
+          "query names that start with "
+              + Queries.INTERNAL
+              + " are reserved for Serf: "
+              + request.name());
     }
     queries.ask(nowNanos, request, (now, progress) -> events.queryProgress(token, progress));
   }
@@ -167,8 +171,8 @@ public final class SerfProtocol implements SwimDelegate {
   /**
    * Answers a query.
    *
-   * @return false if it comes too late, or was given before
-   * @throws IllegalArgumentException if it is too large; it may be answered again then
+   * @return false if the query has timed out or was already answered
+   * @throws IllegalArgumentException if it is too large; the caller may respond again
    */
   public boolean respond(long nowNanos, long query, Bytes payload) {
     return queries.answering().respond(nowNanos, query, payload);
@@ -178,8 +182,8 @@ public final class SerfProtocol implements SwimDelegate {
    * Lists or changes the keys of all members.
    *
    * @param key empty for a listing
-   * @param out told once what came of it, like a {@link SerfEvents} method
-   * @throws IllegalArgumentException if too many queries run; nothing has changed then
+   * @param out called once with the result, like a {@link SerfEvents} method
+   * @throws IllegalArgumentException if too many queries run; nothing is changed
    */
   public void operateKeys(
       long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyringReport> out) {
@@ -187,10 +191,10 @@ public final class SerfProtocol implements SwimDelegate {
   }
 
   /**
-   * Says of a failed member that it left.
+   * Marks a failed member as left.
    *
-   * @param prune whether everybody should forget it altogether
-   * @throws IllegalArgumentException if it is unknown; nothing has changed then
+   * @param prune whether to remove it from all member lists
+   * @throws IllegalArgumentException if it is unknown; nothing is changed
    */
   public void forceLeave(long nowNanos, String name, boolean prune) {
     intents.forceLeave(nowNanos, name, prune);
@@ -201,7 +205,7 @@ public final class SerfProtocol implements SwimDelegate {
     leaving.begin(nowNanos);
   }
 
-  // ---- what the owner may ask ----
+  // ---- accessors ----
 
   /** All members in any status, ordered by name: the same object as long as nothing changed. */
   public List<Member> members() {
@@ -240,12 +244,12 @@ public final class SerfProtocol implements SwimDelegate {
     return coordinates.rtt(a, b);
   }
 
-  /** The coordinates of this member and of all that answered a ping of it, by name. */
+  /** The coordinates of this member and of all peers that acked its pings, by name. */
   public Map<String, Coordinate> coordinates() {
     return coordinates.all();
   }
 
-  /** How much news waits to be sent, by queue: intents, queries, events. */
+  /** The number of queued broadcasts, by queue: intents, queries, events. */
   public Map<String, Integer> queued() {
     return broadcasts.sizes();
   }
@@ -270,7 +274,7 @@ public final class SerfProtocol implements SwimDelegate {
       case QUERY -> queries.onQuery(nowNanos, (QueryMessage) message, body);
       case QUERY_RESPONSE -> queries.onResponse(nowNanos, (QueryResponse) message);
       case RELAY -> queries.replies().onRelay((Relay) message);
-      case STATE -> drops.increment(SerfDrop.MALFORMED); // belongs into a push/pull
+      case STATE -> drops.increment(SerfDrop.MALFORMED); // only valid in a push/pull
     }
   }
 
@@ -291,7 +295,7 @@ public final class SerfProtocol implements SwimDelegate {
     broadcasts.fill(packet, SwimMath.retransmitLimit(retransmitMultiplier, clusterSize()));
   }
 
-  /** As the engine beneath counts: the local member belongs to it until its process ends. */
+  /** As the SWIM layer counts: the local member belongs to it until its process ends. */
   private int clusterSize() {
     return directory.up() + (swim.local().state().isDown() ? 1 : 0);
   }
@@ -311,10 +315,10 @@ public final class SerfProtocol implements SwimDelegate {
   @Override
   public void mergeState(long nowNanos, Bytes state, boolean join) {
     if (state.isEmpty()) {
-      return; // a member of the cluster beneath that is not Serf's
+      return; // a memberlist peer without a Serf layer
     }
     if (!join && localState.isShownBy(state)) {
-      return; // mostly so, once all have heard all
+      return; // the common case in a converged cluster
     }
     if (decode(state) instanceof SerfState decoded) {
       intents.merge(nowNanos, decoded);
@@ -335,7 +339,7 @@ public final class SerfProtocol implements SwimDelegate {
     }
   }
 
-  // ---- what the engine beneath sees ----
+  // ---- SWIM events ----
 
   @Override
   public Bytes ackPayload() {

@@ -35,7 +35,7 @@ final class UserEvents {
   /**
    * Sends an event to all members, this one included.
    *
-   * @throws IllegalArgumentException if it is too large; nothing has changed then
+   * @throws IllegalArgumentException if it is too large; nothing is changed
    */
   void fire(long nowNanos, String name, Bytes payload, boolean coalesce) {
     UserEventMessage event = new UserEventMessage(clock.time(), name, payload, coalesce);
@@ -56,9 +56,9 @@ final class UserEvents {
   }
 
   /**
-   * The events that a peer remembers.
+   * Merges a peer's recent events.
    *
-   * @param ignoreOld whether whatever it remembers is from before our time
+   * @param ignoreOld whether to ignore them because they precede our join
    */
   void merge(long nowNanos, SerfState state, boolean ignoreOld) {
     clock.witness(state.eventLTime() - 1);

@@ -44,7 +44,7 @@ public final class Vivaldi {
   private final double[] adjustments = new double[ADJUSTMENT_WINDOW];
   private int adjustmentIndex;
 
-  /** What is known of a peer that answered, in one place: each ack looks it up in a cold cache. */
+  /** All state of one peer. Kept together, because each ack reads it with a cold CPU cache. */
   private static final class Peer {
     Coordinate coordinate = ORIGIN;
 
@@ -53,7 +53,7 @@ public final class Vivaldi {
     private double second;
     private double third;
 
-    /** Takes note of a round trip, and returns the median of the last three. */
+    /** Records a round trip, and returns the median of the last three. */
     double measured(double rtt) {
       third = second;
       second = last;
@@ -73,7 +73,7 @@ public final class Vivaldi {
 
   private final Map<String, Peer> peers = new HashMap<>();
 
-  // Our own coordinate in its parts: it moves with every ack, and is rarely looked at.
+  // The components of the local coordinate, which changes with every ack and is rarely read.
   private final double[] vector = new double[DIMENSIONS];
   private double error = ERROR_MAX;
   private double adjustment;
@@ -91,7 +91,7 @@ public final class Vivaldi {
     return coordinate;
   }
 
-  /** The last coordinate of a peer that answered, and was believed. */
+  /** The last accepted coordinate of a peer. */
   @Nullable Coordinate coordinateOf(String peer) {
     Peer known = peers.get(peer);
     return known == null ? null : known.coordinate;
@@ -112,8 +112,7 @@ public final class Vivaldi {
   /**
    * Moves by one measurement, and remembers where the peer is.
    *
-   * @return false if the peer's coordinate or the round trip makes no sense; nothing has changed
-   *     then
+   * @return false if the peer's coordinate or the round trip makes no sense; nothing is changed
    */
   boolean update(String peer, Coordinate other, long rttNanos) {
     double measured = rttNanos / 1e9;
@@ -128,12 +127,14 @@ public final class Vivaldi {
     adjust(rtt - rawDistanceSeconds(other));
     pullToOrigin();
     if (!isValid(coordinate())) {
-      reset(); // overflown by an absurd peer: starting again costs less than being stuck
+      reset(); // overflow caused by an extreme peer coordinate
     }
     return true;
   }
 
-  /** The spring between us and the peer: it pulls or pushes by what the estimate was wrong. */
+  /**
+   * Applies the spring force between this node and the peer, in proportion to the estimation error.
+   */
   private void attract(Coordinate other, double rtt) {
     double distance = distanceSeconds(other);
     double wrongness = Math.abs(distance - rtt) / rtt;
@@ -179,7 +180,7 @@ public final class Vivaldi {
     }
   }
 
-  /** Two members at one point must part in some direction, and not both in the same. */
+  /** Two members at the same point must move apart in different directions. */
   private double[] randomDirection() {
     double[] direction = new double[DIMENSIONS];
     for (int i = 0; i < DIMENSIONS; i++) {

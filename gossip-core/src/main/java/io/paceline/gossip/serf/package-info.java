@@ -1,7 +1,7 @@
 /**
- * The Serf layer above SWIM, as Serf's agents speak it: Lamport clocks, join and leave intents,
- * user events, queries, network coordinates. Like the engine beneath it has no clock, socket,
- * thread or randomness of its own; one thread owns it.
+ * The Serf layer above SWIM, compatible with Serf's agents: Lamport clocks, join and leave intents,
+ * user events, queries, network coordinates. Like the SWIM layer it has no clock, socket, thread or
+ * randomness of its own; one thread owns it.
  */
 @NullMarked
 package io.paceline.gossip.serf;

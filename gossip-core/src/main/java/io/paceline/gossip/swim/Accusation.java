@@ -1,29 +1,29 @@
 package io.paceline.gossip.swim;
 
 /**
- * One line of the answer to "why was it declared dead?".
+ * One entry in a member's suspicion history.
  *
  * @param atNanos engine time
  * @param kind what happened
- * @param incarnation the member's incarnation that it is about
- * @param by who says so; empty where that is this node itself
- * @param detail for people: which acks were missing, how many confirmed
+ * @param incarnation the member's incarnation that the entry refers to
+ * @param by the reporting member; empty for the local node
+ * @param detail human-readable: the missing acks, or the number of confirmations
  */
 public record Accusation(long atNanos, Kind kind, long incarnation, String by, String detail) {
 
   /** What happened to the member. */
   public enum Kind {
-    /** A probe of ours got no ack at all. */
+    /** A local probe received no ack. */
     PROBE_FAILED,
     /** It became suspect. */
     SUSPECTED,
-    /** A further member accuses it, which shortens its time. */
+    /** Another member confirmed the suspicion, which shortens its timeout. */
     CONFIRMED,
-    /** It proved to be alive by a higher incarnation. */
+    /** It refuted the suspicion with a higher incarnation. */
     REFUTED,
     /** It was declared dead. */
     DECLARED_DEAD,
-    /** It left by its own word. */
+    /** It left gracefully. */
     LEFT,
     /** It is back after it was dead or had left. */
     BACK

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * What was said against each member and what came of it: the last {@value #PER_MEMBER_MAX} lines
- * for each of the last {@value #MEMBERS_MAX} members in doubt. Outlives the member in the table.
- * Former members make room first, so that many short-lived ones do not displace the history of
- * those that stay.
+ * The suspicion history: the last {@value #PER_MEMBER_MAX} entries for each of the {@value
+ * #MEMBERS_MAX} most recently suspected members. It outlives a member's entry in the table. Former
+ * members are evicted first, so that many short-lived members do not displace the history of
+ * current ones.
  */
 final class AccusationLog {
   static final int PER_MEMBER_MAX = 32;
@@ -33,7 +33,7 @@ final class AccusationLog {
       lines = new ArrayDeque<>();
       dropOldestMember();
     }
-    byMember.put(member, lines); // at the end: the members in doubt last stay longest
+    byMember.put(member, lines); // at the end, so it is evicted last
     if (lines.size() == PER_MEMBER_MAX) {
       lines.removeFirst();
     }
@@ -47,7 +47,7 @@ final class AccusationLog {
     }
   }
 
-  /** Oldest first; empty if nothing was ever said against it. */
+  /** Oldest first; empty if the member has no history. */
   List<Accusation> of(String member) {
     Deque<Accusation> lines = byMember.get(member);
     return lines == null ? List.of() : List.copyOf(lines);

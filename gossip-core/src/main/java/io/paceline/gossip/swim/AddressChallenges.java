@@ -8,14 +8,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pings processes by name and address: only the one that has the name and advertises the address
- * acks. It tells whether a member is still there when its name is claimed at another address.
+ * Checks whether a member is still at its address when its name is claimed at another one. Only the
+ * process that has the name and advertises the address acks the ping.
  *
- * <p>memberlist believes a claim from elsewhere at once after a leave, so that a forged leave and a
- * forged alive together move a healthy member to an address of the forger's choice; after a failure
- * it does not believe it for a fixed time; and of an alive member never, so that a process that was
- * restarted elsewhere is taken for an intruder. Here silence at the old address lets the claim
- * through, and nothing else does.
+ * <p>memberlist accepts a new address immediately after a leave, so a forged leave and a forged
+ * alive message can move a healthy member to any address. After a failure it rejects a new address
+ * for a fixed time. For an alive member it always does, which locks out a process that restarted
+ * elsewhere. Here a new address is accepted only if the old one does not ack.
  */
 final class AddressChallenges {
   private static final int CHALLENGES_MAX = 256;
@@ -23,7 +22,7 @@ final class AddressChallenges {
   private final PendingPings pings;
   private final Set<String> challenged = new HashSet<>(); // looked up, never iterated
 
-  /** Is told once what came of a ping. */
+  /** Receives the result of a ping, once. */
   @FunctionalInterface
   interface Outcome {
     /**
@@ -39,10 +38,10 @@ final class AddressChallenges {
   }
 
   /**
-   * Asks, unless that name is being asked already.
+   * Sends the ping, unless one is pending for that name.
    *
-   * @param tcp whether to ask over TCP as well: a lost datagram must not look like silence
-   * @param patienceNanos how long to wait for an answer
+   * @param tcp whether to ping over TCP as well, so that a lost datagram does not decide the result
+   * @param patienceNanos how long to wait for the ack
    * @return false if nothing was done
    */
   boolean begin(

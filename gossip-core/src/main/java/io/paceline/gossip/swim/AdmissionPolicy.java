@@ -18,6 +18,6 @@ public interface AdmissionPolicy {
   /** Whether a claim about another member may change what we know of it. */
   boolean admits(Alive claim);
 
-  /** Whether the state of the other side of a join may be merged at all. */
+  /** Whether the peer's state may be merged during a join. */
   boolean admitsMerge(List<PushPullNode> members);
 }

@@ -9,15 +9,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * News that wait to ride on packets. Each is sent a limited number of times; those sent least go
- * first, among them the longest, among them the newest. A piece of news with a key replaces the
- * older one of that key. Not thread-safe.
+ * Broadcasts waiting to be piggybacked on packets (memberlist: TransmitLimitedQueue). Each is
+ * transmitted a limited number of times. The order is fewest transmissions first, then longest,
+ * then newest. A broadcast with a key replaces the older one with that key. Not thread-safe.
  *
- * <p>The order is memberlist's: long messages go first because they are the hardest to place, and
- * what still fits behind them is found by walking on.
+ * <p>As in memberlist, long messages go first because they are the hardest to fit. Shorter ones
+ * fill the remaining space.
  */
 public final class BroadcastQueue {
-  /** One piece of news, and how far it has come. */
+  /** A queued message and its transmission count. */
   public static final class Broadcast {
     private final Message message;
     private final @Nullable String key;
@@ -33,12 +33,12 @@ public final class BroadcastQueue {
       this.sequence = sequence;
     }
 
-    /** Whether it was sent as often as it should, or replaced, or dropped. */
+    /** Whether it has reached the retransmit limit, or was replaced or dropped. */
     public boolean isFinished() {
       return !queued;
     }
 
-    /** Where the first broadcast is that was sent as often as this and fits. */
+    /** A search key for the first broadcast that fits and has the same transmission count. */
     private Broadcast firstThatFits(int bytesMax) {
       Broadcast place = new Broadcast(message, null, bytesMax, Long.MAX_VALUE);
       place.transmits = transmits;
@@ -61,11 +61,11 @@ public final class BroadcastQueue {
   private final Map<String, Broadcast> byKey = new LinkedHashMap<>();
   private long sequence;
 
-  /** How many wait; asked with every packet, and mostly none does. */
+  /** The queue length. Read for every packet, and usually 0. */
   private int size;
 
   /**
-   * @param lengthMax beyond it the news that were sent most are dropped: they have had their chance
+   * @param lengthMax beyond this length, the most transmitted broadcasts are dropped
    */
   public BroadcastQueue(MessageSizer sizer, int lengthMax) {
     this.sizer = sizer;
@@ -76,7 +76,7 @@ public final class BroadcastQueue {
    * Queues a message.
    *
    * @param key replaces what is queued under the same key; null replaces nothing
-   * @throws IllegalArgumentException if it could never fit into a packet; nothing is queued then
+   * @throws IllegalArgumentException if it could never fit into a packet; nothing is queued
    */
   public Broadcast add(@Nullable String key, Message message) {
     int bytes = sizer.bytes(message);

@@ -20,7 +20,7 @@ public enum CloseReason {
     return this == CONNECT_FAILED || this == TIMED_OUT || this == IO_ERROR;
   }
 
-  /** For people. */
+  /** A human-readable description. */
   public String text() {
     return text;
   }

@@ -3,7 +3,7 @@ package io.paceline.gossip.swim;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** One growing number for each constant of an enum. Not thread-safe. */
+/** A counter for each constant of an enum. Not thread-safe. */
 public final class Counters<E extends Enum<E>> {
   private final Class<E> kinds;
   private final long[] counts;

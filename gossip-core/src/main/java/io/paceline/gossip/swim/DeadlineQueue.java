@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
  * Timers of an engine, ordered by their time and, at equal times, by the order in which they were
  * set. Times are compared by subtraction, so that a clock may wrap around. Not thread-safe.
  *
- * <p>A sorted array, the first timer last: an engine has a dozen of them, new ones are mostly due
- * soon, and so little has to move. Even with thousands, moving them costs less than a heap's misses
- * of the cache.
+ * <p>The timers are in a sorted array, the earliest last. An engine has about a dozen, and new ones
+ * are usually due soon, so few have to move. Even with thousands, moving them costs less than the
+ * cache misses of a heap.
  */
 public final class DeadlineQueue {
   /** What {@link #next} returns while no timer is set. */
@@ -49,12 +49,14 @@ public final class DeadlineQueue {
 
   private @Nullable Timer[] timers = new @Nullable Timer[CAPACITY];
 
-  /** Of each timer at the same index, side by side, since setting one compares nothing else. */
+  /**
+   * The deadline of the timer at the same index. Contiguous, because insertion reads only these.
+   */
   private long[] times = new long[CAPACITY];
 
   private int size;
 
-  /** Asked for after each input of an engine, and so kept where it costs one look. */
+  /** Cached, because it is read after every input of the engine. */
   private long next = NONE;
 
   public Timer at(long atNanos, Action action) {

@@ -12,9 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sends over TCP what UDP does not bring to a peer; {@link PeerPaths} tells which peers that
- * concerns. Each message takes the form that memberlist has for it on a stream, so that any peer
- * understands it:
+ * Falls back to TCP for peers that UDP does not reach, as detected by {@link PeerPaths}. Each
+ * message takes the form that memberlist has for it on a stream, so that any peer understands it:
  *
  * <ul>
  *   <li>a user message (events, queries, the catalog) goes as a user message;
@@ -23,7 +22,7 @@ import java.util.Set;
  * </ul>
  */
 final class DetourOutbox implements SwimOutbox {
-  /** User messages that are on their way to one peer at once; what exceeds them is dropped. */
+  /** Concurrent user messages to one peer; further ones are dropped. */
   static final int STREAMS_PER_PEER_MAX = 32;
 
   private final SwimOutbox out;
@@ -93,7 +92,7 @@ final class DetourOutbox implements SwimOutbox {
     return !behind.isEmpty();
   }
 
-  /** Takes up to so many of those peers, the one that has waited for longest first. */
+  /** Removes up to {@code max} of those peers, the longest waiting first. */
   List<PeerAddress> takeBehind(int max) {
     List<PeerAddress> taken = new ArrayList<>();
     for (Iterator<PeerAddress> it = behind.iterator(); it.hasNext() && taken.size() < max; ) {

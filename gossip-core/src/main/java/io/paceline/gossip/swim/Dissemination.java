@@ -9,12 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How news travel (SWIM section 4.1): they ride on every packet that leaves, and on packets of
- * their own, once per gossip interval on average.
+ * Spreads broadcasts (SWIM section 4.1). They are piggybacked on outgoing packets, and sent in
+ * gossip packets once per gossip interval on average.
  *
- * <p>memberlist has a ticker, so that a rumour waits for half an interval at every hop. Here the
- * first news after a silence leave at once, and who hears them passes them on at once; only what
- * comes up soon after that has to wait. No more packets are sent for it.
+ * <p>memberlist uses a ticker, which delays a broadcast by half an interval at every hop. Here the
+ * first broadcast after an idle period is sent immediately, and receivers forward it immediately.
+ * Only broadcasts that follow soon after have to wait. The packet rate is the same.
  */
 final class Dissemination {
   private static final int INTERVALS_TO_THE_DEAD = 10;
@@ -23,7 +23,7 @@ final class Dissemination {
   private final BroadcastQueue queue;
   private final long intervalNanos;
 
-  /** When packets of news may leave again. */
+  /** The earliest time for the next gossip packets. */
   private long nextTickNanos;
 
   private DeadlineQueue.@Nullable Timer tick;
@@ -43,7 +43,7 @@ final class Dissemination {
     nextTickNanos = nowNanos;
   }
 
-  /** Queues news about a member; it replaces older news about the same one. */
+  /** Queues a broadcast about a member, replacing any older one about that member. */
   BroadcastQueue.Broadcast broadcast(String about, Message message) {
     return queue.add(about, message);
   }
@@ -78,14 +78,14 @@ final class Dissemination {
         core.config().gossip().retransmitMultiplier(), core.clusterSize());
   }
 
-  /** How much waits to be sent. */
+  /** The number of queued broadcasts. */
   int queued() {
     return queue.size();
   }
 
   /**
-   * Called after every input: arms the tick if something waits for it. As long as nobody else is
-   * known none is spent, since the first news to a seed that was found shall not have to wait.
+   * Schedules the tick if broadcasts are queued; called after every input. No tick is used while
+   * there are no peers, so that the first broadcast to a seed is not delayed.
    */
   void arm(long nowNanos) {
     boolean waiting = !queue.isEmpty() || core.delegate().hasBroadcasts();
@@ -99,16 +99,16 @@ final class Dissemination {
     nextTickNanos = nowNanos + nextIntervalNanos();
     int nodes = core.config().gossip().nodes();
     core.table().inTurn(nodes, this::isPeerUp).forEach(member -> gossip(nowNanos, member));
-    // One that is wrongly dead hears it and refutes; later it hears it when it pings a member. It
-    // takes no turn of the others: after a mass failure they would hardly hear anything.
+    // A member that was falsely declared dead can refute; later it finds out when it pings a peer.
+    // It is an additional target, or alive members would get little gossip after a mass failure.
     long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
     core.table().deadInTurn(nowNanos - recentNanos).forEach(member -> gossip(nowNanos, member));
     arm(nowNanos);
   }
 
   /**
-   * A suspect or dead member hears only what is said about itself. Its address may have been given
-   * to a member of another cluster, which would merge both if it heard of a third member.
+   * A suspect or dead member receives only its own state. Its address may have been given to a
+   * member of another cluster, which would merge both if it learned of a third member.
    */
   private void gossip(long nowNanos, SwimMember member) {
     PacketBuilder packet = new PacketBuilder(member, member.address(), core.sizer());
@@ -124,9 +124,9 @@ final class Dissemination {
   }
 
   /**
-   * The interval on average. Who heard the same news at the same moment must not go on speaking in
-   * step: where the halves of a cluster meet again, each half would tell the news to itself until
-   * nobody passes them on, before it knows whom there is to tell in the other.
+   * The gossip interval with jitter. Members that received a broadcast at the same moment must not
+   * gossip in lockstep. When a partition heals, each half would otherwise use up the
+   * retransmissions internally before it knows the members of the other half.
    */
   private long nextIntervalNanos() {
     return intervalNanos / 2 + core.random().nextLong(intervalNanos);

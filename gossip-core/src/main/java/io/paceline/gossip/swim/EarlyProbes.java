@@ -4,15 +4,14 @@ import io.paceline.gossip.message.SwimState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The suspect that we probe before its turn, because a peer has accused it. Lifeguard waits for
- * independent accusers before it shortens a suspicion; if they only come by when it is its turn, a
- * crash stays unconfirmed in about one case of six with six members, and is known seconds later.
- * And a suspect that is well hears of the accusation sooner, since it rides on the ping.
+ * Selects a suspect to probe out of turn after a peer has suspected it. Lifeguard shortens a
+ * suspicion only on independent confirmations. With the regular probe order and six members, about
+ * one crash in six stays unconfirmed and is detected seconds later. A healthy suspect also learns
+ * of the suspicion sooner, because the ping carries it.
  *
- * <p>Not everybody does so, or a large cluster would fall upon each suspect: with a probability
- * that makes it about {@value #PROBERS_PER_CONFIRMATION} members for each confirmation that is
- * waited for. And every second probe at most is such a one: forged accusations must not keep the
- * others from being probed.
+ * <p>To keep a large cluster from flooding the suspect, members take part at random: about {@value
+ * #PROBERS_PER_CONFIRMATION} for each expected confirmation. At most every second probe is an early
+ * one, so that forged suspicions cannot starve regular probes.
  */
 final class EarlyProbes {
   private static final int PROBERS_PER_CONFIRMATION = 3;
@@ -25,16 +24,16 @@ final class EarlyProbes {
     this.core = core;
   }
 
-  /** A peer began to suspect a member; we have not tried it since. */
+  /** A peer began to suspect a member; we have not probed it since. */
   void onAccused(String member) {
     int n = core.clusterSize();
     int confirmations = SwimMath.confirmationsExpected(core.config().suspicion().multiplier(), n);
     if (core.random().nextInt(n) < PROBERS_PER_CONFIRMATION * confirmations) {
-      wanted = member; // a newer one takes the place of an older one: one slot is bound enough
+      wanted = member; // replaces an older suspect: one slot is enough
     }
   }
 
-  /** The suspect to be probed now; null if it is somebody else's turn. */
+  /** The suspect to probe now; null if a regular probe is due. */
   @Nullable SwimMember take() {
     String name = wanted;
     if (name == null || justTaken) {

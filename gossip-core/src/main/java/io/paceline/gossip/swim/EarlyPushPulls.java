@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * consecutive ones doubles, up to the regular interval.
  */
 final class EarlyPushPulls {
-  /** For so long a join broadcast may still be on its way. */
+  /** How long a join broadcast may still be in transit. */
   private static final int GRACE_GOSSIP_INTERVALS = 5;
 
   /** Joins that are no further apart belong to one burst. */

@@ -11,18 +11,17 @@ import io.paceline.service.internal.TokenBucket;
 import java.util.List;
 
 /**
- * Pings that we carry out for others (SWIM's ping-req): an ack in time is forwarded, and its
- * absence is told with a nack, so that the requester can tell a dead target from its own bad
- * network.
+ * Sends pings on behalf of peers (SWIM's ping-req). A timely ack is forwarded. Otherwise a nack is
+ * sent, so that the requester can distinguish a dead target from a fault in its own network.
  *
- * <p>Members ask this of each other about members, and are bounded by how many such pings may run.
- * If one of the two is unknown, the request may be a reflection attack, or its join broadcast may
- * be on its way. Such requests are rate-limited, and their acks carry no broadcasts.
+ * <p>Requests between members are bounded by the number of concurrent pings. If the requester or
+ * the target is unknown, the request may be a reflection attack, or a join broadcast may be in
+ * transit. Such requests are rate-limited, and their acks carry no broadcasts.
  *
- * <p>The nack leaves at {@value #NACK_PERCENT} % of the probe timeout, as Lifeguard has it: the
- * requester's round ends a whole timeout after it asked, so that memberlist's nacks, which take the
- * whole timeout here, come too late for it, and each failed probe makes it doubt itself. An ack
- * that comes after the nack is forwarded all the same.
+ * <p>The nack is sent at {@value #NACK_PERCENT} % of the probe timeout, as in Lifeguard. The
+ * requester's round ends one timeout after its request. memberlist waits the full timeout, so its
+ * nacks arrive too late and every failed probe degrades the requester's local health. An ack that
+ * arrives after the nack is still forwarded.
  */
 final class IndirectPings {
   private static final int NACK_PERCENT = 80;

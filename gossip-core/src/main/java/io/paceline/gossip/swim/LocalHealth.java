@@ -1,9 +1,9 @@
 package io.paceline.gossip.swim;
 
 /**
- * Lifeguard's local health multiplier (memberlist's awareness): our own doubt in ourselves. It
- * grows when we miss what healthy members would get, and stretches our probe interval, so that a
- * slow process accuses others later.
+ * Lifeguard's local health multiplier (memberlist: awareness). It grows when this node misses
+ * messages that a healthy member would receive. It stretches the probe interval, so that a slow
+ * process suspects its peers later.
  */
 final class LocalHealth {
   private final int scoreMax;
@@ -13,7 +13,7 @@ final class LocalHealth {
     this.scoreMax = multiplierMax - 1;
   }
 
-  /** Adds to the doubt, or takes from it with a negative value; stays within 0 and the maximum. */
+  /** Adds a delta to the score, which stays between 0 and the maximum. */
   void apply(int delta) {
     score = Math.max(0, Math.min(scoreMax, score + delta));
   }

@@ -8,8 +8,8 @@ import io.paceline.service.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ourselves in the table: only we raise our incarnation, and with it we override whatever others
- * say of us. Until we leave: from then on nothing is refuted any more.
+ * The local member's entry in the table. Only this node raises its incarnation, to refute claims
+ * about it. Once it leaves, it no longer refutes.
  */
 final class LocalMember {
   private final SwimCore core;
@@ -47,17 +47,17 @@ final class LocalMember {
   }
 
   /**
-   * Tells everybody of new meta.
+   * Broadcasts new meta.
    *
-   * @throws IllegalStateException if no peer would believe it; nothing has changed then
+   * @throws IllegalStateException if the incarnation is at its maximum; nothing is changed
    */
   void updateMeta(long nowNanos, Bytes meta) {
     SwimMember before = member();
     if (before.incarnation() == SwimLimits.INCARNATION_MAX) {
       throw new IllegalStateException(
-          "the incarnation of this member is used up ("
+          "this member has reached the maximum incarnation ("
               + before.incarnation()
-              + "): it starts anew once the member was away until its peers forgot it");
+              + "); stop it until its peers have removed it, then start it again");
     }
     SwimMember local = claimed(before, before.incarnation() + 1, meta);
     core.table().put(local);
@@ -93,7 +93,7 @@ final class LocalMember {
     core.delegate().onUpdated(nowNanos, before, local);
   }
 
-  /** Tells everybody that we go. */
+  /** Broadcasts that the local member leaves. */
   void leave(long nowNanos) {
     if (isLeaving()) {
       return;
@@ -109,22 +109,22 @@ final class LocalMember {
     return farewell != null;
   }
 
-  /** Whether our leave was sent as often as it should, or there is nobody to hear it. */
+  /** Whether the leave broadcast has finished, or there is no peer to receive it. */
   boolean isLeaveSpread() {
     return farewell != null
         && (farewell.isFinished() || !core.table().anyUpBesides(core.localName()));
   }
 
   /**
-   * Overrides an accusation or a wrong claim about us by a higher incarnation. That it was needed
-   * is a sign that we are slow: local health takes note (Lifeguard).
+   * Refutes a suspicion or a false claim about the local member with a higher incarnation. Having
+   * to refute suggests that this node is slow, so local health degrades (Lifeguard).
    *
-   * <p>memberlist wraps around after the last number, and no peer believes it any more. We stay
-   * below: where nothing higher is left the claim is let be, and peers that believed it take us
-   * back once they have purged us.
+   * <p>In memberlist the incarnation wraps around, after which peers ignore the member. Here a
+   * claim stays unrefuted if no higher incarnation is left. Peers that accepted it readmit this
+   * node once they have purged it.
    *
-   * @param by who says it; empty if that is not told
-   * @param what it says of us
+   * @param by the member that made the claim; empty if unknown
+   * @param what a description of the claim
    */
   void refute(long nowNanos, long accusedIncarnation, String by, String what) {
     if (overrule(accusedIncarnation)) {
@@ -136,7 +136,7 @@ final class LocalMember {
     }
   }
 
-  /** The same where it is no sign of anything. Tells whether there was a number left for it. */
+  /** Refutes without affecting local health. Returns false if no higher incarnation is left. */
   boolean overrule(long claimedIncarnation) {
     if (isLeaving()) {
       return false;

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class LocalNameConflict {
   static final int MEMBERS_ASKED_MAX = 5;
 
-  /** After it the members that have not answered count as having none. */
+  /** Members that have not responded within this time count as knowing no address. */
   private static final long ANSWERS_NANOS = Duration.ofSeconds(3).toNanos();
 
   /** Between two rounds: a stranger must not make this node open many streams. */
@@ -189,7 +189,7 @@ final class LocalNameConflict {
 
   private void keep(long nowNanos, Round asked) {
     LOG.warn(
-        "the process at {} has the name \"{}\", too; this node keeps it, because {}",
+        "the process at {} also has the name \"{}\"; this node keeps the name because {}",
         asked.other,
         core.localName(),
         asked.isUndecided() ? "it was started first" : "the members know it by that name");

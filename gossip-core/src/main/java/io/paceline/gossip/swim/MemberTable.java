@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * Holds facts only; what they mean is decided in {@link Membership}.
  */
 final class MemberTable {
-  /** Below this many members per wanted one, peers are chosen from a full list, not by luck. */
+  /**
+   * Below this many members per wanted one, peers are chosen from a full list, not by random
+   * trials.
+   */
   private static final int EXHAUSTIVE_FACTOR = 4;
 
-  /** One of so many probes asks nobody how silent it has been. */
+  /** One in this many probes is round-robin, regardless of the last contact. */
   private static final int PROBES_PER_TURN = 4;
 
-  /**
-   * A place in the order of silence, which is a circle of neighbours: every ping that arrives moves
-   * one of them.
-   */
+  /** A node of the circular list that is ordered by last contact. Every received ping moves one. */
   private static class Place {
     private Place longerSilent = this;
     private Place lessSilent = this;
@@ -47,7 +47,7 @@ final class MemberTable {
     }
   }
 
-  /** What stays of a member when its state is replaced: its places in the orders. */
+  /** A member's positions in the orderings, which survive changes of its state. */
   private static final class Seat extends Place {
     private SwimMember member;
 
@@ -56,7 +56,7 @@ final class MemberTable {
     }
   }
 
-  /** A way round the ring that goes on where it stopped. */
+  /** A round-robin cursor over the ring. */
   private final class Round {
     private int place;
 
@@ -70,20 +70,23 @@ final class MemberTable {
   private final Map<String, Seat> byName = new LinkedHashMap<>();
   private final Map<PeerAddress, Seat> byAddress = new HashMap<>(); // looked up, never iterated
 
-  /** In random order: whose turn it is, and where random members are drawn from. */
+  /** In random order; used for round-robin and for random selection. */
   private final List<Seat> ring = new ArrayList<>();
 
   private final Round news = new Round();
   private final Round newsToTheDead = new Round();
   private final Round probes = new Round();
 
-  /** Nobody's: between who was heard from last and who has been silent for longest. */
+  /** The sentinel between the most recent and the least recent contact. */
   private final Place now = new Place();
 
-  /** Begins anywhere: members that start together shall not all leave the silent ones at once. */
+  /**
+   * Starts at random, so that members that start together do their round-robin probes at different
+   * times.
+   */
   private int probed;
 
-  /** Made when it is asked for, and kept until a member changes. */
+  /** Built lazily and cached until a member changes. */
   private @Nullable List<PushPullNode> shown;
 
   private int up;
@@ -117,9 +120,7 @@ final class MemberTable {
     return byName.values().stream().map(seat -> seat.member).toList();
   }
 
-  /**
-   * All members as peers are shown them, ordered by name: those who know the same show the same.
-   */
+  /** All members as sent in a push/pull. Ordered by name, so that equal tables give equal lists. */
   List<PushPullNode> shown() {
     if (shown == null) {
       shown =
@@ -175,12 +176,13 @@ final class MemberTable {
   }
 
   /**
-   * The member that is probed next, of those that pass the filter; null if none does. It counts as
-   * heard from now on.
+   * Selects the next member to probe among those that pass the filter, or null if none does. The
+   * selection counts as a contact.
    *
-   * <p>Mostly it is the one that has been silent for longest. But one of {@value #PROBES_PER_TURN}
-   * probes goes to whose turn it is, or who pings often might never be probed: of three members
-   * each could hear from one and probe the other for ever, and not learn how far the first is.
+   * <p>Usually this is the member that has been silent for longest. One in {@value
+   * #PROBES_PER_TURN} probes is round-robin, because a member that pings often might otherwise
+   * never be probed. With three members, each could be pinged by one peer and probe the other
+   * indefinitely, and never measure the round trip to the first.
    */
   @Nullable SwimMember nextToProbe(Predicate<SwimMember> filter) {
     boolean inTurn = ++probed % PROBES_PER_TURN == 0;
@@ -217,10 +219,7 @@ final class MemberTable {
     seat.enterBefore(now);
   }
 
-  /**
-   * The member that listens at an address, if any, which gave a sign of life: everybody else has
-   * been silent for longer.
-   */
+  /** Records a contact with the member at an address, if there is one, and returns it. */
   @Nullable SwimMember heardFrom(PeerAddress address) {
     Seat seat = byAddress.get(address);
     if (seat == null) {
@@ -230,7 +229,7 @@ final class MemberTable {
     return seat.member;
   }
 
-  /** Removes members that are down since before the given time; returns them. */
+  /** Removes members that have been dead or left since before the given time; returns them. */
   List<SwimMember> purge(long downSinceNanos) {
     if (up == byName.size()) {
       return List.of();
@@ -277,9 +276,8 @@ final class MemberTable {
   }
 
   /**
-   * The next members that pass the filter, {@code count} at most, so that nobody's turn comes again
-   * before everybody else's. News are sent a few times only: random receivers are told twice while
-   * others hear nothing.
+   * The next members in round-robin order that pass the filter, at most {@code count}. A broadcast
+   * is sent only a few times, and random selection would reach some members twice and miss others.
    */
   List<SwimMember> inTurn(int count, Predicate<SwimMember> filter) {
     return inTurn(news, count, filter);
@@ -339,7 +337,7 @@ final class MemberTable {
     return chosen;
   }
 
-  /** Whether anybody besides the named member is alive or suspect. */
+  /** Whether any member other than the named one is alive or suspect. */
   boolean anyUpBesides(String name) {
     return all().stream().anyMatch(m -> m.state().isUp() && !m.name().equals(name));
   }

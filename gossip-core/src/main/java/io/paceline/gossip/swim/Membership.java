@@ -9,12 +9,12 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transitions of members: what alive, suspect and dead messages do to the table and to
- * suspicion timers; what they say of ourselves is for {@link LocalMember}. Each transition that
- * changes something is passed on to the cluster and then told to the layer above.
+ * Applies alive, suspect and dead messages to the member table and the suspicion timers
+ * (memberlist: aliveNode, suspectNode, deadNode). {@link LocalMember} handles those about this
+ * node. Each state change is broadcast, then reported to the layer above.
  *
- * <p>The rules are memberlist's. Where one of its faults would let a packet harm a cluster for
- * good, the claim is dropped instead: see {@link SwimLimits}.
+ * <p>The rules are memberlist's, except that claims that could harm a cluster permanently are
+ * dropped: see {@link SwimLimits}.
  */
 final class Membership {
   private final SwimCore core;
@@ -50,20 +50,20 @@ final class Membership {
 
   // ---- alive ----
 
-  /** Somebody says that a member is alive. */
+  /** Handles an alive message. */
   void onAlive(long nowNanos, Alive claim) {
     onAlive(nowNanos, claim, core.admission().isAuthenticated());
   }
 
   /**
-   * The same from a peer whose word is enough, because we turned to it ourselves: who joins takes
-   * the members that its seed names.
+   * Handles an alive message from a peer that is trusted because this node contacted it. A joining
+   * node accepts the members that its seed lists.
    */
   void onVouchedAlive(long nowNanos, Alive claim) {
     onAlive(nowNanos, claim, true);
   }
 
-  /** A member that everybody knows. */
+  /** Adds a member that the whole cluster already knows. */
   void preload(long nowNanos, SwimMember member) {
     if (core.table().get(member.name()) == null) {
       core.table().put(member);
@@ -75,7 +75,7 @@ final class Membership {
     Alive alive = withAddress(claim);
     SwimMember known = core.table().get(alive.node());
     if (known != null && isOldNews(alive, known)) {
-      return; // most claims are: asked first because it costs least
+      return; // the common case, and the cheapest check
     }
     boolean elsewhere = known != null && !known.address().equals(alive.address());
     if (!SwimLimits.isPlausible(alive, core.versions())) {
@@ -91,7 +91,7 @@ final class Membership {
 
   /**
    * A member that was declared dead may be alive and yet unreachable, for instance because it
-   * advertises a wrong address. With memberlist it is alive and dead by turns then. So it has to
+   * advertises a wrong address. With memberlist it then flaps between alive and dead. So it has to
    * ack a ping first.
    */
   private void onAdmitted(long nowNanos, @Nullable SwimMember known, Alive alive, boolean trusted) {
@@ -124,7 +124,7 @@ final class Membership {
 
   private void onAliveAboutUs(long nowNanos, Alive alive) {
     if (Supersedes.contradicts(alive, local.member())) {
-      local.refute(nowNanos, alive.incarnation(), "", "an alive of another life");
+      local.refute(nowNanos, alive.incarnation(), "", "a conflicting alive message");
     }
   }
 
@@ -188,8 +188,8 @@ final class Membership {
   }
 
   /**
-   * A member that came back elsewhere may not know how far its incarnation once was. It keeps what
-   * we know, so that nothing older than that is ever believed of it; it hears of that and refutes.
+   * A member that returns at another address may not know its previous incarnation. We keep the
+   * known one, so that older messages stay invalid. The member learns of it and refutes.
    */
   private static Alive atLeast(long incarnation, Alive claim) {
     return claim.incarnation() >= incarnation
@@ -220,9 +220,9 @@ final class Membership {
   // ---- suspect ----
 
   /**
-   * An accusation.
+   * Handles a suspect message.
    *
-   * @param sender where the packet came from; null if it came with a whole state
+   * @param sender where the packet came from; null if it came in a push/pull
    */
   void onSuspect(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
     SwimMember known = core.table().get(suspect.node());
@@ -236,7 +236,7 @@ final class Membership {
     }
   }
 
-  /** Tells whoever accuses an incarnation that is refuted by now. */
+  /** Replies to the sender of a suspicion that has already been refuted. */
   private void correct(long nowNanos, @Nullable PeerAddress sender, String node, long accused) {
     SwimMember known = core.table().get(node);
     if (known != null && known.state() == SwimState.ALIVE && accused < known.incarnation()) {
@@ -245,8 +245,8 @@ final class Membership {
   }
 
   /**
-   * Our own probe got no answer. This counts even if the accused has no number left to refute with:
-   * a forger that drove it there would have made it immortal.
+   * A local probe failed. This counts even if the target has no incarnation left to refute with.
+   * Otherwise a forged maximum incarnation would keep it from ever being declared dead.
    */
   void onProbeFailed(long nowNanos, SwimMember target) {
     SwimMember known = core.table().get(target.name());
@@ -286,7 +286,9 @@ final class Membership {
     }
   }
 
-  /** The second opinion is passed on even where no confirmation is waited for: it is shown. */
+  /**
+   * The first confirmation is broadcast even if none is expected, because it is visible to users.
+   */
   private void confirm(long nowNanos, SwimMember known, Suspicion running, Suspect suspect) {
     String node = suspect.node();
     boolean counts = running.confirm(nowNanos, suspect.from());
@@ -311,7 +313,7 @@ final class Membership {
   // ---- dead and left ----
 
   /**
-   * A verdict.
+   * Handles a dead message.
    *
    * @param sender as with {@link #onSuspect}
    */
@@ -328,8 +330,8 @@ final class Membership {
   }
 
   /**
-   * memberlist forgets what it hears of a member that is down already, and so lets an alive message
-   * that is older than the last word on it raise the dead.
+   * memberlist ignores dead messages about a member that is already dead or left. An alive message
+   * that is older than the latest of them can then revive the member.
    */
   private void believe(long nowNanos, SwimMember known, Dead dead) {
     if (Supersedes.dead(dead.incarnation(), known)) {
@@ -355,7 +357,7 @@ final class Membership {
     note(nowNanos, dead.node(), kind, dead.incarnation(), dead.from(), "");
   }
 
-  /** Forgets members that have been down for long. */
+  /** Removes members that have been dead or left for long enough. */
   void purge(long nowNanos) {
     long toTheDeadNanos = core.config().gossip().toTheDead().toNanos();
     for (SwimMember member : core.table().purge(nowNanos - toTheDeadNanos)) {

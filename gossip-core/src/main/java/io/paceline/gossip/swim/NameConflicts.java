@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * member's, {@link LocalNameConflict} decides.
  */
 final class NameConflicts {
-  /** Is told that a member has another address now. */
+  /** Called when a member has another address now. */
   @FunctionalInterface
   interface Moved {
     void accept(long nowNanos, SwimMember known, Alive claim);
@@ -28,7 +28,7 @@ final class NameConflicts {
   private final UnverifiedMembers.Confirmed confirmed;
 
   /**
-   * @param confirmed is told of a verified claim whose name is no longer known at the old address
+   * @param confirmed receives a verified claim whose name is no longer known at the old address
    */
   NameConflicts(
       SwimCore core,
@@ -60,7 +60,7 @@ final class NameConflicts {
         (now, ack) -> onOldAddressPinged(now, known, alive, ack != null));
   }
 
-  /** A member that is alive here gets as long as a probe takes, since it has more to lose. */
+  /** An alive member gets the duration of a full probe, because an error would displace it. */
   private long patienceNanos(SwimState state) {
     SwimConfig.Probe probe = core.config().probe();
     return (state.isUp() ? probe.interval() : probe.timeout()).toNanos();
@@ -72,7 +72,7 @@ final class NameConflicts {
       if (known != null && known.state().isUp()) {
         core.counters().increment(SwimCounter.CONFLICTS);
         LOG.debug(
-            "two processes have the name {}: at {}, and at {}, which is ignored",
+            "name conflict for {}: keeping the member at {}, ignoring the process at {}",
             known.name(),
             known.address(),
             alive.address());
@@ -84,7 +84,7 @@ final class NameConflicts {
     }
   }
 
-  /** Unless something was heard of the member since the ping: then it has not moved. */
+  /** Applies the move, unless the member was updated since the ping. */
   private void onMoved(long nowNanos, SwimMember pinged, Alive alive) {
     SwimMember known = core.table().get(alive.node());
     if (known != null

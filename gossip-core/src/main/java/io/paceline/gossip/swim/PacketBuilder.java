@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One datagram while it is filled: a budget of bytes and the messages that share it. */
+/** Collects the messages of one datagram within a byte budget. */
 public final class PacketBuilder {
   /** The compound header: its type byte and the count. */
   private static final int COMPOUND_BYTES = 2;
@@ -14,7 +14,7 @@ public final class PacketBuilder {
   /** The length of each part in a compound. */
   private static final int PART_BYTES = 2;
 
-  /** What a packet with a single part spends besides it, if others are to follow. */
+  /** The overhead of a compound with one part. */
   static final int OVERHEAD_BYTES = COMPOUND_BYTES + PART_BYTES;
 
   private final @Nullable SwimMember member;
@@ -42,15 +42,15 @@ public final class PacketBuilder {
   }
 
   /**
-   * Adds a message that must go whatever its size. That is not asked for before something else is
-   * to fit beside it: mostly there are no news.
+   * Adds a message that is sent regardless of its size. The size is computed lazily, because
+   * usually no broadcast is queued.
    */
   void begin(Message message) {
     parts.add(message);
     unsized = message;
   }
 
-  /** How large a message may still be to fit. */
+  /** The size of the largest message that still fits. */
   public int remaining() {
     if (unsized != null) {
       remaining -= sizer.bytes(unsized) + PART_BYTES;
@@ -79,7 +79,7 @@ public final class PacketBuilder {
     return to;
   }
 
-  /** What is in it so far. */
+  /** The messages added so far. */
   public List<Message> parts() {
     return parts;
   }

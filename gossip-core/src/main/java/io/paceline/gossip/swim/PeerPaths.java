@@ -12,12 +12,12 @@ import java.util.Set;
  * drops one of them does not make the peer fail, since a probe tries both, but what goes by that
  * protocol would be lost. memberlist only logs that case.
  *
- * <p>Nothing is sent as long as nothing is wrong. A peer is checked after a probe that no direct
- * ack ended, after a stream that failed, and when it pings over TCP, because then it got no ack
- * from here. A check is a TCP ping and up to {@value #PINGS} pings over UDP: with 40 % loss, one
- * check of a hundred takes the loss for a firewall. A blocked peer is checked again about as often
- * as states are exchanged. A firewall usually concerns all peers, so each one that is found leads
- * to others.
+ * <p>Nothing is sent as long as nothing is wrong. A peer is checked after a probe without a direct
+ * ack, after a stream that failed, and when it pings over TCP, because then it got no ack from
+ * here. A check is a TCP ping and up to {@value #PINGS} pings over UDP: with 40 % loss, one check
+ * in a hundred mistakes the loss for a firewall. A blocked peer is checked again about once per
+ * push/pull interval. A firewall usually concerns all peers, so each blocked peer triggers checks
+ * of others.
  */
 final class PeerPaths {
   static final int PINGS = 5;
@@ -62,7 +62,7 @@ final class PeerPaths {
     this.detour = detour;
   }
 
-  /** Something hints at a blocked protocol. Does nothing if the peer was checked a moment ago. */
+  /** Checks whether UDP or TCP is blocked. Does nothing if the peer was checked a moment ago. */
   void check(long nowNanos, PeerAddress peer) {
     if (!known.contains(peer) && running < CHECKS_AT_ONCE_MAX) {
       begin(nowNanos, peer);
@@ -128,7 +128,8 @@ final class PeerPaths {
     check.ping.end();
     if (check.udpAcked != check.tcpAcked) {
       onBlocked(nowNanos, check.peer, check.udpAcked ? Transport.TCP : Transport.UDP);
-    } else if (!check.udpAcked && detour.isBlocked(check.peer)) { // it is away: that says nothing
+    } else if (!check.udpAcked
+        && detour.isBlocked(check.peer)) { // the peer is unreachable: inconclusive
       checkAgain(nowNanos, check.peer);
     } else {
       detour.unblock(check.peer);

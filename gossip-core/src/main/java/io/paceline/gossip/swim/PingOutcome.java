@@ -1,6 +1,6 @@
 package io.paceline.gossip.swim;
 
-/** Is told once whether a process acked a ping by its name. */
+/** Called once, to report whether a process acked a ping by its name. */
 @FunctionalInterface
 public interface PingOutcome {
   /**

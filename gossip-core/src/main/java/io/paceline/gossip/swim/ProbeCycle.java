@@ -9,14 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure detector (SWIM section 3.1, Lifeguard): one member per protocol period, mostly the
- * one that has been silent for longest, see {@link EarlyProbes} for the others. A round is a direct
- * ping; without an ack in time, pings by way of others and over TCP; and, without any ack until the
- * period ends, an accusation.
+ * The failure detector (SWIM section 3.1, Lifeguard). It probes one member per protocol period,
+ * usually the one that has been silent for longest; see also {@link EarlyProbes}. A round starts
+ * with a direct ping. Without a timely ack, indirect pings and a TCP ping follow. Without any ack
+ * by the end of the period, the member becomes suspect.
  *
- * <p>One round runs at a time. While our own health is in doubt rounds take longer, and of the
- * ticks that they outlast one is made up for: a round that fails lasts until the next tick, and
- * would otherwise cost two.
+ * <p>One round runs at a time. Rounds take longer while local health is degraded. One missed tick
+ * is made up for, because a failed round lasts until the next tick and would otherwise cost two.
  */
 final class ProbeCycle {
   private final SwimCore core;
@@ -64,7 +63,7 @@ final class ProbeCycle {
 
   private void onTick(long nowNanos, long tickNanos) {
     if (local.isLeaving()) {
-      return; // what we would say of others no longer counts
+      return; // our suspicions no longer count
     }
     long missed = (nowNanos - tickNanos) / intervalNanos;
     scheduleTick(tickNanos + (missed + 1) * intervalNanos);
@@ -118,7 +117,10 @@ final class ProbeCycle {
     }
   }
 
-  /** The buddy system of Lifeguard: a suspect hears of it at once, and can refute with its ack. */
+  /**
+   * Lifeguard's buddy system: the ping carries the suspicion, so that the suspect can refute it
+   * with its ack.
+   */
   private void sendWithAccusation(SwimMember target, Ping ping) {
     core.out()
         .packet(
@@ -198,7 +200,7 @@ final class ProbeCycle {
     unreachable.onAck(nowNanos, ack);
   }
 
-  /** The operating system says that nobody listens: no need to wait for the direct ack. */
+  /** The operating system reports the target as unreachable, so the direct ack is not awaited. */
   void onSendFailed(long nowNanos, PeerAddress to) {
     ProbeRound of = round;
     if (of != null && !of.indirect && of.target.address().equals(to)) {

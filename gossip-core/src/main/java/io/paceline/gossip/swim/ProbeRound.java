@@ -25,8 +25,8 @@ final class ProbeRound {
   }
 
   /**
-   * What a failed round says about us (Lifeguard). Peers that could have sent a nack and did not
-   * make us doubt our own network; without such peers, the failure itself does.
+   * The effect of a failed round on local health (Lifeguard). Missing nacks count against it. If no
+   * nack was expected, the failure itself does.
    */
   int healthDelta() {
     return nacksExpected > 0 ? Math.max(0, nacksExpected - ping.nacks()) : 1;
@@ -36,7 +36,7 @@ final class ProbeRound {
   Accusation failure(long nowNanos) {
     String detail =
         "no direct ack"
-            + (helpers.isEmpty() ? ", nobody to ask" : ", none through " + helpers)
+            + (helpers.isEmpty() ? ", no peer for an indirect probe" : ", none through " + helpers)
             + (tcpPinged ? ", none over TCP" : "")
             + "; nacks "
             + ping.nacks()

@@ -18,11 +18,11 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Anti-entropy: two members show each other all that they know. It is how a node joins, and how
- * what rumours missed is repaired.
+ * Push/pull (anti-entropy): two members exchange their full state. It is used to join and to repair
+ * missed broadcasts.
  *
- * <p>memberlist refuses a whole exchange if a single listed member speaks no common version. We
- * skip that member and take the rest: one stray node must not cut a cluster in two.
+ * <p>memberlist rejects a whole exchange if a single listed member speaks no common version. We
+ * skip that member and merge the rest: one stray node must not cut a cluster in two.
  */
 final class PushPullExchange {
   private static final int PATIENCE_PROBE_INTERVALS = 2;
@@ -38,7 +38,7 @@ final class PushPullExchange {
   private long lastCatchUpNanos;
   private final Map<StreamId, Opened> opened = new HashMap<>(); // looked up, never iterated
 
-  /** What a member that is said to be alive is worth depends on who opened the exchange. */
+  /** Handles an alive entry. Whether it is trusted depends on which side opened the push/pull. */
   @FunctionalInterface
   private interface OnAlive {
     void accept(long nowNanos, Alive alive);
@@ -46,7 +46,7 @@ final class PushPullExchange {
 
   private record Opened(PeerAddress peer, boolean join) {}
 
-  /** Streams on which a peer's state is only looked at; looked up, never iterated. */
+  /** Streams on which a peer's state is inspected without merging; looked up, never iterated. */
   private final Map<StreamId, ObjLongConsumer<List<PushPullNode>>> inspected = new HashMap<>();
 
   PushPullExchange(
@@ -82,7 +82,7 @@ final class PushPullExchange {
     openToRandom(nowNanos);
   }
 
-  /** With a random member that is alive, if there is one. */
+  /** Starts a push/pull with a random alive member, if there is one. */
   void openToRandom(long nowNanos) {
     for (SwimMember peer :
         core.table().random(1, MemberTable.othersIn(SwimState.ALIVE, core.localName()))) {
@@ -95,14 +95,14 @@ final class PushPullExchange {
   }
 
   /**
-   * The half of a push/pull that datagrams can carry: shows a peer the members that are alive or
+   * The half of a push/pull that datagrams can carry: sends a peer the members that are alive or
    * have left. The peer does the same when it is its turn.
    */
   private void gossipMembers(SwimMember peer) {
     PacketBuilder packet = new PacketBuilder(peer, peer.address(), core.sizer());
     for (PushPullNode node : core.table().shown()) {
       if (node.state() == SwimState.SUSPECT || node.state() == SwimState.DEAD) {
-        continue; // only a member that has probed it itself may accuse it
+        continue; // only a member that has probed it may suspect it
       }
       Message message = node.state() == SwimState.LEFT ? left(node) : alive(node);
       if (!packet.offer(message)) {
@@ -161,8 +161,8 @@ final class PushPullExchange {
   }
 
   /**
-   * Shows a suspect or dead member only its own state, which it can refute. Its address may belong
-   * to another cluster by now, so the answer is ignored.
+   * Sends a suspect or dead member only its own state, which it can refute. Its address may belong
+   * to another cluster by now, so the response is ignored.
    */
   private void accuse(SwimMember peer) {
     streams.open(peer.address(), new PushPull(false, List.of(peer.shown()), Bytes.EMPTY));
@@ -177,7 +177,9 @@ final class PushPullExchange {
     return new PushPull(join, core.table().shown(), core.delegate().localState(nowNanos, join));
   }
 
-  /** A peer's state on a stream of either direction; an opener gets ours before we take its in. */
+  /**
+   * Handles a peer's state. If the peer opened the stream, we reply with our state before merging.
+   */
   void onPushPull(long nowNanos, StreamId stream, PushPull state) {
     if (!stream.outgoing()) {
       onOpened(nowNanos, stream, state);
@@ -201,8 +203,8 @@ final class PushPullExchange {
   }
 
   /**
-   * memberlist has shown its state before its hook can refuse, and says nothing then. Who is
-   * refused here sees no state, but hears why.
+   * memberlist sends its state before the merge hook runs, and does not report a rejection. Here a
+   * rejected peer receives an error and no state.
    */
   private void onOpened(long nowNanos, StreamId stream, PushPull state) {
     if (isRefused(state.join(), state)) {
@@ -243,8 +245,8 @@ final class PushPullExchange {
   }
 
   /**
-   * Mostly so, once all have heard all: then thousands of members need not be looked up. Only to
-   * suspect somebody whom we suspect too is news, since it counts as one more accusation.
+   * The fast path for a converged cluster, which saves thousands of lookups. It does not apply if a
+   * member is suspect, because the peer's suspicion counts as a confirmation.
    */
   private boolean isKnown(List<PushPullNode> nodes) {
     return nodes.equals(core.table().shown())

@@ -7,15 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers outdated accusations: whoever still passes one on is told at once, in a packet of its
- * own, which incarnation has refuted it.
+ * Replies to stale suspicions: the sender immediately gets a packet with the refuting incarnation.
  *
- * <p>memberlist drops such an accusation without a word. A peer that missed the refutation, since
- * rumours are sent a few times only and may all get lost, then calls a member dead that everybody
- * else knows to be alive: with 30 % loss that happens to six members about once a minute.
+ * <p>memberlist drops a stale suspicion silently. All transmissions of the refutation to one peer
+ * may be lost. That peer then declares a member dead that the rest of the cluster knows to be
+ * alive. With six members and 30 % loss, this happens about once a minute.
  */
 final class StaleSuspicionReplies {
-  /** Enough for every rumour that crosses a refutation; beyond it nobody is answered. */
+  /** Enough for all suspicions that cross a refutation in transit; further ones get no reply. */
   private static final int ANSWERS_PER_SECOND = 128;
 
   private final SwimCore core;
@@ -26,10 +25,10 @@ final class StaleSuspicionReplies {
   }
 
   /**
-   * Tells a peer what we know of a member.
+   * Sends a peer the current state of a member.
    *
    * @param sender where its message came from; null, or an address that belongs to no alive or
-   *     suspect member, gets no answer
+   *     suspect member, gets no reply
    */
   void answer(long nowNanos, @Nullable PeerAddress sender, SwimMember known) {
     SwimMember peer = sender == null ? null : core.table().at(sender);

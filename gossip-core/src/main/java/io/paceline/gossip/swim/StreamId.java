@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param number unique per direction within the life of an engine
  */
 public record StreamId(boolean outgoing, long number) {
-  // Written out, because what a record brings along is linked at its first use: 20 ms or more of a
-  // join, in a process that has just started.
+  // Hand-written, because a record's generated methods are linked on first use. That adds 20 ms or
+  // more to the join of a new process.
 
   @Override
   public boolean equals(@Nullable Object other) {

@@ -30,7 +30,8 @@ final class Streams {
   }
 
   /**
-   * A stream ended that the engine did not close: returns where it led, null if it was a peer's.
+   * A stream ended that the engine did not close: returns its destination, or null if a peer opened
+   * it.
    */
   @Nullable PeerAddress ended(StreamId stream) {
     return open.remove(stream);

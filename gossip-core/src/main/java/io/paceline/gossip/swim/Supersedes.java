@@ -3,8 +3,8 @@ package io.paceline.gossip.swim;
 import io.paceline.gossip.message.Alive;
 
 /**
- * The order of SWIM's evidence (paper section 4.2): which claim about a member overrides what is
- * known of it. Pure rules, without effects.
+ * SWIM's precedence rules (paper section 4.2): which claim about a member overrides what is known
+ * of it. Pure functions.
  */
 final class Supersedes {
   private Supersedes() {}
@@ -15,16 +15,16 @@ final class Supersedes {
   }
 
   /**
-   * Whether an accusation by others counts at all: it must be about the known incarnation or a
-   * later one, and the accused must have a number left to refute it with.
+   * Whether a peer's suspect or dead message counts. It must refer to the known incarnation or a
+   * later one, and the member must have an incarnation left to refute it with.
    */
   static boolean isCurrent(long accused, SwimMember known) {
     return accused >= known.incarnation() && accused <= SwimLimits.ACCUSED_INCARNATION_MAX;
   }
 
   /**
-   * An accusation of the known incarnation or a later one makes an alive member suspect. One that
-   * is suspect already is so anew at a later incarnation: it must have refuted in between.
+   * A suspect message with the known incarnation or a later one makes an alive member suspect. For
+   * a suspect, a later incarnation starts a new suspicion: it must have refuted the previous one.
    */
   static boolean suspect(long incarnation, SwimMember known) {
     return switch (known.state()) {
@@ -40,8 +40,8 @@ final class Supersedes {
   }
 
   /**
-   * Whether a claim about ourselves says something else than we do and would stick: it must be
-   * refuted. A claim of an older incarnation is old news, and an equal one may be our own echo.
+   * Whether a claim about the local member must be refuted, because it differs from our state and
+   * peers would keep it. An older incarnation is stale, and an equal one may be our own echo.
    */
   static boolean contradicts(Alive claim, SwimMember local) {
     return claim.incarnation() > local.incarnation()

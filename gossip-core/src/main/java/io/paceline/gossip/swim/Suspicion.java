@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One accused member's remaining time (Lifeguard's dynamic suspicion timeout). It starts long and
- * every independent accuser shortens it; the first accuser does not count. Towards its end it asks
- * for {@link SuspicionReminders}.
+ * The timer of one suspect (Lifeguard's dynamic suspicion timeout). It starts at the maximum, and
+ * each independent confirmation shortens it. The member that raised the suspicion does not count.
+ * Near its end it triggers {@link SuspicionReminders}.
  */
 final class Suspicion {
   private final long startNanos;
@@ -26,7 +26,7 @@ final class Suspicion {
   private boolean seconded;
 
   /**
-   * @param onReminder gets the first accuser
+   * @param onReminder gets the member that raised the suspicion
    */
   Suspicion(
       String firstAccuser,
@@ -52,8 +52,8 @@ final class Suspicion {
   }
 
   /**
-   * Counts a further accuser; false if it is known already or no more are needed. A late one would
-   * end the matter at once; a few calls are waited for even then.
+   * Counts a confirmation; false if it is a duplicate or no more are needed. A late confirmation
+   * could expire the timer immediately, so time for a few reminders is always left.
    */
   boolean confirm(long nowNanos, String accuser) {
     if (confirmations() >= confirmationsExpected || accusers.contains(accuser)) {
@@ -70,8 +70,8 @@ final class Suspicion {
   }
 
   /**
-   * Whether this accuser is the first one besides who began it. In a cluster too small to wait for
-   * confirmations it does not shorten the time that is left, but it is still a second opinion.
+   * Whether this is the first confirmation by another member. It is reported even in a cluster that
+   * is too small for confirmations to shorten the timeout.
    */
   boolean isSecondedBy(String accuser) {
     boolean first = !seconded && !accuser.equals(accusers.get(0));
@@ -97,7 +97,7 @@ final class Suspicion {
     return accusers.size() - 1;
   }
 
-  /** How many of the expected confirmations there are, for people. */
+  /** The received and expected confirmations, as human-readable text. */
   String progress() {
     return "confirmation " + confirmations() + " of " + confirmationsExpected;
   }

@@ -5,13 +5,13 @@ import io.paceline.gossip.message.SwimState;
 import java.util.List;
 
 /**
- * Before a suspicion expires, it is shown around: to the suspect and to a few random members, at
- * every gossip interval of the last {@value #INTERVALS}. A suspect that is alive refutes, and
- * whoever has heard its refutation already says so ({@link StaleSuspicionReplies}). So nobody is
- * called dead only because rumours got lost; one that is really dead is no later for it.
+ * Resends a suspicion to the suspect and a few random members in each of the last {@value
+ * #INTERVALS} gossip intervals before it expires. An alive suspect refutes it, and a peer that has
+ * the refutation replies with it ({@link StaleSuspicionReplies}). This keeps lost broadcasts from
+ * causing false failures, and does not delay the detection of real ones.
  *
- * <p>It costs each member a few packets per death, evenly spread: to ask the suspect alone would
- * set the whole cluster upon it.
+ * <p>It costs each member a few packets per failure, evenly spread. Sending them all to the suspect
+ * would flood it.
  */
 final class SuspicionReminders {
   static final int INTERVALS = 10;
@@ -29,7 +29,7 @@ final class SuspicionReminders {
     return INTERVALS * intervalNanos();
   }
 
-  /** How long they go on at least. */
+  /** The minimum duration of the reminders. */
   long leastNanos() {
     return INTERVALS_LEAST * intervalNanos();
   }
@@ -39,9 +39,10 @@ final class SuspicionReminders {
   }
 
   /**
-   * One call.
+   * Sends one round of reminders.
    *
-   * @param firstAccuser named as the accuser: the local name would count as one more accusation
+   * @param firstAccuser the member that raised the suspicion; the local name would count as a
+   *     confirmation
    */
   void call(SwimMember suspect, String firstAccuser) {
     Suspect accusation = new Suspect(suspect.incarnation(), suspect.name(), firstAccuser);

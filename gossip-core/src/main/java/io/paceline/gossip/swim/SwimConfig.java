@@ -3,30 +3,30 @@ package io.paceline.gossip.swim;
 import java.time.Duration;
 
 /**
- * How a member detects failures and spreads news, grouped by concern. The presets are memberlist's,
- * so that a Paceline node keeps the pace of the cluster that it joins.
+ * Settings for failure detection and gossip, grouped by concern. The presets are memberlist's, so
+ * that a Paceline node matches the timing of the cluster that it joins.
  *
- * @param probe how often and how patiently members are probed
- * @param suspicion how long an accused member may take to refute
- * @param gossip how news is spread
- * @param pushPull how whole states are exchanged
- * @param admission who becomes a member
+ * @param probe probe interval and timeout
+ * @param suspicion how long a suspect has to refute
+ * @param gossip how broadcasts are spread
+ * @param pushPull how full state is exchanged
+ * @param admission the limit on members
  */
 public record SwimConfig(
     Probe probe, Suspicion suspicion, Gossip gossip, PushPull pushPull, Admission admission) {
 
   /**
-   * SWIM section 3.1: one member per protocol period, mostly the one that has been silent for
+   * SWIM section 3.1: one member per protocol period, usually the one that has been silent for
    * longest.
    *
    * @param interval the protocol period; detection time grows in proportion
-   * @param timeout how long the direct ack is awaited before others are asked; set it to the 99th
-   *     percentile of the round trip
-   * @param indirectChecks how many peers are asked to probe in our place; 0 switches it off
-   * @param tcpFallback whether a ping over TCP is tried beside them, which tells lost datagrams
-   *     from a dead member
-   * @param healthMultiplierMax the interval stretches by up to this factor while our own health is
-   *     in doubt (Lifeguard)
+   * @param timeout how long the direct ack is awaited before indirect probes start; set it to the
+   *     99th percentile of the round trip
+   * @param indirectChecks how many peers are asked to probe indirectly; 0 disables indirect probes
+   * @param tcpFallback whether a ping over TCP is tried in parallel, which distinguishes lost
+   *     datagrams from a dead member
+   * @param healthMultiplierMax the interval stretches by up to this factor while local health is
+   *     degraded (Lifeguard)
    */
   public record Probe(
       Duration interval,
@@ -61,12 +61,12 @@ public record SwimConfig(
   }
 
   /**
-   * SWIM section 4.1: news ride on probes and on packets of their own.
+   * SWIM section 4.1: broadcasts are piggybacked on probes and sent in gossip packets.
    *
-   * @param interval how often packets of news are sent
+   * @param interval how often gossip packets are sent
    * @param nodes to how many random members each time
    * @param toTheDead how long dead members are kept, so that they can refute
-   * @param retransmitMultiplier every piece of news is sent multiplier × ceil(log10(n + 1)) times
+   * @param retransmitMultiplier each broadcast is sent multiplier × ceil(log10(n + 1)) times
    */
   public record Gossip(Duration interval, int nodes, Duration toTheDead, int retransmitMultiplier) {
     public Gossip {
@@ -94,7 +94,7 @@ public record SwimConfig(
    * The bound on the member table.
    *
    * @param membersMax members that are alive or suspect, the local one included; further ones are
-   *     refused
+   *     rejected
    */
   public record Admission(int membersMax) {
     static final Admission DEFAULT = new Admission(10_000);
@@ -114,7 +114,7 @@ public record SwimConfig(
         Admission.DEFAULT);
   }
 
-  /** For clusters across datacenters: more patient in everything. */
+  /** For clusters across datacenters: longer intervals and timeouts. */
   public static SwimConfig wan() {
     return new SwimConfig(
         new Probe(Duration.ofSeconds(5), Duration.ofSeconds(3), 3, true, 8),
@@ -124,7 +124,7 @@ public record SwimConfig(
         Admission.DEFAULT);
   }
 
-  /** For one host: quicker, and asking fewer peers. */
+  /** For one host: shorter timeouts and fewer indirect probes. */
   public static SwimConfig local() {
     return new SwimConfig(
         new Probe(Duration.ofSeconds(1), Duration.ofMillis(200), 1, true, 8),
@@ -134,27 +134,27 @@ public record SwimConfig(
         Admission.DEFAULT);
   }
 
-  /** The same with another pace of failure detection. */
+  /** Returns a copy with the given probe settings. */
   public SwimConfig withProbe(Probe value) {
     return new SwimConfig(value, suspicion, gossip, pushPull, admission);
   }
 
-  /** The same with another patience with suspects. */
+  /** Returns a copy with the given suspicion settings. */
   public SwimConfig withSuspicion(Suspicion value) {
     return new SwimConfig(probe, value, gossip, pushPull, admission);
   }
 
-  /** The same with another pace of rumours. */
+  /** Returns a copy with the given gossip settings. */
   public SwimConfig withGossip(Gossip value) {
     return new SwimConfig(probe, suspicion, value, pushPull, admission);
   }
 
-  /** The same with another pace of full exchanges. */
+  /** Returns a copy with the given push/pull settings. */
   public SwimConfig withPushPull(PushPull value) {
     return new SwimConfig(probe, suspicion, gossip, value, admission);
   }
 
-  /** The same with other bounds on who becomes a member. */
+  /** Returns a copy with the given admission settings. */
   public SwimConfig withAdmission(Admission value) {
     return new SwimConfig(probe, suspicion, gossip, pushPull, value);
   }

@@ -5,10 +5,10 @@ import io.paceline.gossip.message.Versions;
 import java.util.random.RandomGenerator;
 
 /**
- * What the parts of one engine share.
+ * State shared by the parts of one engine.
  *
  * @param localName the local member's name
- * @param versions what it speaks
+ * @param versions its protocol versions
  */
 record SwimCore(
     String localName,
@@ -40,7 +40,7 @@ record SwimCore(
     return table.up() + (leaves ? 1 : 0);
   }
 
-  /** Where the local member can be reached, as its peers are told at the moment. */
+  /** The address that the local member currently advertises. */
   PeerAddress localAddress() {
     SwimMember local = table.get(localName);
     if (local == null) {

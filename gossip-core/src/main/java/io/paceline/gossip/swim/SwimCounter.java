@@ -1,12 +1,12 @@
 package io.paceline.gossip.swim;
 
-/** What an engine counts; each number only grows. */
+/** The monotonic counters of the SWIM engine. */
 public enum SwimCounter {
   /** Rounds that ended with the direct ack in time. */
   PROBES_ACKED,
-  /** Rounds saved by a late ack or by way of another member. */
+  /** Rounds that ended with a late or indirect ack. */
   PROBES_ACKED_INDIRECTLY,
-  /** Rounds saved by the ping over TCP alone: datagrams get lost between us and the member. */
+  /** Rounds acked only over TCP, which indicates UDP loss between this node and the member. */
   PROBES_ACKED_BY_TCP,
   /** Rounds without any ack. */
   PROBES_FAILED,
@@ -14,30 +14,32 @@ public enum SwimCounter {
   SUSPICIONS_RAISED,
   /** Suspects that proved to be alive. */
   SUSPICIONS_REFUTED,
-  /** Accusations of ourselves that we had to refute. */
+  /** Claims about the local member that it had to refute. */
   REFUTATIONS,
-  /** Members declared dead, by anybody. */
+  /** Members declared dead, by this node or by a peer. */
   DEATHS,
-  /** Members that left by their own word. */
+  /** Members that left gracefully. */
   LEAVES,
-  /** Claims to be alive that no honest member makes: see {@link SwimLimits}. */
+  /** Implausible alive messages: see {@link SwimLimits}. */
   IMPLAUSIBLE_CLAIMS,
-  /** Claims about us that could not be overridden: there is no higher incarnation left. */
+  /**
+   * Claims about the local member that could not be refuted, because no higher incarnation is left.
+   */
   UNREFUTABLE_CLAIMS,
-  /** Claims of a known name at another address that were not believed. */
+  /** Claims of a known name at another address that were rejected. */
   CONFLICTS,
-  /** Claims about members that the allow-list or the accept hook refused. */
+  /** Claims about members that the allow-list or the accept hook rejected. */
   CLAIMS_REFUSED,
-  /** Joins, theirs or ours, that the merge hook refused. */
+  /** Incoming or outgoing joins that the merge hook rejected. */
   MERGES_REFUSED,
-  /** New members refused because the table is full. */
+  /** New members rejected because the table is full. */
   MEMBERS_REFUSED,
-  /** New names that were not even asked, because too many came at once. */
+  /** New names dropped without a ping, because too many arrived at once. */
   NEWCOMERS_REFUSED,
-  /** New names that were asked and are forgotten, because nobody answered in time. */
+  /** New names dropped because they did not ack in time. */
   NEWCOMERS_FORGOTTEN,
-  /** Requests to ping somebody that were refused because there are too many. */
+  /** Indirect ping requests rejected because there were too many. */
   INDIRECT_PINGS_REFUSED,
-  /** Stalls of this process as long as a probe may take. */
+  /** Pauses of this process that lasted as long as a probe may take. */
   STALLS
 }

@@ -16,31 +16,31 @@ public interface SwimDelegate {
   /** The peer's part of a push/pull. */
   void mergeState(long nowNanos, Bytes state, boolean join);
 
-  /** Add what this layer wants to say to a packet that leaves anyway. */
+  /** Piggybacks this layer's broadcasts on an outgoing packet. */
   void fill(long nowNanos, PacketBuilder packet);
 
-  /** Whether {@link #fill} has something that should not wait for a probe to ride on. */
+  /** Whether {@link #fill} has broadcasts that should not wait for the next probe. */
   boolean hasBroadcasts();
 
   /** What an ack to a direct ping should carry. */
   Bytes ackPayload();
 
-  /** A direct ping was answered. */
+  /** A direct ping was acked. */
   void onPingAcked(long nowNanos, SwimMember peer, long rttNanos, Bytes payload);
 
   /** A member is new, or back from dead or left. The local member is reported too, at the start. */
   void onJoined(long nowNanos, SwimMember member);
 
-  /** A member that is up changed: its meta, its address, or between alive and suspect. */
+  /** An alive or suspect member changed: its meta, its address, or between alive and suspect. */
   void onUpdated(long nowNanos, SwimMember before, SwimMember member);
 
-  /** A second member accuses a suspect of its own knowledge; told once for each suspicion. */
+  /** A second member independently confirmed a suspicion. Called once per suspicion. */
   default void onSuspicionConfirmed(long nowNanos, SwimMember member) {}
 
   /** A member is dead or has left; its state tells which. */
   void onDown(long nowNanos, SwimMember member);
 
-  /** A member that is down was purged from the table. */
+  /** A dead or left member was purged from the table. */
   void onPurged(long nowNanos, SwimMember member);
 
   /**
@@ -52,7 +52,7 @@ public interface SwimDelegate {
   }
 
   /**
-   * Another process has the local member's name, and keeps it: this one has to end.
+   * Another process has the local member's name, and keeps it: this one must shut down.
    *
    * @param keeper the address of the other process
    */
@@ -60,7 +60,7 @@ public interface SwimDelegate {
 
   /**
    * UDP or TCP is blocked between the local member and a peer, and the other one is used instead.
-   * Reported again for as long as it lasts, about as often as states are exchanged.
+   * Reported again for as long as it lasts, about once per push/pull interval.
    */
   default void onTransportBlocked(long nowNanos, SwimMember member, Transport transport) {}
 

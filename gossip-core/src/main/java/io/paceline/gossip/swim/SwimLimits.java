@@ -5,7 +5,7 @@ import io.paceline.gossip.message.Versions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** What a stranger may make a member table hold, and which claims are plausible at all. */
+/** Limits on the state that remote parties can create, and plausibility checks for their claims. */
 final class SwimLimits {
   /** Encoded tags of one member, as in memberlist. */
   static final int META_BYTES_MAX = 512;
@@ -13,7 +13,7 @@ final class SwimLimits {
   /** A member's name in UTF-8. */
   static final int NAME_BYTES_MAX = 255;
 
-  /** Own broadcasts that wait, per member that there may be; those sent most are dropped. */
+  /** Queued SWIM broadcasts per allowed member; beyond that, the most transmitted are dropped. */
   static final int BROADCASTS_PER_MEMBER_MAX = 2;
 
   /**
@@ -21,24 +21,24 @@ final class SwimLimits {
    */
   static final int NEWCOMERS_PER_SECOND = 200;
 
-  /** Unverified members that are being asked at the same time. */
+  /** Unverified members that are pinged concurrently. */
   static final int NEWCOMERS_MAX = 4_096;
 
-  /** Unverified members that are also asked by way of members and over TCP, in each second. */
+  /** Unverified members per second that are also pinged indirectly and over TCP. */
   static final int NEWCOMER_DETOURS_PER_SECOND = 16;
 
-  /** Indirect pings that we carry out for others at the same time. */
+  /** Concurrent indirect pings on behalf of peers. */
   static final int INDIRECT_PINGS_MAX = 1_024;
 
-  /** Indirect pings that strangers ask for, or that go to strangers, in each second. */
+  /** Indirect pings per second whose requester or target is not a member. */
   static final int STRANGERS_INDIRECT_PINGS_PER_SECOND = 16;
 
   /** The highest incarnation that a member may claim. Go peers wrap around two steps later. */
   static final long INCARNATION_MAX = 0xffff_fffeL;
 
   /**
-   * The highest incarnation that others may accuse. One below {@link #INCARNATION_MAX}, so that
-   * whatever is believed can be refuted by a claim that is believed too, and nothing ever wraps.
+   * The highest incarnation at which a peer's suspicion is accepted. It is one below {@link
+   * #INCARNATION_MAX}, so that every accepted suspicion can be refuted without wrapping around.
    */
   static final long ACCUSED_INCARNATION_MAX = INCARNATION_MAX - 1;
 
@@ -79,7 +79,9 @@ final class SwimLimits {
         && isName(alive.node());
   }
 
-  /** Whether an address can be one host's: nobody shall have us write to many at once. */
+  /**
+   * Whether an address can be unicast. A peer must not make this node send to many hosts at once.
+   */
   static boolean isHost(InetAddress ip) {
     return !ip.isAnyLocalAddress() && !ip.isMulticastAddress() && !ip.equals(BROADCAST);
   }

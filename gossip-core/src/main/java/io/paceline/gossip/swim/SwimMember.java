@@ -12,8 +12,8 @@ import io.paceline.service.Bytes;
 /**
  * What is known of a member at one moment. Immutable: a change replaces it.
  *
- * @param shown what peers are shown of it in a push/pull; its incarnation is the highest that any
- *     admitted evidence carried
+ * @param shown its entry in a push/pull; its incarnation is the highest that any accepted message
+ *     carried
  * @param stateSinceNanos engine time of the last change of state
  */
 public record SwimMember(PushPullNode shown, long stateSinceNanos) {
@@ -54,7 +54,7 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos) {
   }
 
   /**
-   * What a member that is not considered alive is told, so that it can refute. Apart from the
+   * The message for a member that is not considered alive, so that it can refute. Apart from the
    * sender it names no other member: another process may have the address by now.
    *
    * @param accuser the sender
@@ -67,7 +67,7 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos) {
     };
   }
 
-  /** The same after evidence that changed nothing else; an older one changes nothing at all. */
+  /** This member with the given incarnation, if that is higher. */
   SwimMember raisedTo(long evidence) {
     return evidence <= incarnation() ? this : withState(state(), evidence, stateSinceNanos);
   }

@@ -5,8 +5,8 @@ import io.paceline.gossip.message.PeerAddress;
 import java.util.List;
 
 /**
- * What the engine wants done. Calls come in order, on the engine's thread, and must never re-enter
- * the engine: whatever follows from them arrives as a later input.
+ * The engine's output. Calls come in order, on the engine's thread, and must never re-enter the
+ * engine: their results arrive as later inputs.
  */
 public interface SwimOutbox {
   /**

@@ -22,23 +22,24 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SWIM engine: membership and failure detection as memberlist speaks them, with Lifeguard. It
- * has no clock, socket, thread or randomness of its own: each input carries the time, what follows
- * goes to a {@link SwimOutbox}, and the layer above is a {@link SwimDelegate}. One thread owns it.
+ * The SWIM engine: membership and failure detection compatible with memberlist, with Lifeguard. It
+ * has no clock, socket, thread or randomness of its own: each input carries the time, output goes
+ * to a {@link SwimOutbox}, and the layer above is a {@link SwimDelegate}. One thread owns it.
  *
- * <p>Where to read on:
+ * <p>The main parts:
  *
  * <ul>
  *   <li>{@link Membership}: what alive, suspect and dead messages do, {@link LocalMember}: what
- *       they do to ourselves;
- *   <li>{@link ProbeCycle}: how a failure is noticed, {@link Suspicion}: how long it is doubted;
- *   <li>{@link Dissemination} and {@link BroadcastQueue}: how news spread;
- *   <li>{@link PushPullExchange}: how whole states are exchanged;
+ *       they do to the local member;
+ *   <li>{@link ProbeCycle}: how a failure is detected, {@link Suspicion}: the suspicion timeout;
+ *   <li>{@link Dissemination} and {@link BroadcastQueue}: how broadcasts spread;
+ *   <li>{@link PushPullExchange}: how full state is exchanged;
  *   <li>{@link PendingPings}: the pings that await an ack, {@link PingResponder}: the pings of
  *       peers;
- *   <li>{@link PeerPaths}: whether UDP or TCP is blocked, {@link DetourOutbox}: what is done then;
- *   <li>{@link UnverifiedMembers}: who may come in, {@link NameConflicts}: names at two addresses;
- *   <li>{@link EarlyPushPulls}: what is done about missed broadcasts.
+ *   <li>{@link PeerPaths}: whether UDP or TCP is blocked, {@link DetourOutbox}: the fallback;
+ *   <li>{@link UnverifiedMembers}: verification of new members, {@link NameConflicts}: names at two
+ *       addresses;
+ *   <li>{@link EarlyPushPulls}: recovery from missed broadcasts.
  * </ul>
  *
  * <p>Sources: Das, Gupta, Motivala, "SWIM", DSN 2002; Dadgar, Phillips, Currey, "Lifeguard", DSN-W
@@ -116,7 +117,7 @@ public final class SwimProtocol implements SwimView {
   // ---- inputs ----
 
   /**
-   * Begins: the local member becomes alive with incarnation 1.
+   * Starts the engine: the local member becomes alive with incarnation 1.
    *
    * @param meta its encoded tags
    */
@@ -129,8 +130,8 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * Takes members for what everybody knows: without asking them, and without passing them on. A
-   * large simulated cluster begins so; heard of one by one they would be n² facts to spread.
+   * Adds members that the whole cluster already knows, without verifying or broadcasting them. A
+   * large simulated cluster starts this way, because individual joins would spread n² updates.
    */
   public void preload(long nowNanos, List<SwimMember> members) {
     members.forEach(member -> membership.preload(nowNanos, member));
@@ -198,19 +199,18 @@ public final class SwimProtocol implements SwimView {
     pushPulls.arm(nowNanos);
   }
 
-  /** Runs what is due. Late is safe, early does nothing. */
+  /** Runs the timers that are due. A late call is safe; an early call does nothing. */
   public void onDeadline(long nowNanos) {
     doubtOurselvesAfterStall(nowNanos);
     core.timers().run(nowNanos);
     afterInput(nowNanos);
-    core.timers().run(nowNanos); // what has just come up may leave at once
+    core.timers().run(nowNanos); // new broadcasts may be sent immediately
   }
 
   /**
-   * A timer that is late by as long as a probe may take means that this process did not run:
-   * garbage collection, or a stopped machine. Then we doubt ourselves before we accuse others.
-   * Lifeguard learns of it only from missing nacks; a runtime that sees its own pauses can know at
-   * once.
+   * Degrades local health after a pause, before any peer is suspected. A timer that is late by as
+   * long as a probe may take means that this process did not run (garbage collection, or a
+   * suspended machine). Lifeguard infers this only later, from missing nacks.
    */
   private void doubtOurselvesAfterStall(long nowNanos) {
     long due = core.timers().next();
@@ -220,12 +220,12 @@ public final class SwimProtocol implements SwimView {
     }
   }
 
-  /** When {@link #onDeadline} is wanted, {@link DeadlineQueue#NONE} if never. */
+  /** When {@link #onDeadline} is next due, {@link DeadlineQueue#NONE} if never. */
   public long nextDeadline() {
     return core.timers().next();
   }
 
-  // ---- what the layer above wants ----
+  // ---- requests from the layer above ----
 
   @Override
   public void pushPull(long nowNanos, PeerAddress peer, boolean join) {
@@ -245,19 +245,19 @@ public final class SwimProtocol implements SwimView {
   }
 
   /**
-   * Asks a process which members it knows, without telling it of any: an exchange of states in
-   * which ours is empty, and that of the process is not merged.
+   * Fetches the member list of a process without revealing ours: a push/pull with an empty local
+   * state, whose response is not merged.
    *
-   * @param shown gets the members and the time; none if the process did not answer
+   * @param shown receives the members and the time; no members if the process did not respond
    */
   public void inspect(PeerAddress address, ObjLongConsumer<List<PushPullNode>> shown) {
     pushPulls.inspect(address, shown);
   }
 
   /**
-   * Replaces the local member's encoded tags and tells everybody.
+   * Replaces the local member's encoded tags and broadcasts them.
    *
-   * @throws IllegalArgumentException if they are too long; nothing has changed then
+   * @throws IllegalArgumentException if they are too long; nothing is changed
    */
   public void updateMeta(long nowNanos, Bytes meta) {
     requireMeta(meta);
@@ -319,17 +319,17 @@ public final class SwimProtocol implements SwimView {
     return core.table().size();
   }
 
-  /** How much news of members waits to be sent. */
+  /** The number of queued membership broadcasts. */
   public int queued() {
     return gossip.queued();
   }
 
-  /** Our own doubt in ourselves: 0 is healthy. */
+  /** The local health score (memberlist: awareness); 0 is healthy. */
   public int healthScore() {
     return core.health().score();
   }
 
-  /** What was said against a member and what came of it, oldest first. */
+  /** The suspicion history of a member, oldest first. */
   public List<Accusation> accusations(String member) {
     return core.accusations().of(member);
   }

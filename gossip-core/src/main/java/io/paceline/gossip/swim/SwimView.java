@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /** What the Serf layer needs of {@link SwimProtocol}. */
 public interface SwimView {
-  /** The local member, as peers are told. */
+  /** The local member, as advertised. */
   SwimMember local();
 
   @Nullable SwimMember member(String name);
 
-  /** Exchanges whole states with a peer; {@link SwimDelegate#onPushPullDone} tells the outcome. */
+  /** Starts a push/pull with a peer; {@link SwimDelegate#onPushPullDone} reports the outcome. */
   void pushPull(long nowNanos, PeerAddress peer, boolean join);
 
   /**
@@ -25,7 +25,7 @@ public interface SwimView {
   /** Broadcasts that the local member leaves; it goes on answering probes. Idempotent. */
   void leave(long nowNanos);
 
-  /** Whether the leave was sent as often as it should, or there is no peer. */
+  /** Whether the leave broadcast has finished, or there is no peer. */
   boolean isLeaveSpread();
 
   /**

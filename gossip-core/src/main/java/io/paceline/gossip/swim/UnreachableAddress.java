@@ -8,17 +8,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns if other members cannot reach the local one at the address that it advertises. They tell it
- * with their acks, which arrive all the same, and say where they see its packets come from ({@link
- * Ack#seen}).
+ * Warns if other members cannot reach the local one at the address that it advertises. Their acks
+ * still arrive, and report the source address of its packets ({@link Ack#seen}).
  *
- * <p>A member that has just joined is told the same until its peers have verified it. So what they
- * say counts only once it has persisted for a few seconds.
+ * <p>A member that has just joined gets the same reports until its peers have verified it. So a
+ * report counts only once it has persisted for a few seconds.
  */
 final class UnreachableAddress {
   private static final long PERSISTS_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** Without a word from any peer for so long, it is over. */
+  /** The condition ends if no peer reports it for this long. */
   private static final long OVER_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final long REPEAT_NANOS = Duration.ofMinutes(10).toNanos();

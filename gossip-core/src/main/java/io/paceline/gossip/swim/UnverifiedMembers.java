@@ -24,7 +24,7 @@ import java.util.Map;
 final class UnverifiedMembers {
   private static final int ATTEMPTS_MAX = 3;
 
-  /** Is told of a claim that its owner confirmed. */
+  /** Receives a claim that its owner confirmed. */
   @FunctionalInterface
   interface Confirmed {
     void accept(long nowNanos, Alive claim);

@@ -1,6 +1,6 @@
 /**
- * The SWIM engine with Lifeguard's extensions, as memberlist speaks it, without any input or output
- * of its own: no clock, no socket, no thread, no randomness. One thread owns an engine.
+ * The SWIM engine with Lifeguard's extensions, compatible with memberlist. It has no I/O of its
+ * own: no clock, no socket, no thread, no randomness. One thread owns an engine.
  */
 @NullMarked
 package io.paceline.gossip.swim;

@@ -26,12 +26,15 @@ final class Compression {
     out.string("Buf").bytes(compressed);
   }
 
-  /** How much the last decompression produced, also if it failed: that has cost as much. */
+  /**
+   * The bytes that the last decompression produced, even if it failed, because the cost is the
+   * same.
+   */
   int produced() {
     return decoder.produced();
   }
 
-  /** Reads an envelope and returns what it holds: never nothing, never more than the limit. */
+  /** Reads an envelope and returns its content, which is non-empty and within the limit. */
   byte[] decompress(MsgpackReader in, int limit) throws WireFormatException {
     decoder.forget();
     long algorithm = ALGORITHM_LZW;

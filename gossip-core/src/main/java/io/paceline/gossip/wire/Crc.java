@@ -31,7 +31,7 @@ final class Crc {
     MsgpackReader header = new MsgpackReader(in, offset + 1, HEADER_BYTES - 1);
     long expected = header.bigEndian(HEADER_BYTES - 1);
     if (expected != of(in, offset + HEADER_BYTES, length - HEADER_BYTES)) {
-      throw new WireFormatException(Reason.BAD_CHECKSUM, "checksum differs");
+      throw new WireFormatException(Reason.BAD_CHECKSUM, "checksum mismatch");
     }
   }
 

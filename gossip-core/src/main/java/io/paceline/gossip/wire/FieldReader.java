@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the fields that several messages share, each with its rule. */
 final class FieldReader {
-  /** What nearly every peer announces, so that it need not be made for each message. */
+  /** The version vector of nearly every peer, shared to avoid an allocation per message. */
   private static final byte[] SERF_VERSIONS = {1, 5, 2, 2, 5, 5};
 
   private FieldReader() {}
@@ -33,7 +33,7 @@ final class FieldReader {
     }
   }
 
-  /** An address that must be there. */
+  /** A required address. */
   static PeerAddress address(@Nullable InetAddress ip, int port) throws WireFormatException {
     if (ip == null) {
       throw invalid("no address");
@@ -41,7 +41,7 @@ final class FieldReader {
     return new PeerAddress(ip, port);
   }
 
-  /** An address to answer to: there only if both its parts are. */
+  /** A reply address; null unless both IP address and port are present. */
   static @Nullable PeerAddress source(@Nullable InetAddress ip, int port) {
     return ip == null || port == 0 ? null : new PeerAddress(ip, port);
   }

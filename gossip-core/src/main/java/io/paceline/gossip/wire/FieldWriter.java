@@ -19,7 +19,7 @@ final class FieldWriter {
         + (source == null || source.port() == 0 ? 0 : 1);
   }
 
-  /** SourceAddr, SourceNode and SourcePort, each left out when it has nothing to say. */
+  /** SourceAddr, SourceNode and SourcePort, each omitted when empty. */
   static void source(MsgpackWriter out, String node, @Nullable PeerAddress source) {
     if (source != null) {
       ip(out, "SourceAddr", source);

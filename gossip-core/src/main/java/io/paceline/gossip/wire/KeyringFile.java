@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The text of Serf's keyring file: a JSON array of keys in base64, the primary first. One key
  * alone, as {@code serf keygen} prints it, is read as well. It does not touch the file system, and
- * its errors tell where the text is wrong but never what it says.
+ * its errors tell where the text is wrong but never quote it.
  */
 public final class KeyringFile {
   private static final int UNICODE_ESCAPE_DIGITS = 4;
@@ -56,7 +56,7 @@ public final class KeyringFile {
     }
     expect(']');
     if (peek() != 0) {
-      throw error("nothing more");
+      throw error("the end of the file");
     }
     return keys;
   }
@@ -124,7 +124,7 @@ public final class KeyringFile {
 
   private char next() {
     if (at >= text.length()) {
-      throw error("the end of a text");
+      throw error("the end of a string");
     }
     return text.charAt(at);
   }

@@ -52,7 +52,7 @@ final class Label {
   }
 
   /**
-   * Passes over the header of received bytes.
+   * Skips the header of received bytes.
    *
    * @return where the rest starts, or -1 if the header is not complete yet
    * @throws WireFormatException if the label is not ours
@@ -77,14 +77,14 @@ final class Label {
       return -1;
     }
     if (!Arrays.equals(in, start, end, text, 0, text.length)) {
-      throw bad("another label");
+      throw bad("label mismatch");
     }
     return end;
   }
 
   private int checkLength(int length) throws WireFormatException {
     if (length != text.length) {
-      throw bad("another label");
+      throw bad("label mismatch");
     }
     return length;
   }

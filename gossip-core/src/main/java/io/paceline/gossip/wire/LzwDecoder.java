@@ -4,12 +4,11 @@ import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.util.Arrays;
 
 /**
- * Decompresses {@link Lzw}, up to a limit. Usable again and again; not thread-safe.
+ * Decompresses {@link Lzw}, up to a limit. Reusable; not thread-safe.
  *
- * <p>The strings are not stored. Each is the string before it and one byte more, and that byte is
- * the first of what follows it in the output: so string number n lies in the output already, one
- * byte longer than its predecessor did, and it is enough to note where. The case that needs care
- * elsewhere, a code that stands for the string being made, works by copying from low to high.
+ * <p>The strings are not stored. Each is the previous string plus the next byte of the output. So
+ * it is already in the output, and only its position is recorded. The special case of a code that
+ * refers to the string being built works because bytes are copied from low to high.
  */
 final class LzwDecoder {
   /** Where the strings by their code lie in the output. */
@@ -119,7 +118,7 @@ final class LzwDecoder {
 
   private int appendString(int code) throws WireFormatException {
     if (code >= undefined) {
-      throw new WireFormatException(Reason.BAD_COMPRESSION, "code without a string");
+      throw new WireFormatException(Reason.BAD_COMPRESSION, "undefined LZW code");
     }
     int length = lengths[code];
     ensure(length);

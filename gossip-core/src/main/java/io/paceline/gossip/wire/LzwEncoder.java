@@ -3,8 +3,8 @@ package io.paceline.gossip.wire;
 import java.util.Arrays;
 
 /**
- * Compresses with {@link Lzw}, into exactly the bytes that Go's encoder makes. Usable again and
- * again; not thread-safe.
+ * Compresses with {@link Lzw}, into exactly the bytes that Go's encoder makes. Reusable; not
+ * thread-safe.
  */
 final class LzwEncoder {
   private static final int TABLE_BITS = 14;

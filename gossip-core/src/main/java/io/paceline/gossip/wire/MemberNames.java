@@ -6,8 +6,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The rule for names of members: 1 to 255 bytes of printable UTF-8. The Go peers take any bytes;
- * control and format characters are refused here because names end up in logs, pages and DNS.
+ * The rule for names of members: 1 to 255 bytes of printable UTF-8. The Go peers accept any bytes;
+ * control and format characters are rejected here because names end up in logs, pages and DNS.
  */
 public final class MemberNames {
   private MemberNames() {}
@@ -48,7 +48,7 @@ public final class MemberNames {
     try {
       name = Utf8.decode(bytes, start, length);
     } catch (CharacterCodingException e) {
-      throw invalid("name is no UTF-8");
+      throw invalid("name is not valid UTF-8");
     }
     if (!name.codePoints().allMatch(DisplayText::isSafe)) {
       throw invalid("name has a character that cannot be printed");

@@ -14,9 +14,9 @@ import io.paceline.gossip.wire.WireFormatException.Reason;
 
 /**
  * One message of a datagram: its type byte and a msgpack map, or for a user message the bare bytes
- * of the layer above. What follows the map is ignored, as the Go peers do. In place of the map they
- * would even take an array of the values in the order of their declarations; nobody sends one, and
- * it is refused here. Stateless.
+ * of the layer above. What follows the map is ignored, as the Go peers do. They also accept an
+ * array of the values in declaration order instead of the map. No peer sends one, and it is
+ * rejected here. Stateless.
  */
 public final class MessageCodec {
   private MessageCodec() {}
@@ -44,7 +44,7 @@ public final class MessageCodec {
       case DEAD -> StateCodec.write(out, (Dead) message);
       case USER -> out.rawBytes(((UserMessage) message).body());
       case PUSH_PULL, ERROR ->
-          throw new IllegalArgumentException(message.type() + " must go by stream");
+          throw new IllegalArgumentException(message.type() + " must be sent on a stream");
     }
   }
 

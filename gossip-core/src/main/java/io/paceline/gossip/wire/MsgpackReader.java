@@ -8,10 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A cursor over received msgpack, in the old and in the new form of the specification. It takes any
- * width of integer where the value fits, and nil for the zero value of any type, as the Go peers
- * do. It reads the given array in place and copies what it returns. A length is believed only if
- * that many bytes are there, so that callers may size collections by the counts they get. Every
+ * A cursor over received msgpack, in the old and in the new form of the specification. It accepts
+ * any width of integer where the value fits, and nil for the zero value of any type, as the Go
+ * peers do. It reads the given array in place and copies what it returns. A length is trusted only
+ * if that many bytes are there, so that callers may size collections by the counts they get. Every
  * read passes through {@link #require}. Not thread-safe.
  */
 public final class MsgpackReader {
@@ -42,7 +42,7 @@ public final class MsgpackReader {
     return at;
   }
 
-  /** After a failure for lack of bytes: how many more it takes at least to get any further. */
+  /** After a truncated read: the minimum number of additional bytes needed to make progress. */
   long missingBytes() {
     return missingBytes;
   }
@@ -110,7 +110,7 @@ public final class MsgpackReader {
     return value;
   }
 
-  /** How much of something follows that is not behind this number itself; bounded. */
+  /** Reads a bounded count or length whose data does not follow it directly. */
   int size(int max) throws WireFormatException {
     long size = uint64();
     if (size < 0 || size > max) {
@@ -134,13 +134,13 @@ public final class MsgpackReader {
     return value;
   }
 
-  /** A bool; 0 and 1 pass for one. */
+  /** A bool; 0 and 1 are accepted too. */
   public boolean bool() throws WireFormatException {
     int first = rawByte();
     return switch (first) {
       case NIL, FALSE, 0 -> false;
       case TRUE, 1 -> true;
-      default -> throw malformed("no bool");
+      default -> throw malformed("expected a bool");
     };
   }
 
@@ -168,7 +168,9 @@ public final class MsgpackReader {
     return rawBytes(rawLength());
   }
 
-  /** Passes over a raw, string or binary value and returns its length; it ends here. */
+  /**
+   * Skips a raw, string or binary value and returns its length; the value ends at the new position.
+   */
   int skipBytes() throws WireFormatException {
     int length = rawLength();
     require(length);
@@ -186,7 +188,7 @@ public final class MsgpackReader {
     return names.find(in, require(length), length);
   }
 
-  /** How many entries follow; for each, two bytes at least are there. */
+  /** The number of map entries; at least two bytes remain for each. */
   public int mapHeader() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -195,12 +197,12 @@ public final class MsgpackReader {
     return count(mapSize(first), 2);
   }
 
-  /** The same, refusing more than a message of the kind may have. */
+  /** The number of map entries; more than {@code max} are rejected. */
   int mapHeader(int max) throws WireFormatException {
     return bounded(mapHeader(), max);
   }
 
-  /** How many values follow; the same. */
+  /** The number of array values; more than {@code max} are rejected. */
   int arrayHeader(int max) throws WireFormatException {
     return bounded(arrayHeader(), max);
   }
@@ -212,7 +214,7 @@ public final class MsgpackReader {
     return count;
   }
 
-  /** How many values follow; for each, one byte at least is there. */
+  /** The number of array values; at least one byte remains for each. */
   public int arrayHeader() throws WireFormatException {
     int first = rawByte();
     if (first == NIL) {
@@ -221,7 +223,7 @@ public final class MsgpackReader {
     return count(arraySize(first), 1);
   }
 
-  /** Passes over one value of any type. */
+  /** Skips one value of any type. */
   public void skip() throws WireFormatException {
     skip(WireLimits.MSGPACK_DEPTH);
   }
@@ -234,8 +236,8 @@ public final class MsgpackReader {
   }
 
   /**
-   * Passes over a value, or over the head of an array or map, and returns how many values are
-   * directly inside it.
+   * Skips a value, or the head of an array or map, and returns how many values are directly inside
+   * it.
    */
   long skipHead() throws WireFormatException {
     int first = rawByte();
@@ -270,7 +272,7 @@ public final class MsgpackReader {
       case UINT16, INT16 -> 2;
       case UINT32, INT32, FLOAT32 -> 4;
       case UINT64, INT64, FLOAT64 -> 8;
-      default -> throw malformed("no msgpack");
+      default -> throw malformed("invalid msgpack");
     };
   }
 
@@ -306,7 +308,7 @@ public final class MsgpackReader {
     return switch (first) {
       case ARRAY16 -> bigEndian(2);
       case ARRAY32 -> bigEndian(4);
-      default -> throw malformed("no array");
+      default -> throw malformed("expected an array");
     };
   }
 
@@ -324,12 +326,12 @@ public final class MsgpackReader {
           case STR8, BIN8 -> bigEndian(1);
           case RAW16, BIN16 -> bigEndian(2);
           case RAW32, BIN32 -> bigEndian(4);
-          default -> throw malformed("no text or bytes");
+          default -> throw malformed("expected a string or bytes");
         };
     return count(length, 1);
   }
 
-  /** A number of things that take at least {@code bytesEach}, if that much is there. */
+  /** Returns the count after checking that {@code bytesEach} bytes remain for each item. */
   private int count(long things, int bytesEach) throws WireFormatException {
     if (things * bytesEach > remaining()) {
       throw truncated(things * bytesEach);
@@ -346,7 +348,7 @@ public final class MsgpackReader {
       case INT16 -> (short) bigEndian(2);
       case INT32 -> (int) bigEndian(4);
       case INT64 -> bigEndian(8);
-      default -> throw malformed("no number");
+      default -> throw malformed("expected a number");
     };
   }
 

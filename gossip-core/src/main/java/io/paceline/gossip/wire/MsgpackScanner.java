@@ -4,14 +4,14 @@ import io.paceline.gossip.wire.WireFormatException.Reason;
 
 /**
  * Finds where msgpack values end while their bytes still arrive. It remembers how many values it
- * waits for, so that bytes are looked at once however they are cut. It does not check what the
- * values are or how deep they nest: the reader does, once all are there.
+ * waits for, so that each byte is scanned once, however the input is split. It does not check what
+ * the values are or how deep they nest: the reader does, once all are there.
  */
 final class MsgpackScanner {
   private long awaited;
   private int at;
 
-  /** How far the bytes must reach before another look at the value at hand can tell more. */
+  /** The input length needed before the current value is worth scanning again. */
   private long wantedEnd;
 
   /** Waits for that many values more, the first of which starts at the index. */
@@ -25,7 +25,7 @@ final class MsgpackScanner {
     return at;
   }
 
-  /** Passes over what is there; whether all awaited values are. */
+  /** Scans the available bytes; returns whether all awaited values are complete. */
   boolean pass(byte[] in, int end) throws WireFormatException {
     MsgpackReader reader = new MsgpackReader(in, at, end - at);
     try {

@@ -3,8 +3,8 @@ package io.paceline.gossip.wire;
 import java.security.SecureRandom;
 
 /**
- * Where the nonces of sealed blocks come from. A nonce must never serve twice under one key: that
- * would give away the key's authentication secret. Tests inject fixed ones.
+ * Where the nonces of sealed blocks come from. A nonce must never be reused under one key: that
+ * would reveal the key's authentication secret. Tests inject fixed ones.
  */
 @FunctionalInterface
 public interface NonceSource {

@@ -106,8 +106,8 @@ public final class PacketCodec {
    * The messages of a received datagram, in order, as far as they can be read. The array is only
    * read, and nothing of the result refers to it.
    *
-   * @param problems is told of every part that was left out, while the others were kept
-   * @throws WireFormatException if nothing at all can be made of the datagram
+   * @param problems receives the error of each skipped part
+   * @throws WireFormatException if no part of the datagram can be read
    */
   public List<Message> decode(
       byte[] packet, int offset, int length, Consumer<WireFormatException> problems)

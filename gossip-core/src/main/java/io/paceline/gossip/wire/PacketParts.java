@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The walk through one received datagram, once label, encryption and checksum are off: compounds
- * and compressed envelopes in each other, down to the messages. A part that cannot be read is
- * reported and left out; its neighbours are kept. What all parts together may cost is bounded.
+ * Unpacks the nested compounds and compressed envelopes of a datagram, after label, encryption and
+ * checksum are removed. An unreadable part is reported and skipped; the others are kept. The total
+ * cost of all parts is bounded.
  */
 final class PacketParts {
   private final Compression compression;
@@ -24,7 +24,7 @@ final class PacketParts {
     this.problems = problems;
   }
 
-  /** All messages of the datagram; throws if there are none because of what is wrong with it. */
+  /** All messages of the datagram; throws if errors leave none. */
   List<Message> read(byte[] in, int offset, int length) throws WireFormatException {
     try {
       read(in, offset, length, 0);
@@ -64,7 +64,9 @@ final class PacketParts {
     read(plain, 0, plain.length, nesting);
   }
 
-  /** What a part that fails has produced until then counts as well: it has cost as much. */
+  /**
+   * The partial output of a failed part counts against the limit too, because the cost is the same.
+   */
   private byte[] decompress(MsgpackReader reader) throws WireFormatException {
     try {
       return compression.decompress(reader, decompressedLeft);

@@ -52,8 +52,8 @@ final class PushPullCodec {
   }
 
   /**
-   * Reads a whole push/pull. A member that breaks a rule is reported and left out: a single one
-   * that some Go peer admitted must not keep us from all the others.
+   * Reads a whole push/pull. An invalid member is reported and skipped, so that one entry that a Go
+   * peer admitted does not block all others.
    */
   static PushPull read(MsgpackReader in, Consumer<WireFormatException> problems)
       throws WireFormatException {

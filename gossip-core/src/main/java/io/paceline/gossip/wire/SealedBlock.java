@@ -10,9 +10,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seals and opens blocks with AES-GCM. Version 1 is what everybody sends; version 0, which pads the
- * plain text to full AES blocks first (PKCS #7), is only read, unless a test asks for it. One
- * cipher is kept and used again and again; not thread-safe.
+ * Seals and opens blocks with AES-GCM. All peers send version 1; version 0, which pads the plain
+ * text to full AES blocks first (PKCS #7), is only read, unless a test asks for it. The cipher is
+ * reused; not thread-safe.
  *
  * <pre>version 1 | nonce 12 | cipher text | tag 16</pre>
  */
@@ -33,7 +33,7 @@ final class SealedBlock {
   private final NonceSource nonces;
   private final int version;
 
-  /** Made when it is needed: the JDK's machinery takes its time, and a plain cluster needs none. */
+  /** Created lazily, because JCE starts slowly and an unencrypted cluster does not need it. */
   private @Nullable Cipher cipher;
 
   SealedBlock(NonceSource nonces) {
@@ -83,7 +83,7 @@ final class SealedBlock {
     }
   }
 
-  /** The plain text of a block; the first key that fits is the right one. */
+  /** The plain text of a block; the first key that authenticates it is used. */
   byte[] open(byte[] in, int offset, int length, List<GossipKey> keys, byte[] associated)
       throws WireFormatException {
     if (length < OVERHEAD_BYTES) {
@@ -106,7 +106,7 @@ final class SealedBlock {
         return plain;
       }
     }
-    throw undecryptable("none of " + keys.size() + " keys fits");
+    throw undecryptable("none of " + keys.size() + " keys decrypts the message");
   }
 
   /** The plain text, or null if the key does not fit. */

@@ -103,8 +103,8 @@ final class SerfStateCodec {
   }
 
   /**
-   * A name, or null if it breaks the rule: no member of ours can have it, but a Go peer may know
-   * such a one, and the rest of its state is still worth having.
+   * A name, or null if it is invalid. A Go peer may know such a member, and the rest of its state
+   * is still useful.
    */
   private static @Nullable String readName(MsgpackReader in) throws WireFormatException {
     try {

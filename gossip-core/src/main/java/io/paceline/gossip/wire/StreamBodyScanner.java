@@ -3,10 +3,10 @@ package io.paceline.gossip.wire;
 import io.paceline.gossip.message.MessageType;
 
 /**
- * Finds the end of a message on a stream that is not encrypted. Nothing says its length, and the
- * opener keeps its side open while it waits for the answer, so only the structure tells: one map;
- * behind it, for a push/pull, as many maps as the first one says; behind that, for a push/pull and
- * for a user message, as many bytes as it says.
+ * Finds the end of a message on a stream that is not encrypted. It has no length prefix, and the
+ * opener keeps its side open while it waits for the answer, so only the structure marks the end. It
+ * starts with one map. In a push/pull, the announced number of maps follows. A push/pull or user
+ * message then has the announced number of bytes.
  */
 final class StreamBodyScanner {
   private enum Awaited {

@@ -6,9 +6,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one side of a stream says: one message, compressed if that is on, encrypted if there is a
- * keyring. The side that opened the stream puts the label in front; the answer carries none, but
- * both authenticate it. It holds scratch memory, so it and its decoders belong to one thread.
+ * Encodes and decodes one direction of a stream: one message, compressed if that is on, encrypted
+ * if there is a keyring. The side that opened the stream puts the label in front; the answer
+ * carries none, but both authenticate it. It holds scratch memory, so it and its decoders belong to
+ * one thread.
  *
  * <pre>[label] [0a length 4, sealed block of] [09 compressed] message</pre>
  */
@@ -38,11 +39,11 @@ public final class StreamCodec {
   }
 
   /**
-   * All that one side sends.
+   * Encodes all bytes that one side sends.
    *
    * @param opener whether it is the side that opened the stream
    * @throws IllegalArgumentException if the message only goes by packet, or is larger than any
-   *     receiver takes
+   *     receiver accepts
    */
   public byte[] encode(Message message, boolean opener) {
     MsgpackWriter body = new MsgpackWriter();
@@ -112,8 +113,8 @@ public final class StreamCodec {
   /**
    * A decoder for one stream.
    *
-   * @param fromOpener whether the other side opened it, and so puts its label in front
-   * @param problems is told of every entry of a push/pull that was left out
+   * @param fromOpener whether the peer opened it, and so puts its label in front
+   * @param problems receives the error of each skipped push/pull entry
    */
   public StreamDecoder decoder(boolean fromOpener, Consumer<WireFormatException> problems) {
     return new StreamDecoder(this, fromOpener ? label : Label.of(""), problems);
@@ -137,7 +138,7 @@ public final class StreamCodec {
   byte[] open(byte[] in, int header, int length) throws WireFormatException {
     @Nullable Keyring keyring = options.keyring();
     if (keyring == null) {
-      throw new IllegalStateException("a sealed block was let pass without a keyring");
+      throw new IllegalStateException("a sealed block was accepted without a keyring");
     }
     return sealedBlock.open(
         in, header + SEALED_HEADER_BYTES, length, keyring.snapshot(), associated(in, header));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the bytes of one side of one stream until they make a message. It keeps no more than
- * were received, whatever lengths they promise, looks at each byte once while it waits, and
+ * were received, whatever lengths they announce, looks at each byte once while it waits, and
  * decrypts, decompresses and reads when the last one is there. Not thread-safe.
  */
 public final class StreamDecoder {
@@ -39,7 +39,7 @@ public final class StreamDecoder {
     this.problems = problems;
   }
 
-  /** Takes the next bytes where memory is no concern. */
+  /** Takes the next bytes, without a memory budget. */
   public @Nullable Message feed(byte[] bytes) throws WireFormatException {
     return feed(bytes, Long.MAX_VALUE);
   }
@@ -47,9 +47,9 @@ public final class StreamDecoder {
   /**
    * Takes the next bytes, which are copied.
    *
-   * @param memory what decompressing may take, if that is less than what it may in any case
+   * @param memory the memory budget for decompression, if lower than the fixed limit
    * @return the message once it is complete, else null; null for all that follows it
-   * @throws WireFormatException if this cannot become a message; the stream is of no more use
+   * @throws WireFormatException if this cannot become a message; the stream is then unusable
    */
   public @Nullable Message feed(byte[] bytes, long memory) throws WireFormatException {
     if (done) {
@@ -106,7 +106,7 @@ public final class StreamDecoder {
     return sealed ? tryReadSealed(limit) : tryReadPlain(limit);
   }
 
-  /** Passes over the label and tells sealed from plain, as soon as that is possible. */
+  /** Skips the label and detects encryption, as soon as enough bytes have arrived. */
   private boolean isFramingKnown() throws WireFormatException {
     if (sealed || scanner != null) {
       return true;

@@ -28,7 +28,7 @@ final class StreamMessageCodec {
       case USER -> writeUser(out, (UserMessage) message);
       case ERROR -> out.mapHeader(1).string("Error").string(((ErrorMessage) message).error());
       case INDIRECT_PING, NACK, SUSPECT, ALIVE, DEAD ->
-          throw new IllegalArgumentException(message.type() + " must go by packet");
+          throw new IllegalArgumentException(message.type() + " must be sent in a packet");
     }
   }
 
@@ -47,7 +47,7 @@ final class StreamMessageCodec {
       case USER -> new UserMessage(in.rawBytes(readUserHeader(in)));
       case ERROR -> readError(in);
       case INDIRECT_PING, NACK, SUSPECT, ALIVE, DEAD ->
-          throw new IllegalStateException("a message that does not go by stream was let pass");
+          throw new IllegalStateException("a packet-only message was accepted on a stream");
     };
   }
 

@@ -2,8 +2,8 @@ package io.paceline.gossip.wire;
 
 /**
  * Received bytes that break the protocol. It is the sender's fault, never ours, and nothing was
- * changed by reading them. It has no stack trace, because strangers decide how many are thrown, and
- * its text never quotes received bytes.
+ * changed by reading them. It has no stack trace, because remote parties control how many are
+ * thrown, and its text never quotes received bytes.
  */
 public final class WireFormatException extends Exception {
   private static final long serialVersionUID = 1;
@@ -30,7 +30,7 @@ public final class WireFormatException extends Exception {
     MALFORMED,
     /** Readable, but against a rule: a bad name, address, meta or version vector. */
     INVALID_VALUE,
-    /** A type byte that nobody knows, or that has no place there. */
+    /** A type byte that is unknown, or not valid in this position. */
     UNKNOWN_TYPE,
     /** Wrappers or msgpack values nested too deeply. */
     TOO_DEEP,
@@ -42,7 +42,7 @@ public final class WireFormatException extends Exception {
     BAD_LABEL,
     /** The compressed bytes are not what the algorithm produces. */
     BAD_COMPRESSION,
-    /** No key of the ring fits, or the sealed block is not one. */
+    /** No key of the ring decrypts it, or the sealed block is malformed. */
     UNDECRYPTABLE,
     /** Plain although we have a keyring. */
     NOT_ENCRYPTED,

@@ -3,14 +3,14 @@ package io.paceline.gossip.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node wraps what it sends, and what it takes. A plain cluster becomes an encrypted one in
+ * A node's label, encryption and compression settings. A plain cluster becomes an encrypted one in
  * three steps, each on all nodes before the next: keyring with both checks off, then {@code
  * verifyOutgoing} on, then {@code verifyIncoming} on.
  *
- * @param label the cluster's label, empty for none; other labels are refused
- * @param keyring the keys, or null to send and take plain bytes only
- * @param compress whether to compress what is sent; compressed bytes are always taken
- * @param verifyIncoming with a keyring: whether to refuse what is not encrypted
+ * @param label the cluster's label, empty for none; other labels are rejected
+ * @param keyring the keys, or null to send and accept plain bytes only
+ * @param compress whether to compress what is sent; compressed bytes are always accepted
+ * @param verifyIncoming with a keyring: whether to reject unencrypted messages
  * @param verifyOutgoing with a keyring: whether to encrypt what is sent
  */
 public record WireOptions(

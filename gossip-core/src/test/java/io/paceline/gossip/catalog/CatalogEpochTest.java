@@ -19,7 +19,7 @@ class CatalogEpochTest {
   private final VirtualCatalogs cluster = new VirtualCatalogs(seed);
 
   @Test
-  void the_epoch_is_chosen_when_there_is_somebody_to_tell_and_one_has_answered() {
+  void the_epoch_is_chosen_once_a_peer_has_responded() {
     Node n1 = cluster.start("n1", 0);
     n1.register("web", "w1");
     cluster.runFor(SETTLED);
@@ -71,7 +71,7 @@ class CatalogEpochTest {
   }
 
   @Test
-  void a_restart_that_nobody_answered_in_time_overrides_the_old_life_all_the_same() {
+  void a_restart_overrides_the_old_epoch_even_if_no_peer_responds_in_time() {
     cluster.startMany(3);
     for (int i = 0; i < 5; i++) {
       cluster.node("n1").register("web", "old" + i);

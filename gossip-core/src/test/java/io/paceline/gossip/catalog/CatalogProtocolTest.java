@@ -21,7 +21,7 @@ class CatalogProtocolTest {
   private final VirtualCatalogs cluster = new VirtualCatalogs(7);
 
   @Test
-  void a_service_registered_before_anybody_is_there_is_shown_at_once() {
+  void a_service_registered_without_peers_is_visible_immediately() {
     Node n1 = cluster.start("n1", 0);
     n1.register("web", "w1");
     assertThat(n1.shown()).containsExactly("web/n1/w1:80");

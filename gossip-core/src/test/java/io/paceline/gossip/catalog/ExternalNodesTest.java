@@ -89,7 +89,7 @@ class ExternalNodesTest {
   }
 
   @Test
-  void nobody_speaks_for_a_node_that_has_the_name_of_a_member() {
+  void an_external_node_with_the_name_of_a_member_is_hidden() {
     Optional<NodeEntry> member = node("n2").snapshot().node("n3");
     node("n1").register(db("n3", "n3/db", 1));
     cluster.runFor(SETTLED);

@@ -80,7 +80,7 @@ final class VirtualCatalogs {
           suspect ? Suspicion.SUSPECTED : Suspicion.NONE);
     }
 
-    /** Somebody who is there in name only. */
+    /** A member that has a name but no running node. */
     CatalogPeer peerNamed(String other) {
       NodeEntry entry = new NodeEntry(other, address.toString(), "dc1", Map.of(), Map.of());
       return new CatalogPeer(other, address, entry, 1, Suspicion.NONE);
@@ -217,7 +217,7 @@ final class VirtualCatalogs {
     this.random = new Random(seed);
   }
 
-  /** A node starts; nobody knows it yet. */
+  /** A node starts; no peer knows it yet. */
   Node start(String name, long epochStored) {
     return start(name, epochStored, true, CONFIG);
   }

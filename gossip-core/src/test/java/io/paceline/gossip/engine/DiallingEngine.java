@@ -104,7 +104,7 @@ final class DiallingEngine implements Outbox {
     engine.onCommand(nowNanos, command);
   }
 
-  /** The host is there, and nobody listens yet. */
+  /** The host is reachable, but the port is not open yet. */
   void refuses(PeerAddress address) {
     refusing.add(address);
   }

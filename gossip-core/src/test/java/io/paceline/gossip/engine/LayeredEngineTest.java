@@ -83,7 +83,7 @@ class LayeredEngineTest {
   }
 
   @Test
-  void changed_tags_reach_everybody_and_keep_the_catalogs_own() {
+  void changed_tags_reach_all_members_and_keep_the_catalogs_own() {
     awaitCluster();
     b.command(new Command.SetTags(Map.of("role", "db")));
     net.until(() -> "db".equals(a.engine.members().get(1).tags().get("role")), 5);
@@ -98,7 +98,7 @@ class LayeredEngineTest {
   }
 
   @Test
-  void a_user_event_is_delivered_once_to_everybody() {
+  void a_user_event_is_delivered_once_to_every_member() {
     awaitCluster();
     a.command(new Command.FireEvent("deploy", Bytes.utf8("7"), false));
     net.until(() -> events(c) == 1 && events(b) == 1 && events(a) == 1, 5);

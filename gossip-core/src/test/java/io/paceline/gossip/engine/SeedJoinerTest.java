@@ -33,7 +33,7 @@ class SeedJoinerTest {
   }
 
   @Test
-  void a_seed_that_is_not_there_yet_is_dialled_every_few_seconds_with_jitter_for_ever() {
+  void an_absent_seed_is_retried_indefinitely_every_few_seconds_with_jitter() {
     DiallingEngine a = joining(1, SEED);
     a.pass(Duration.ofHours(1));
     assertThat(gaps(a.dials).stream().skip(2)).allMatch(gap -> gap >= 2_500 && gap <= 5_000);
@@ -98,7 +98,7 @@ class SeedJoinerTest {
   }
 
   @Test
-  void a_seed_is_resolved_anew_for_each_try() {
+  void a_seed_is_resolved_again_for_each_attempt() {
     DiallingEngine a = joining(1, SEED);
     a.pass(Duration.ofSeconds(30));
     int dialled = a.dials.size();

@@ -67,7 +67,7 @@ class SerfLayerTest {
   }
 
   @Test
-  void a_query_is_acknowledged_and_answered_by_everybody() {
+  void a_query_is_acknowledged_and_answered_by_every_member() {
     Finished result = ask(QueryRequest.toAll("who", QUESTION));
     assertThat(result.acknowledged()).containsExactlyInAnyOrder("a", "b", "c");
     assertThat(result.answers())

@@ -15,8 +15,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster that changes its keys, or begins to use one, node by node and while it works: no packet
- * is refused and nobody is suspected. Virtual time: a doubt here is never the machine's.
+ * A running cluster rotates its keys or enables encryption, node by node. No packet is rejected and
+ * no member is suspected. Time is virtual, so a slow machine cannot cause a suspicion.
  */
 final class WireTransitionTest {
   private static final Bytes OLD = key(16, 1);
@@ -167,7 +167,7 @@ final class WireTransitionTest {
     return all.stream().flatMap(node -> node.told.stream()).filter(this::isDoubt).toList();
   }
 
-  /** Nobody is found dead without one. */
+  /** No member is declared dead without one. */
   private boolean isDoubt(EngineEvent told) {
     return told instanceof EngineEvent.Membership membership
         && membership.event() instanceof MembershipEvent.SuspicionChanged doubt

@@ -191,7 +191,7 @@ final class FaultsOfMemberlistInteropTest {
     }
   }
 
-  /** Whoever answers a ping has read what came before it. */
+  /** A peer that acks a ping has read the packets before it. */
   private void awaitProcessed(List<PeerAddress> peers) throws Exception {
     for (PeerAddress peer : peers) {
       ping(peer, List.of());

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Paceline nodes and real {@code serf} agents over IPv6, and in clusters of both families. There,
- * everybody listens on {@code [::]}, which takes IPv4 as well, and advertises one address of either
- * family: memberlist has one address per member, and nobody translates.
+ * each member listens on {@code [::]}, which takes IPv4 as well, and advertises one address of
+ * either family: memberlist has one address per member, and addresses are not translated.
  */
 @Timeout(180)
 final class Ipv6InteropTest {

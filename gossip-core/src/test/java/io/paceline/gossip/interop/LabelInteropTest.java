@@ -83,7 +83,8 @@ final class LabelInteropTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void members_of_one_label_are_one_cluster_whoever_joined(boolean encrypted) throws Exception {
+  void members_with_one_label_form_a_cluster_in_either_join_direction(boolean encrypted)
+      throws Exception {
     MemberlistPeer joined = peer("joined", net.nextIp(), "blue", encrypted);
     GossipNode node = node(net.nextIp(), "blue", encrypted);
     join(node, joined);

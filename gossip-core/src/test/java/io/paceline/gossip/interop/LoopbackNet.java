@@ -4,7 +4,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A part of 127.0.0.0/8 that no other test uses: every member gets an address of its own and can
- * listen on the port that everybody expects.
+ * listen on the default port.
  */
 final class LoopbackNet {
   private final String prefix =

@@ -130,12 +130,12 @@ final class SerfOperationsInteropTest {
 
   // ---- queries ----
 
-  /*
-   * A query is a rumour that nothing repairs. In this profile a member sends it twice, on whatever
-   * packets it has: if the asker tells one peer twice, and that peer tells it back twice, the third
-   * member never hears of it. That happens to Serf's own agents, more often on a busy machine. So
-   * whoever has to be heard asks again, as users of Serf must; an answer of somebody who was not
-   * meant is wrong at once.
+  /**
+   * Anti-entropy does not repair a missed query. In this profile a member transmits a query twice.
+   * If the originator sends both copies to one peer, and that peer sends both back, the third
+   * member never receives it. This also happens to Serf's agents, more often on a busy machine. So
+   * the query is repeated, as Serf's users must do. A response from a member that was not addressed
+   * fails immediately.
    */
 
   /** Asks until all are heard that the query is meant for; what {@code serf query} prints then. */

@@ -43,7 +43,7 @@ final class BufferLeaks implements AutoCloseable {
     return leaks;
   }
 
-  /** Until an object that nobody knows was collected, and that was said. */
+  /** Waits until the collection of an unreachable object has been reported. */
   private static void collectGarbage() {
     ReferenceQueue<Object> collected = new ReferenceQueue<>();
     WeakReference<Object> canary = new WeakReference<>(new Object(), collected);

@@ -191,7 +191,7 @@ final class PeerStreamTest {
   }
 
   @Test
-  void a_stream_to_nobody_fails() throws IOException {
+  void a_stream_to_a_closed_port_fails() throws IOException {
     RunningDriver driver = driver();
     PeerAddress nobody = freeAddress();
 

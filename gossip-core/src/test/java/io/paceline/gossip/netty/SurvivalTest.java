@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A node on real sockets and somebody who means it harm. After each attack the node answers a ping,
- * and holds nothing that it did not hold before.
+ * Attacks a node on real sockets. After each attack the node answers a ping, and holds nothing that
+ * it did not hold before.
  */
 final class SurvivalTest {
   private static final Duration SHORT = Duration.ofMillis(500);

@@ -291,10 +291,10 @@ class IntentsTest {
     a.serf.forceLeave(a.nowNanos, "a", true);
     assertThatThrownBy(() -> a.serf.forceLeave(a.nowNanos, "\n", true))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("no member");
+        .hasMessageContaining("unknown member");
     assertThatThrownBy(() -> a.serf.forceLeave(a.nowNanos, "x", false))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("no member");
+        .hasMessageContaining("unknown member");
     assertThat(a.localState().lTime()).isEqualTo(1);
     assertThat(a.spread()).isEmpty();
   }

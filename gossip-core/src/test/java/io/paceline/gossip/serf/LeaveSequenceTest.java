@@ -28,7 +28,7 @@ class LeaveSequenceTest {
   }
 
   @Test
-  void the_intent_is_said_again_beside_the_last_word_for_whom_it_did_not_reach() {
+  void the_intent_is_repeated_with_the_swim_leave() {
     a.serf.leave(a.nowNanos);
     a.spread();
     a.pass(Duration.ofMillis(50));
@@ -49,7 +49,7 @@ class LeaveSequenceTest {
   }
 
   @Test
-  void a_leave_that_nobody_hears_is_finished_all_the_same() {
+  void a_leave_finishes_even_if_no_peer_receives_it() {
     a.serf.leave(a.nowNanos);
     a.pass(Duration.ofMillis(4990));
     assertThat(a.swim.left).isFalse();
@@ -60,7 +60,7 @@ class LeaveSequenceTest {
   @Test
   void alone_a_leave_is_finished_at_once() {
     TestSerf alone = new TestSerf();
-    alone.swim.leaveSpread = true; // nobody is there to hear it
+    alone.swim.leaveSpread = true; // there is no peer to receive it
     alone.serf.leave(alone.nowNanos);
     alone.pass(Duration.ofMillis(1));
     assertThat(alone.events.leavesFinished).isEqualTo(1);

@@ -228,7 +228,7 @@ class QueriesTest {
   }
 
   @Test
-  void a_query_goes_to_everybody_with_our_address_for_the_answers() {
+  void a_query_is_broadcast_with_the_local_address_for_responses() {
     QueryMessage query = ask(QueryRequest.toAll("load", QUESTION));
     assertThat(query.lTime()).isEqualTo(1);
     assertThat(query.source()).isEqualTo(TestSerf.A);
@@ -239,7 +239,7 @@ class QueriesTest {
   }
 
   @Test
-  void the_default_timeout_gives_gossip_the_time_to_reach_everybody() {
+  void the_default_timeout_gives_gossip_the_time_to_reach_all_members() {
     assertThat(ask(request("load")).timeoutNanos()).isEqualTo(Duration.ofMillis(3200).toNanos());
     for (char name = 'd'; name < 'k'; name++) {
       a.up(String.valueOf(name)); // ten members
@@ -307,7 +307,7 @@ class QueriesTest {
   }
 
   @Test
-  void an_answer_from_nobody_that_we_know_is_ignored() {
+  void a_response_from_an_unknown_member_is_ignored() {
     QueryMessage query = ask(request("load"));
     a.receive(response(query, "x", false));
     assertThat(a.events.progress).isEmpty();

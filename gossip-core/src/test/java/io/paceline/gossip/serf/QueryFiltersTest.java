@@ -26,7 +26,7 @@ class QueryFiltersTest {
   }
 
   @Test
-  void without_filters_everybody_is_meant() {
+  void a_query_without_filters_matches_every_member() {
     assertThat(passes()).isTrue();
   }
 
@@ -57,7 +57,7 @@ class QueryFiltersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"(", "[a", "a{2,1}", "(?=web)", "\\"})
-  void an_expression_that_go_would_not_take_passes_nobody(String expression) {
+  void an_expression_that_go_rejects_matches_no_member(String expression) {
     assertThat(passes(new Tag("role", expression))).isFalse();
   }
 
@@ -68,12 +68,12 @@ class QueryFiltersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "\u0002abc", "\u0000", "\u0001\u0081"})
-  void a_filter_that_cannot_be_read_passes_nobody(String encoded) {
+  void a_malformed_filter_matches_no_member(String encoded) {
     assertThat(QueryFilters.pass(List.of(Bytes.utf8(encoded)), "a", Map.of())).isFalse();
   }
 
   @Test
-  void too_many_filters_pass_nobody() {
+  void too_many_filters_match_no_member() {
     Bytes filter = SerfCodec.encodeFilter(new Nodes(List.of("a")));
     int most = QueryFilters.FILTERS_MAX;
     assertThat(QueryFilters.pass(Collections.nCopies(most, filter), "a", Map.of())).isTrue();
@@ -90,13 +90,13 @@ class QueryFiltersTest {
         "(?:(?:w{1,1000})*){0,1000}",
         "[)]*(w{999}){999}"
       })
-  void an_expression_that_would_take_much_memory_passes_nobody(String expression) {
+  void an_expression_that_needs_too_much_memory_matches_no_member(String expression) {
     assertThat(ExpressionCost.of(expression)).isGreaterThan(BoundedPattern.COST_MAX);
     assertThat(passes(new Tag("role", expression))).isFalse();
   }
 
   @Test
-  void an_expression_that_backtracks_for_ever_elsewhere_is_answered_at_once() {
+  void an_expression_cannot_cause_catastrophic_backtracking() {
     String text = "a".repeat(400) + "!";
     Bytes filter = SerfCodec.encodeFilter(new Tag("t", "^(a+)+$"));
     assertThat(QueryFilters.pass(List.of(filter), "a", Map.of("t", text))).isFalse();

@@ -98,7 +98,7 @@ class VivaldiTest {
   }
 
   @Test
-  void a_peer_that_is_forgotten_begins_anew() {
+  void a_forgotten_peer_starts_without_history() {
     vivaldi.update("b", PEER, millis(100));
     vivaldi.update("b", PEER, millis(100));
     vivaldi.forget("b");
@@ -154,7 +154,7 @@ class VivaldiTest {
     assertThat(Vivaldi.distanceSeconds(near, shrinking)).isCloseTo(0.2, EXACT);
   }
 
-  /** Members on a plane, each behind an access link of its own; everybody measures everybody. */
+  /** Members on a plane, each behind an access link of its own; each measures all its peers. */
   @Test
   void a_mesh_comes_to_predict_its_round_trips_in_both_directions() {
     long seed = 7;

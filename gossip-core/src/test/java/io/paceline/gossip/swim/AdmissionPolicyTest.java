@@ -58,7 +58,7 @@ class AdmissionPolicyTest {
   }
 
   @Test
-  void nobody_is_asked_about_old_news_or_about_ourselves() {
+  void is_not_consulted_for_stale_claims_or_the_local_member() {
     a.knows("b");
     a.admission.askedAbout.clear();
     a.receive(B, alive(1, "b"));

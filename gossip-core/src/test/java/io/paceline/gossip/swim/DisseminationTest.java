@@ -55,7 +55,7 @@ class DisseminationTest {
   }
 
   @Test
-  void who_is_alone_saves_its_first_packet_for_whom_it_meets() {
+  void a_lone_member_saves_its_first_gossip_tick_for_its_first_peer() {
     a.pass(1_000);
     a.receive(B, alive(1, "b"));
     a.pass(0);

@@ -5,7 +5,7 @@ import io.paceline.gossip.message.PushPullNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Admits whom it is told to, and remembers whom it was asked about. */
+/** Admits the members that a test specifies, and records those that it was consulted about. */
 final class FakeAdmissionPolicy implements AdmissionPolicy {
   final List<Alive> askedAbout = new ArrayList<>();
   boolean admits = true;

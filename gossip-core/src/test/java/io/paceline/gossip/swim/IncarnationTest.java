@@ -40,7 +40,7 @@ class IncarnationTest {
   }
 
   @Test
-  void the_last_incarnation_is_never_believed_since_nobody_could_refute_it() {
+  void the_last_incarnation_is_rejected_because_it_cannot_be_refuted() {
     a.knows("b");
     a.receive(B, new Suspect(0xffff_ffffL, "a", "b"));
     a.receive(B, new Dead(0xffff_ffffL, "b", "c"));
@@ -82,7 +82,7 @@ class IncarnationTest {
     assertThat(a.swim.local().meta()).isEqualTo(Bytes.EMPTY);
   }
 
-  /** Nobody's word counts against it any more, only that we do not reach it ourselves. */
+  /** Suspicions from peers no longer count against it; only a failed local probe does. */
   @Test
   void a_member_at_the_last_incarnation_is_still_found_dead_and_taken_back_after_the_purge() {
     a.knows("b");
@@ -136,7 +136,7 @@ class IncarnationTest {
 
   /** It refuted in between, though we did not hear of it: it gets the full time once more. */
   @Test
-  void an_accusation_of_a_later_incarnation_starts_the_suspicion_anew() {
+  void a_suspect_message_with_a_later_incarnation_restarts_the_suspicion() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
     a.receive(D, new Suspect(1, "b", "d"));

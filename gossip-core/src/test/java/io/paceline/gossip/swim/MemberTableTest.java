@@ -20,7 +20,7 @@ class MemberTableTest {
   }
 
   @Test
-  void nobody_is_told_again_before_everybody_was() {
+  void every_member_is_selected_once_before_any_is_repeated() {
     for (String name : List.of("a", "b", "c", "d", "e", "f", "g")) {
       put(name, SwimState.ALIVE);
     }

@@ -231,7 +231,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_member_that_left_is_forgotten_like_a_dead_one_and_may_start_anew() {
+  void a_left_member_is_purged_like_a_dead_one_and_may_rejoin() {
     a.knows("b", "c");
     a.receive(C, new Dead(5, "b", "b"));
     a.receive(C, alive(5, "b"));

@@ -84,7 +84,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void one_probe_of_four_goes_round_so_that_nobody_is_left_out_however_often_it_pings() {
+  void one_probe_in_four_is_round_robin_so_that_frequent_pingers_are_probed_too() {
     a.knows("b", "c");
     Set<String> probed = new TreeSet<>();
     for (int i = 0; i < 4 * 2; i++) {
@@ -165,7 +165,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_tcp_ack_with_another_number_saves_nobody() {
+  void a_tcp_ack_with_another_sequence_number_is_ignored() {
     a.knows("b");
     Ping ping = a.passUntilPing();
     a.pass(600);
@@ -291,7 +291,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_ping_for_us_or_for_nobody_is_acked_with_the_payload() {
+  void a_ping_with_the_local_name_or_no_name_is_acked_with_the_payload() {
     a.knows("b");
     a.receive(B, new Ping(7, "a", "b", null));
     a.receive(B, new Ping(8, "", "", null));
@@ -300,7 +300,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_ping_for_somebody_else_is_not_acked() {
+  void a_ping_for_another_member_is_not_acked() {
     a.receive(B, new Ping(7, "x", "b", null));
     assertThat(a.out.messages(Ack.class)).isEmpty();
   }
@@ -360,7 +360,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_ping_over_tcp_for_somebody_else_closes_the_stream() {
+  void a_ping_over_tcp_for_another_member_closes_the_stream() {
     StreamId stream = new StreamId(false, 5);
     a.swim.onStream(a.nowNanos, stream, new Ping(9, "x", "b", B));
     assertThat(a.out.replies).isEmpty();

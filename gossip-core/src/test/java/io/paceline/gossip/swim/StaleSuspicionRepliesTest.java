@@ -13,12 +13,12 @@ import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import org.junit.jupiter.api.Test;
 
-/** That nobody is called dead only because rumours got lost. */
+/** Lost broadcasts must not cause false failures. */
 class StaleSuspicionRepliesTest {
   private final TestEngine a = new TestEngine();
 
   @Test
-  void whoever_passes_on_an_outdated_accusation_is_told_of_the_refutation() {
+  void the_sender_of_a_stale_suspicion_receives_the_refutation() {
     a.knows("b", "c");
     a.receive(B, alive(7, "b"));
     a.out.clear();
@@ -29,7 +29,7 @@ class StaleSuspicionRepliesTest {
   }
 
   @Test
-  void whoever_accuses_us_is_told_at_once_that_we_refute() {
+  void a_peer_that_suspects_the_local_member_receives_the_refutation_immediately() {
     a.knows("c");
     a.receive(C, new Suspect(1, "a", "d"));
     assertThat(a.out.messagesTo(C, Alive.class)).extracting(Alive::incarnation).containsExactly(2L);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What somebody who is no member can make a member do, and hold. */
+/** Limits on the work and memory that a non-member can cause. */
 class StrangersTest {
   private static final PeerAddress STRANGER = address("s");
   private static final PeerAddress VICTIM = address("v");
@@ -53,7 +53,7 @@ class StrangersTest {
   }
 
   @Test
-  void nobody_has_us_write_to_a_third_party() {
+  void packets_cannot_be_reflected_to_a_third_party() {
     a.receive(STRANGER, new Ping(7, "a", "s", VICTIM));
     assertThat(packetsTo(VICTIM)).isEmpty();
     assertThat(packetsTo(STRANGER)).containsExactly(List.of(new Ack(7, Bytes.EMPTY, STRANGER, 0)));

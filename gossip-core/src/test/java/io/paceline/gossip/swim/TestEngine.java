@@ -115,7 +115,7 @@ final class TestEngine {
     nowNanos = end;
   }
 
-  /** Lets time pass until the engine pings somebody; returns the ping. */
+  /** Lets time pass until the engine pings a peer; returns the ping. */
   Ping passUntilPing() {
     int before = out.messages(Ping.class).size();
     for (int i = 0; i < 100_000; i++) {

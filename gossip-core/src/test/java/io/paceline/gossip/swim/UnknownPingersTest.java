@@ -33,7 +33,7 @@ class UnknownPingersTest {
     a.receive(address(name), new Ping(7, "a", name, address(name)));
   }
 
-  /** With whom states were exchanged so far. */
+  /** The peers of all push/pulls so far. */
   private List<PeerAddress> asked() {
     return a.out.opened.stream()
         .filter(opened -> opened.first() instanceof PushPull)
@@ -51,7 +51,7 @@ class UnknownPingersTest {
   }
 
   @Test
-  void nobody_is_asked_if_the_news_come_in_time() {
+  void no_push_pull_starts_if_the_broadcast_arrives_in_time() {
     probedBy("x");
     a.receive(B, alive(1, "x"));
     a.passAcking(2 * GRACE_MILLIS);
@@ -59,7 +59,7 @@ class UnknownPingersTest {
   }
 
   @Test
-  void a_member_that_is_known_or_a_ping_for_anybody_is_no_sign() {
+  void a_known_sender_or_a_ping_without_a_name_triggers_no_push_pull() {
     probedBy("b");
     a.receive(X, new Ping(7, "", "x", X));
     a.receive(X, new Ping(7, "a", "", null));
@@ -116,7 +116,7 @@ class UnknownPingersTest {
   }
 
   @Test
-  void nobody_else_is_told_and_nobody_too_often() {
+  void other_senders_are_not_notified_and_notifications_are_rate_limited() {
     a.knows("x");
     a.receive(B, new Dead(3, "x", "b"));
     a.passAcking(NEWS_SPREAD_MILLIS);

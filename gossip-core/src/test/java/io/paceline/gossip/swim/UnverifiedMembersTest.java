@@ -50,7 +50,7 @@ class UnverifiedMembersTest {
     a.delegate.told.clear();
   }
 
-  /** Lets time pass while b, and nobody else, acks its pings at once. */
+  /** Lets time pass while only b acks its pings at once. */
   private void passWithB(long millis) {
     int seen = a.out.packets.size();
     for (long i = 0; i < millis; i++) {
@@ -111,7 +111,7 @@ class UnverifiedMembersTest {
     assertThat(a.out.messages(Ping.class)).hasSize(200);
     assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isEqualTo(1);
 
-    a.nowNanos += 1_000_000_000; // deadlines do not run: nobody is asked twice
+    a.nowNanos += 1_000_000_000; // deadlines do not run, so no ping is repeated
     flood(201, 402);
     assertThat(a.out.messages(Ping.class)).hasSize(400);
     assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isEqualTo(2);
@@ -217,7 +217,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void whom_the_peer_names_that_we_turned_to_needs_no_answer_of_its_own() {
+  void members_from_an_outgoing_push_pull_need_no_verification() {
     a.swim.pushPull(a.nowNanos, B, true);
     a.swim.onStream(a.nowNanos, a.out.opened.get(0).stream(), state(0, 1_000));
     assertThat(a.swim.size()).isEqualTo(1_001);
@@ -225,7 +225,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void whom_a_peer_names_that_came_to_us_has_to_answer() {
+  void members_from_an_incoming_push_pull_must_ack_a_ping() {
     a.swim.onStream(a.nowNanos, new StreamId(false, 1), state(0, 1_000));
     assertThat(a.swim.size()).isEqualTo(1);
     assertThat(a.out.messages(Ping.class)).hasSize(200);
@@ -256,7 +256,7 @@ class UnverifiedMembersTest {
     letIn("b");
     a.receive(C, new Dead(1, "b", "c"));
     a.receive(C, claim("b", NOWHERE));
-    a.pass(500); // nobody answers at the old address
+    a.pass(500); // no ack from the old address
     assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
 
     a.ack(pingTo(NOWHERE));

@@ -148,7 +148,7 @@ class PacketCodecTest {
   }
 
   @Test
-  void a_part_of_no_bytes_harms_nobody() throws Exception {
+  void an_empty_part_does_not_affect_the_others() throws Exception {
     assertThat(decode("07010000")).isEmpty();
     assertThat(decode(PLAIN, compound(new byte[0], nack(1), new byte[0])))
         .containsExactly(new Nack(1));

@@ -91,7 +91,7 @@ class SealedBlockTest {
     assertUndecryptable(sealed, LABEL, key(16, 1));
   }
 
-  /** Whoever has the key can still send bad padding, and it must not be believed. */
+  /** A sender with the key can still send bad padding, which must be rejected. */
   @Test
   void bad_padding_is_refused() throws Exception {
     byte[] plain = new byte[32];
