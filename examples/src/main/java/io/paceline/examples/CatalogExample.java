@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 
-/** What a process does with the catalog: the snippets of the guide. */
+/** The snippets of the catalog guide. */
 public final class CatalogExample {
   private CatalogExample() {}
 

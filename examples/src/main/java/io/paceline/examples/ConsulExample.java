@@ -13,7 +13,7 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceInstance;
 
-/** A process that registers straight at Consul's servers; it runs until it is ended by a signal. */
+/** Registers directly with Consul's servers and runs until it receives a signal. */
 public final class ConsulExample {
   private ConsulExample() {}
 

@@ -99,7 +99,7 @@ public final class Demo {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
   }
 
-  /** Its process ends with this one, also by Ctrl-C. */
+  /** The peer's process stops with this one, including on Ctrl-C. */
   private static Peer started(Peer peer) {
     Runtime.getRuntime().addShutdownHook(new Thread(peer::close));
     return peer;

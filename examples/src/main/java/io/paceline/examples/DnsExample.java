@@ -7,7 +7,7 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
 
-/** A member that answers DNS for everybody else on its host, until it is ended by a signal. */
+/** A member that serves DNS to the other processes on its host until it receives a signal. */
 public final class DnsExample {
   private DnsExample() {}
 

@@ -16,7 +16,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** The demo's question, asked with {@code dig} where there is one, else with dnsjava. */
+/** The demo's DNS query. Uses {@code dig} if it is installed, and dnsjava otherwise. */
 record DnsQuestion(InetSocketAddress server, String name) {
   /** The first query loads classes on both sides: more than 2 s on a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -45,7 +45,7 @@ record DnsQuestion(InetSocketAddress server, String name) {
       String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       return out.lines().filter(line -> !line.isBlank()).toList();
     } catch (IOException e) {
-      return lines(ask()); // no dig here
+      return lines(ask()); // dig is not installed
     }
   }
 
@@ -61,7 +61,7 @@ record DnsQuestion(InetSocketAddress server, String name) {
     return lines;
   }
 
-  /** The ports of the instances in the answer; nothing that fails is an empty answer. */
+  /** The ports of the instances in the response. */
   List<Integer> ports() {
     return ask().getSection(Section.ANSWER).stream()
         .filter(SRVRecord.class::isInstance)

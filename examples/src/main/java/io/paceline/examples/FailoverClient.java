@@ -14,9 +14,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Gets pages from whichever instance of a service is fit. One that cannot be reached counts as
- * slow, so that the next try, and the next calls, go to others: nobody has to wait until failure
- * detection has spoken.
+ * Fetches pages from any healthy instance of a service. An unreachable instance counts as slow, so
+ * the retry and later calls go to other instances without waiting for failure detection.
  */
 final class FailoverClient {
   private static final int TRIES = 8;
@@ -35,7 +34,7 @@ final class FailoverClient {
   // region http
   /** The answer of the first instance that gives one; only for what may be asked twice. */
   String get(String path) throws IOException, InterruptedException {
-    IOException last = new IOException("nobody offers " + service);
+    IOException last = new IOException("no instance of " + service);
     for (int i = 0; i < TRIES; i++) {
       Optional<Chosen> chosen = chooser.choose();
       if (chosen.isPresent()) {

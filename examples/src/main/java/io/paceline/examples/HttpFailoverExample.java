@@ -8,16 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Two web servers in processes of their own and a client that calls them by the name of their
- * service. One server is killed; the very next call is answered by the other, long before failure
- * detection takes the dead one out of the catalog.
+ * Starts two web server processes and a client that calls them by service name. After one server is
+ * killed, the other handles the next call, long before failure detection removes the dead server
+ * from the catalog.
  */
 public final class HttpFailoverExample {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private HttpFailoverExample() {}
 
-  @SuppressWarnings("try") // the second server is only there
+  @SuppressWarnings("try") // the second server is never referenced
   public static void main(String[] args) throws Exception {
     System.setProperty("slf4j.internal.verbosity", "ERROR"); // nothing is logged here
     try (GossipNode node =
@@ -80,7 +80,7 @@ public final class HttpFailoverExample {
 
   private static void requirePatience(long start) throws TimeoutException {
     if (System.nanoTime() - start > PATIENCE_NANOS) {
-      throw new TimeoutException("it takes too long");
+      throw new TimeoutException("timed out");
     }
   }
 

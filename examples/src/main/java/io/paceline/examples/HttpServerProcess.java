@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** A web server that answers with its own name, in a process of its own that can be killed. */
+/** A web server that responds with its name. It runs in a separate process that can be killed. */
 final class HttpServerProcess implements AutoCloseable {
   private final Process process;
 
@@ -20,7 +20,7 @@ final class HttpServerProcess implements AutoCloseable {
     this.process = process;
   }
 
-  /** What runs in the process: NAME SEED. */
+  /** The entry point of the process. Arguments: NAME SEED. */
   public static void main(String[] args) throws Exception {
     String name = args[0];
     HttpServer server =
@@ -42,7 +42,7 @@ final class HttpServerProcess implements AutoCloseable {
     Thread.currentThread().join(); // until it is killed
   }
 
-  /** Started and registered. */
+  /** Returns when the server has started and registered. */
   static HttpServerProcess start(String name, String seed) throws IOException {
     Process process =
         new ProcessBuilder(
@@ -62,7 +62,7 @@ final class HttpServerProcess implements AutoCloseable {
     return new HttpServerProcess(process);
   }
 
-  /** SIGKILL, so that neither its server nor its node can say goodbye. */
+  /** Sends SIGKILL, so that neither the server nor its node shuts down gracefully. */
   void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }

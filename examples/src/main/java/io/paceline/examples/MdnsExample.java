@@ -8,7 +8,7 @@ import io.paceline.service.ServiceInstance;
 import java.net.InetAddress;
 import java.util.List;
 
-/** Publishes a service on the link, and sees the printers that others publish there. */
+/** Publishes a service by multicast DNS and discovers the printers on the link. */
 public final class MdnsExample {
   private MdnsExample() {}
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An agent of the demo, in a process of its own, on free ports of loopback. */
+/** An agent of the demo, in a separate process, on free loopback ports. */
 final class Peer implements AutoCloseable {
   private static final Pattern BANNER =
       Pattern.compile("(\\S+) is up: gossip (\\S+), DNS \\S+:(\\d+), HTTP (\\S+)");
@@ -33,7 +33,7 @@ final class Peer implements AutoCloseable {
     this.http = banner.group(4);
   }
 
-  /** Started and bound: {@code java -cp … Paceline agent …}, with this program's own class path. */
+  /** Runs {@code Paceline agent} with this program's class path and waits until it is listening. */
   static Peer start(String name, List<String> seeds) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -89,11 +89,11 @@ final class Peer implements AutoCloseable {
     String body = "{\"Name\":\"" + service + "\",\"Port\":" + port + "}";
     request.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
     if (request.getResponseCode() != HttpURLConnection.HTTP_OK) {
-      throw new IOException("registration was refused: " + request.getResponseMessage());
+      throw new IOException("registration was rejected: " + request.getResponseMessage());
     }
   }
 
-  /** SIGKILL, so that it cannot say goodbye. */
+  /** Sends SIGKILL, so that the agent cannot leave gracefully. */
   void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }

@@ -4,7 +4,7 @@ import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.log.StderrLogging;
 import java.util.List;
 
-/** The program {@code paceline}: the agent, and the tool to talk to it. */
+/** The entry point of {@code paceline}: the agent and its command-line client. */
 public final class Paceline {
   private Paceline() {}
 

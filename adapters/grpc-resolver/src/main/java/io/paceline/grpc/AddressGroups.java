@@ -37,7 +37,7 @@ final class AddressGroups {
     return groups;
   }
 
-  /** Several for a host name with several: they are the same server. */
+  /** A host name may resolve to several addresses, which all belong to one server. */
   private static List<SocketAddress> addresses(ServiceEntry entry) {
     int port = entry.instance().port();
     try {
@@ -46,7 +46,7 @@ final class AddressGroups {
           .toList();
     } catch (UnknownHostException e) {
       LOG.warn(
-          "{}/{} is left out: its address {} is unknown",
+          "skipping instance {}/{}: could not resolve its address {}",
           entry.instance().node(),
           entry.instance().id(),
           entry.address());

@@ -15,19 +15,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one service for one channel. Every change of the service gives the channel a new list of
- * addresses; so does the time at which a drain ends or a warm-up goes on.
- *
- * <p>A service without a fit instance is an error to the channel, not an empty list: gRPC then goes
- * on using the connections that still work, and fails calls only if there are none. So what the
- * catalog forgets by a glitch is used as long as it answers.
- *
- * <p>The catalog is followed, and host names are resolved, on the channel's executor for blocking
- * work; the listener is called in the channel's synchronization context, to which the fields of the
- * second group belong.
+ * Watches one service for one channel. The channel gets a new address list when the service
+ * changes, a drain ends or a warm-up advances.
+ * <p>A service without a healthy instance is reported as an error, not as an empty list. gRPC then
+ * keeps its working connections and fails calls only if there are none. An instance that the
+ * catalog drops by mistake thus stays in use while it responds.
+ * <p>The catalog watch and host name resolution run on the channel's offload executor. The listener
+ * is called in the channel's synchronization context, which also guards the second group of fields.
  */
 final class CatalogNameResolver extends NameResolver {
-  /** How often is looked whether instances that are only shown as last known good are due. */
+  /** How often last-known-good instances are checked for expiry. */
   private static final long LAST_KNOWN_GOOD_MILLIS = 1_000;
 
   private final String service;
@@ -60,7 +57,7 @@ final class CatalogNameResolver extends NameResolver {
     watch = catalog.watch(service, event -> look(), scheduling.blocking());
   }
 
-  /** The channel doubts its addresses; those that are host names are resolved anew. */
+  /** Resolves host names again, because the channel suspects that its addresses are stale. */
   @Override
   public void refresh() {
     try {
@@ -81,7 +78,7 @@ final class CatalogNameResolver extends NameResolver {
     }
   }
 
-  /** Two may come at a time, and the one that reads first must tell first. */
+  /** Calls may be concurrent. Their results must reach the listener in the order of their reads. */
   private void look() {
     synchronized (lookLock) {
       Selection selection = chooser.selection();
@@ -104,11 +101,7 @@ final class CatalogNameResolver extends NameResolver {
   private Status unavailable() {
     int known = catalog.lookup(service).entries().size();
     return Status.UNAVAILABLE.withDescription(
-        "the catalog has no instance of "
-            + service
-            + " that is fit for use (it knows of "
-            + known
-            + ")");
+        "the catalog has no healthy instance of " + service + " (" + known + " registered)");
   }
 
   private void scheduleNextLook(long validUntilEpochMillis) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives gRPC a resolver for targets like {@code paceline:///orders}. Register it with gRPC, for all
- * channels of the JVM or in a registry of one's own:
+ * channels of the JVM or in a custom registry:
  *
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry()
@@ -27,21 +27,20 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Without a load balancing policy gRPC sends everything to the first address. The catalog is not
- * closed by anything here; close the channels before it. Safe for use by many threads.
+ * <p>Without a load balancing policy gRPC sends everything to the first address. The provider never closes the catalog. Close the channels before the catalog. Thread-safe.
  */
 public final class PacelineNameResolverProvider extends NameResolverProvider {
   /** The scheme of targets. */
   public static final String SCHEME = "paceline";
 
-  private static final int PRIORITY = 5; // gRPC's own default; nobody else has the scheme
+  private static final int PRIORITY = 5; // gRPC's default; no other provider has this scheme
 
   private final ServiceCatalog catalog;
   private final Function<String, ServiceChooser.Builder> choosers;
 
   /**
-   * With the default policy: instances that are critical, that drain, or whose owner is suspected
-   * by two members, get no calls as long as there are others.
+   * Uses the default policy. An instance that is critical or draining, or whose owner is suspected
+   * by two members, gets no calls while other instances exist.
    *
    * @param catalog a node's services, or another catalog
    */
@@ -50,9 +49,11 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
   }
 
   /**
+   * Uses a custom selection of instances.
    * @param catalog a node's services, or another catalog
-   * @param choosers says which instances of a service get calls: zone, tags, health, last known
-   *     good. Its strategy is not used: the channel's load balancing policy picks
+   * @param choosers selects the instances of a service that get calls, by zone, tags, health and
+   * last known good. Its strategy is ignored, because the channel's load balancing policy picks the
+   * instance
    */
   public PacelineNameResolverProvider(
       ServiceCatalog catalog, Function<String, ServiceChooser.Builder> choosers) {
@@ -60,7 +61,7 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
     this.choosers = choosers;
   }
 
-  /** Null for another scheme, which is gRPC's contract; the name of a service is the path. */
+  /** The target's path is the service name. Returns null for another scheme, as gRPC requires. */
   @Override
   public @Nullable NameResolver newNameResolver(URI target, Args args) {
     if (!SCHEME.equals(target.getScheme())) {

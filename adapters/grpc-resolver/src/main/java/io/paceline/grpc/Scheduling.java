@@ -7,11 +7,10 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Where a resolver's work is done, as the channel has it.
- *
- * @param blocking for what may block, such as resolving a host name
- * @param channel the one place where the channel's listener may be called
- * @param timer only hands tasks on
+ * The channel's executors, on which a resolver runs.
+ * @param blocking for tasks that may block, such as resolving a host name
+ * @param channel the only context in which the channel's listener may be called
+ * @param timer only passes tasks to another executor
  */
 record Scheduling(
     Executor blocking, SynchronizationContext channel, ScheduledExecutorService timer) {

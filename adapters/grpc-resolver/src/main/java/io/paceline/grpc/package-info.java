@@ -1,6 +1,6 @@
 /**
- * Lets gRPC channels find the services of a catalog by name, {@code paceline:///orders}: changes
- * are pushed, so that no DNS answer and no cache stands between a crash and the channel.
+ * Lets gRPC channels find the services of a catalog by name, such as {@code paceline:///orders}.
+ * Changes are pushed to the channel, so no DNS cache delays failover.
  */
 @NullMarked
 package io.paceline.grpc;

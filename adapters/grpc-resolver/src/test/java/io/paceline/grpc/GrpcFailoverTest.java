@@ -129,7 +129,7 @@ class GrpcFailoverTest {
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
             e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE))
-        .hasMessageContaining("no instance of orders");
+        .hasMessageContaining("no healthy instance of orders");
     peer("a");
     awaitAnswers("a");
   }

@@ -15,12 +15,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Answers for names in a served domain from its catalog and passes every other question on to the
- * JVM's built-in resolver. It runs on the thread of whoever asks, and waits for nobody unless an
- * instance's address is itself a host name.
- *
- * <p>A name in a served domain is never passed on, even if the catalog does not know it: it would
- * leave for the DNS servers of strangers.
+ * Resolves names in a served domain from its catalog, and delegates all other lookups to the JVM's
+ * built-in resolver. It runs on the caller's thread and blocks only if an instance's address is a
+ * host name.
+ * <p>A name in a served domain is never delegated, even if it is unknown, because it would leak to
+ * external DNS servers.
  */
 final class CatalogNames implements InetAddressResolver {
   private final ServedDomains domains;
@@ -40,11 +39,11 @@ final class CatalogNames implements InetAddressResolver {
     }
     List<ServiceEntry> instances = domain.get().instances(host, ThreadLocalRandom.current());
     if (instances.isEmpty()) {
-      throw new UnknownHostException(host + ": the catalog has no instance that is fit for use");
+      throw new UnknownHostException(host + ": the catalog has no healthy instance");
     }
     List<InetAddress> addresses = addresses(host, instances, policy.characteristics());
     if (addresses.isEmpty()) {
-      throw new UnknownHostException(host + ": no instance has an address of the wanted family");
+      throw new UnknownHostException(host + ": no instance has an address of the requested family");
     }
     return addresses.stream();
   }
@@ -69,14 +68,14 @@ final class CatalogNames implements InetAddressResolver {
     return ordered;
   }
 
-  /** A host name among them is a question for the built-in resolver, so there is no recursion. */
+  /** Host names go to the built-in resolver, so there is no recursion. */
   private List<InetAddress> addressesOf(String address, int wanted) {
     try {
       return looksNumeric(address)
           ? List.of(InetAddress.getByName(address))
           : builtin.lookupByName(address, LookupPolicy.of(wanted)).toList();
     } catch (UnknownHostException e) {
-      return List.of(); // the others are as good
+      return List.of(); // the other instances remain usable
     }
   }
 

@@ -11,26 +11,18 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Makes {@link InetAddress} answer for the services of a catalog, from when it is installed until
- * it is closed:
+ * Makes {@link InetAddress} resolve the services of a catalog until this resolver is closed:
  *
  * <pre>{@code
  * CatalogResolver resolver = CatalogResolver.of(node.services()).domain("paceline").install();
  * InetAddress.getByName("orders.paceline");
  * }</pre>
  *
- * <p>A name is {@code SERVICE.DOMAIN} or {@code TAG.SERVICE.DOMAIN}. The addresses come in the
- * order in which to try them: a different one each time, those with more weight more often in
- * front. A name without a fit instance is an {@link UnknownHostException} at once. Every name
- * outside the domains is left to the JVM's own resolver.
+ * <p>A name is {@code SERVICE.DOMAIN} or {@code TAG.SERVICE.DOMAIN}. Addresses are returned in the order to try them. The order varies between lookups and favours higher weights. A name without a healthy instance fails immediately with {@link UnknownHostException}. Other domains go to the JVM's built-in resolver.
  *
- * <p>It needs JDK 18 or newer, and this jar on the application's class path (a jar inside a jar is
- * not seen by the JVM); {@link Builder#install} says if either is missing. {@link InetAddress}
- * caches what it is answered, by default for 30 seconds, and unknown names for 10: set the security
- * properties {@code networkaddress.cache.ttl} and {@code networkaddress.cache.negative.ttl} to 0
- * before the first name is looked up, or else every answer is as old as that.
+ * <p>Requires JDK 18 or later, and this jar directly on the class path, not nested in another jar; otherwise {@link Builder#install} throws. By default {@link InetAddress} caches results for 30 seconds and unknown names for 10. To avoid stale results, set the security properties {@code networkaddress.cache.ttl} and {@code networkaddress.cache.negative.ttl} to 0 before the first lookup.
  *
- * <p>Safe for use by many threads. No thread of the catalog ever waits for a lookup.
+ * <p>Thread-safe. No thread of the catalog ever waits for a lookup.
  */
 public final class CatalogResolver implements AutoCloseable {
   private static final int JAVA_MIN = 18;
@@ -41,18 +33,18 @@ public final class CatalogResolver implements AutoCloseable {
     this.served = served;
   }
 
-  /** A resolver for a catalog's services, still without a domain. */
+  /** Returns a builder without domains for the catalog's services. */
   public static Builder of(ServiceCatalog catalog) {
     return new Builder(catalog);
   }
 
-  /** From now on the names of its domains are left to the JVM's own resolver. Idempotent. */
+  /** Returns the domains to the JVM's built-in resolver. Idempotent. */
   @Override
   public void close() {
     ServedDomains.JVM.remove(served);
   }
 
-  /** Collects what is answered and how; it needs at least one domain. Not thread-safe. */
+  /** Configures a resolver. At least one domain is required. Not thread-safe. */
   public static final class Builder {
     private final ServiceCatalog catalog;
     private final List<String> domains = new ArrayList<>();
@@ -70,41 +62,42 @@ public final class CatalogResolver implements AutoCloseable {
       String bare = name.toLowerCase(Locale.ROOT);
       if (bare.isEmpty() || bare.startsWith(".") || bare.endsWith(".")) {
         throw new IllegalArgumentException(
-            "a domain (\"" + name + "\") must have a name, without dots around it");
+            "domain \"" + name + "\" must not be empty, or begin or end with a dot");
       }
       domains.add(bare);
       return this;
     }
 
-    /** Which instances deserve work; {@link SelectionPolicy#DEFAULT} by default. */
+    /** Sets the policy that selects instances. Default: {@link SelectionPolicy#DEFAULT}. */
     public Builder policy(SelectionPolicy value) {
       policy = value;
       return this;
     }
 
-    /** Decides which subset of a large service is ours, if the policy has subsets. */
+    /** Sets the caller's name, which selects its subset of instances if the policy uses subsets. */
     public Builder caller(String value) {
       caller = value;
       return this;
     }
 
-    /** Our zone, if the policy prefers a zone. */
+    /** Sets the caller's zone, for a policy that prefers a zone. */
     public Builder zone(String value) {
       zone = value;
       return this;
     }
 
-    /** How far nodes are, if the policy prefers short round trips; unknown by default. */
+    /**
+     * Sets the round-trip times to nodes, for a policy that prefers near ones. Default: unknown.
+     */
     public Builder roundTrips(RoundTrips value) {
       roundTrips = value;
       return this;
     }
 
     /**
-     * Answers for these domains from now on.
-     *
-     * @throws IllegalStateException if there is no domain, if one of them is served already, or if
-     *     the JVM did not take this resolver
+     * Starts resolving the domains.
+     * @throws IllegalStateException if there is no domain, a domain is already served, or the JVM
+     * did not load this resolver
      * @throws UnsupportedOperationException on JDK 17, whose resolver cannot be replaced
      */
     public CatalogResolver install() {
@@ -113,7 +106,7 @@ public final class CatalogResolver implements AutoCloseable {
       }
       if (Runtime.version().feature() < JAVA_MIN) {
         throw new UnsupportedOperationException(
-            "InetAddress takes a resolver from JDK 18 on (JEP 418); this is " + Runtime.version());
+            "a custom InetAddress resolver requires JDK 18 or later (JEP 418); this is " + Runtime.version());
       }
       requireLoaded();
       SelectionContext context = new SelectionContext(caller, zone, roundTrips, 0);
@@ -123,17 +116,16 @@ public final class CatalogResolver implements AutoCloseable {
       return new CatalogResolver(served);
     }
 
-    /** The JVM chooses its resolver when it looks up its first name, and for good. */
+    /** The JVM selects its resolver once, at the first lookup. */
     private static void requireLoaded() {
       try {
         InetAddress.getByName("localhost");
       } catch (UnknownHostException e) {
-        // odd, but the resolver was chosen all the same
+        // a failed lookup also makes the JVM select its resolver
       }
       if (!ServedDomains.JVM.isLoaded()) {
         throw new IllegalStateException(
-            "the JVM resolves names without Paceline: the jar jdk-resolver must be on the class"
-                + " path itself, not inside another jar, and be the only one with a resolver");
+            "the JVM did not load Paceline's resolver: the jdk-resolver jar must be on the" + " class path itself, not inside another jar, and no other jar may provide a" + " resolver");
       }
     }
   }

@@ -4,13 +4,12 @@ import java.net.spi.InetAddressResolver;
 import java.net.spi.InetAddressResolverProvider;
 
 /**
- * What the JVM finds by its service file, once, when it resolves its first name. Not to be used by
- * programs: see {@link CatalogResolver}.
- *
- * <p>Its code is loaded on JDK 18 or newer only; on JDK 17 nobody looks for it.
+ * The service provider that the JVM loads at its first name lookup. Applications use {@link
+ * CatalogResolver} instead.
+ * <p>Only JDK 18 and later load this class.
  */
 public final class CatalogResolverProvider extends InetAddressResolverProvider {
-  /** For the JVM. */
+  /** Called by the JVM's service loader. */
   public CatalogResolverProvider() {}
 
   @Override

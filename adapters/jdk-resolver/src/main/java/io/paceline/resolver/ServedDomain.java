@@ -23,8 +23,8 @@ final class ServedDomain {
   private final SelectionContext context;
 
   /**
-   * @param name without dots around it
-   * @param context who asks; its time is not used
+   * @param name without a leading or trailing dot
+   * @param context describes the caller; its time is ignored
    */
   ServedDomain(
       String name, ServiceCatalog catalog, SelectionPolicy policy, SelectionContext context) {
@@ -63,7 +63,7 @@ final class ServedDomain {
         context.caller(), context.zone(), context.roundTrips(), System.currentTimeMillis());
   }
 
-  /** What comes before the domain; empty if the host is not in it. */
+  /** The labels before the domain; empty if the host is outside it. */
   private String relative(String host) {
     int end = host.endsWith(".") ? host.length() - 1 : host.length();
     int dot = end - name.length() - 1;

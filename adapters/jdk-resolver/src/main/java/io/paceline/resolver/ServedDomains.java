@@ -5,17 +5,17 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The domains that are answered from a catalog. There is one for the JVM, since the JVM has one
- * resolver. Safe for use by many threads; questions take no lock.
+ * The domains that are resolved from a catalog. There is one registry per JVM, because a JVM has
+ * one resolver. Thread-safe; lookups take no lock.
  */
 final class ServedDomains {
-  /** The JVM's own. */
+  /** The JVM-wide instance. */
   static final ServedDomains JVM = new ServedDomains();
 
   private final List<ServedDomain> domains = new CopyOnWriteArrayList<>();
   private volatile boolean loaded;
 
-  /** The JVM has taken our resolver as its own. */
+  /** Records that the JVM has loaded this resolver. */
   void onLoaded() {
     loaded = true;
   }
@@ -33,9 +33,7 @@ final class ServedDomains {
     for (ServedDomain domain : added) {
       if (domains.stream().anyMatch(served -> served.name().equals(domain.name()))) {
         throw new IllegalStateException(
-            "the domain "
-                + domain.name()
-                + " is answered from a catalog already; close that first");
+            "the domain " + domain.name() + " is already served from a catalog; close that resolver first");
       }
     }
     domains.addAll(added);

@@ -92,7 +92,7 @@ class CatalogNamesTest {
     assertThat(lookup("web.paceline", IPV4)).containsExactly("10.0.0.1");
     assertThatThrownBy(() -> lookup("db.paceline", IPV4))
         .isInstanceOf(UnknownHostException.class)
-        .hasMessageContaining("fit for use");
+        .hasMessageContaining("no healthy instance");
   }
 
   @Test

@@ -110,7 +110,7 @@ class CatalogResolverTest {
     try {
       assertThatThrownBy(() -> InetAddress.getByName("nobody.paceline"))
           .isInstanceOf(UnknownHostException.class)
-          .hasMessageContaining("the catalog has no instance");
+          .hasMessageContaining("the catalog has no healthy instance");
       assertThat(InetAddress.getByName("localhost").isLoopbackAddress()).isTrue();
     } finally {
       resolver.close();

@@ -13,8 +13,8 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * The catalog as both discovery clients show it: the instances that deserve new work. Reads memory
- * only. Safe for use by many threads.
+ * Reads the instances that are eligible for traffic, for both discovery clients. Reads only memory.
+ * Thread-safe.
  */
 final class CatalogReader {
   private final ServiceCatalog catalog;

@@ -11,8 +11,8 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.FactoryBean;
 
 /**
- * The application's node: started with the context, and told to leave when the context has taken
- * down everything that uses it.
+ * Starts the application's node with the context. The node leaves the cluster after all beans that
+ * depend on it are destroyed.
  */
 final class GossipNodeFactory implements FactoryBean<GossipNode>, DisposableBean {
   private static final Logger LOG = LoggerFactory.getLogger(GossipNodeFactory.class);

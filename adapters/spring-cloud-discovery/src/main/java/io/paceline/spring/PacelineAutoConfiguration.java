@@ -11,8 +11,8 @@ import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.context.annotation.Bean;
 
 /**
- * The application's node. An application that makes its own {@link GossipNode} keeps it, and is the
- * one to tell it to leave.
+ * Creates the application's node, unless the application defines its own {@link GossipNode}. In
+ * that case the application is responsible for leaving the cluster.
  */
 @AutoConfiguration
 @ConditionalOnDiscoveryEnabled

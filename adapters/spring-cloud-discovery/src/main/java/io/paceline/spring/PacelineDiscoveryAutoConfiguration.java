@@ -10,7 +10,7 @@ import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAu
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 
-/** Finding services, and being told that something changed. */
+/** Configures the discovery client and its change events. */
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
     before = {CommonsClientAutoConfiguration.class, SimpleDiscoveryClientAutoConfiguration.class})

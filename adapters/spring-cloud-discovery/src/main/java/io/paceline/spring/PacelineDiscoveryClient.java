@@ -4,7 +4,7 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Finds services in the catalog. Never blocks. Safe for use by many threads. */
+/** Finds services in the catalog. Never blocks. Thread-safe. */
 final class PacelineDiscoveryClient implements DiscoveryClient {
   private final CatalogReader reader;
   private final int order;
@@ -29,7 +29,7 @@ final class PacelineDiscoveryClient implements DiscoveryClient {
     return reader.services();
   }
 
-  /** The catalog is in memory: it cannot be out of reach. */
+  /** Does nothing: the catalog is in memory and always available. */
   @Override
   public void probe() {}
 

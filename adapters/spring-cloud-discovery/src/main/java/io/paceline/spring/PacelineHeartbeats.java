@@ -15,12 +15,10 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Tells the application that something in the catalog or among the members changed, in Spring
- * Cloud's word: a {@link HeartbeatEvent}. Gateways and others look at the discovery client again
- * when they hear it. Its value is a number that grows.
- *
- * <p>The events come on a thread of their own, one at a time. Changes of the catalog that come
- * faster than the application's listeners are folded.
+ * Publishes a {@link HeartbeatEvent} with an increasing number when the catalog or the membership
+ * changes. Listeners such as gateways then query the discovery client again.
+ * <p>Events are published one at a time on a dedicated thread. Catalog changes are coalesced if the
+ * listeners fall behind.
  */
 final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
   private final GossipNode node;

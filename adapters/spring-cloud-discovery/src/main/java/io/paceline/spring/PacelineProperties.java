@@ -7,24 +7,24 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties under {@code paceline}. A text that is not set is empty.
- *
- * @param enabled whether there is a node at all
- * @param name unique in the cluster; by default the application's name and a random number
- * @param profile the pace of failure detection and gossip, which must be that of the cluster
- * @param bind where to listen, HOST[:PORT], UDP and TCP; port 0 takes any free one. By default
- *     127.0.0.1:7946; if that is in use, a free port, with 127.0.0.1:7946 as the default seed
- * @param advertise what peers are told to talk to, HOST[:PORT]; by default what is bound
+ * The properties under {@code paceline}. An unset string is empty.
+ * @param enabled whether to start a node
+ * @param name node name, unique in the cluster; by default the application's name and a random
+ * number
+ * @param profile timing of failure detection and gossip; must match the cluster's
+ * @param bind listen address, HOST[:PORT], UDP and TCP; port 0 selects a free port. By default
+ * 127.0.0.1:7946; if that is in use, a free port, with 127.0.0.1:7946 as the default seed
+ * @param advertise address that peers connect to, HOST[:PORT]; by default the bind address
  * @param seeds members to join through, HOST or HOST:PORT
- * @param tags what the node says of itself, at most 512 bytes
+ * @param tags member tags, at most 512 bytes
  * @param keys AES keys of 16, 24 or 32 bytes in Base64, the primary first
- * @param allowUnencrypted needed to listen beyond loopback without a key
- * @param label keeps clusters that share a network apart
- * @param dataDirectory where the node keeps what should survive a restart
+ * @param allowUnencrypted whether to allow unencrypted gossip on non-loopback addresses
+ * @param label separates clusters that share a network
+ * @param dataDirectory directory for state that survives a restart
  * @param zone the failure domain that the application runs in
- * @param leaveTimeout how long a stopping application waits for peers to hear that it leaves
- * @param registration what is said of the application
- * @param discovery which instances of others are shown
+ * @param leaveTimeout how long a stopping application waits for its leave broadcast
+ * @param registration how the application is registered
+ * @param discovery which instances the discovery clients return
  */
 @ConfigurationProperties("paceline")
 public record PacelineProperties(
@@ -55,18 +55,17 @@ public record PacelineProperties(
   }
 
   /**
-   * What is said of the application. It is registered when its web server has started, unless
-   * {@code spring.cloud.service-registry.auto-registration.enabled} is false.
-   *
-   * @param service the service's name; by default the application's
-   * @param id unique among the node's instances; by default the service's name
-   * @param address IP address or host name; by default the node's own
+   * The application's registration. It takes place after the web server has started, unless {@code
+   * spring.cloud.service-registry.auto-registration.enabled} is false.
+   * @param service service name; by default the application's
+   * @param id unique among the node's instances; by default the service name
+   * @param address IP address or host name; by default the node's
    * @param port by default the web server's
-   * @param secure whether it is to be called by https
-   * @param tags free labels
-   * @param metadata key and value for programs
-   * @param weight the share of the traffic, 0 to 65535
-   * @param warmUp time over which its weight ramps up after the start
+   * @param secure whether clients should use HTTPS
+   * @param tags service tags
+   * @param metadata service metadata
+   * @param weight relative share of the traffic, 0 to 65535
+   * @param warmUp time over which the weight ramps up after the start
    */
   public record Registration(
       @DefaultValue("") String service,
@@ -80,11 +79,10 @@ public record PacelineProperties(
       @DefaultValue("0s") Duration warmUp) {}
 
   /**
-   * Which instances of others are shown.
-   *
-   * @param onlyPassing whether instances with a warning are left out; critical ones always are
-   * @param preferZone whether those in other zones are left out while enough of the own one are fit
-   * @param order of this discovery client among others; the lowest comes first
+   * Which instances the discovery clients return.
+   * @param onlyPassing whether to omit instances with a warning; critical ones are always omitted
+   * @param preferZone whether to omit other zones while the local zone has enough healthy instances
+   * @param order position among the discovery clients; the lowest comes first
    */
   public record Discovery(
       @DefaultValue("false") boolean onlyPassing,

@@ -10,7 +10,7 @@ import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCom
 import org.springframework.context.annotation.Bean;
 import reactor.core.publisher.Flux;
 
-/** Finding services from reactive code, where there is Reactor. */
+/** Configures the reactive discovery client if Reactor is on the class path. */
 @AutoConfiguration(
     after = {
       PacelineDiscoveryAutoConfiguration.class,

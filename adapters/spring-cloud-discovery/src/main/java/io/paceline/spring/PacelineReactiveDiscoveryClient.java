@@ -4,7 +4,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 
-/** Finds services in the catalog as it is at each subscription. Never blocks. */
+/** Finds services by reading the catalog at each subscription. Never blocks. */
 final class PacelineReactiveDiscoveryClient implements ReactiveDiscoveryClient {
   private final CatalogReader reader;
   private final int order;

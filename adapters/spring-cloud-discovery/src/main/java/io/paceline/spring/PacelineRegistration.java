@@ -7,11 +7,10 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
 /**
- * What Spring Cloud registers: an instance of the catalog. Applications with more than one service
- * give theirs to {@link PacelineServiceRegistry}.
- *
- * @param instance as it is registered; its node is filled in on registration
- * @param host where it is reached, for those who ask Spring
+ * A catalog instance as a Spring Cloud registration. An application registers additional services
+ * by passing one to {@link PacelineServiceRegistry}.
+ * @param instance the instance to register; its node is set on registration
+ * @param host the host that is reported to Spring
  */
 public record PacelineRegistration(ServiceInstance instance, String host) implements Registration {
   @Override

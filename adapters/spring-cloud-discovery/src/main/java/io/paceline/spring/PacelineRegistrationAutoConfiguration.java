@@ -13,7 +13,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
-/** Registering services: the application's own by itself, others by hand. */
+/** Configures the service registry and the automatic registration of the application. */
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
     before = {

@@ -10,10 +10,9 @@ import java.util.Map;
 import org.springframework.cloud.client.DefaultServiceInstance;
 
 /**
- * An instance of the catalog in Spring Cloud's form.
- *
- * <p>Its metadata is the instance's, and what its TXT record says, and three keys that Spring Cloud
- * LoadBalancer knows: {@code zone}, {@code weight}, {@code secure}.
+ * A catalog instance in Spring Cloud's form.
+ * <p>The metadata contains the instance's metadata, its TXT attributes, and three keys for Spring
+ * Cloud LoadBalancer: {@code zone}, {@code weight} and {@code secure}.
  */
 final class PacelineServiceInstance {
   static final String ZONE = "zone";
@@ -47,7 +46,7 @@ final class PacelineServiceInstance {
     return Collections.unmodifiableMap(metadata);
   }
 
-  /** LoadBalancer wants at least 1. */
+  /** LoadBalancer requires at least 1. */
   private static int weight(ServiceInstance instance) {
     boolean passing = instance.health() == HealthStatus.PASSING;
     return Math.max(1, passing ? instance.weights().passing() : instance.weights().warning());

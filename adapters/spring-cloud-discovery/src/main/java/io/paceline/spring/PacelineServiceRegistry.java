@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionException;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Registers services at the application's node. A status other than {@code UP} is a critical check
- * beside the instance's own, so that clients send it no new work. Safe for use by many threads.
+ * Registers services with the application's node. A status other than {@code UP} adds a critical
+ * check to the instance, so that clients stop sending it requests. Thread-safe.
  */
 public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRegistration> {
   static final String UP = "UP";
@@ -58,9 +58,8 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
   public void close() {}
 
   /**
-   * Says whether a registered service wants new work; nothing happens if it is not registered.
-   *
-   * @param status {@code UP}, or why not, for instance {@code OUT_OF_SERVICE}
+   * Sets the status of a service. Does nothing if the service is not registered.
+   * @param status {@code UP}, or the reason for taking no traffic, such as {@code OUT_OF_SERVICE}
    */
   @Override
   public void setStatus(PacelineRegistration registration, String status) {
@@ -78,7 +77,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
     return instance.toBuilder().checks(checks).build();
   }
 
-  /** What was set last, {@code UP} at first; {@code UNKNOWN} if it is not registered. */
+  /** Returns the last status set, initially {@code UP}; {@code UNKNOWN} if not registered. */
   @Override
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring's signature
   public <T> T getStatus(PacelineRegistration registration) {

@@ -13,9 +13,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * A service with one method; texts in place of generated messages, so that no compiler is needed.
- */
+/** A service with one method. It uses strings as messages, so it needs no protobuf compiler. */
 final class Greeter implements BindableService {
   private static final String SERVICE = "paceline.examples.Greeter";
 

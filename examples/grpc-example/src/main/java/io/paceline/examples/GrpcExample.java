@@ -41,7 +41,7 @@ public final class GrpcExample {
             .build();
     // endregion
     while (node.services().lookup("orders").entries().size() < 2) {
-      Thread.onSpinWait(); // until both are known, for the sake of what is printed
+      Thread.onSpinWait(); // wait until both servers are known, so that the output shows both
     }
     for (int i = 0; i < CALLS; i++) {
       System.out.println(Greeter.greet(channel));

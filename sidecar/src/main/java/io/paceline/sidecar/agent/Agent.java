@@ -33,11 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gossip node together with the servers that show it to others. It joins the cluster only after
- * all ports are bound, so peers never see an agent that cannot start. Safe for use by many threads.
+ * A gossip node with its DNS and HTTP servers. It joins the cluster only after all ports are bound,
+ * so peers never see an agent that cannot start. Thread-safe.
  */
 public final class Agent implements AutoCloseable {
-  /** Peers hear of a leave within a second or two; beyond this they are not waited for. */
+  /** The longest wait for the leave broadcast, which normally takes one or two seconds. */
   static final Duration LEAVE_MAX = Duration.ofSeconds(8);
 
   private static final Logger log = LoggerFactory.getLogger(Agent.class);
@@ -63,10 +63,9 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Bound and running.
-   *
-   * @throws java.net.BindException if an address cannot be had, saying which
-   * @throws IllegalArgumentException naming the rule and the value, if one is broken
+   * Binds all ports and starts the agent.
+   * @throws java.net.BindException naming the address that could not be bound
+   * @throws IllegalArgumentException naming the invalid value and the rule
    */
   public static Agent start(AgentConfig config) throws IOException {
     ProcessSignal.HUP.handle(() -> log.info("nothing to reload: there is no --service-dir"));
@@ -86,12 +85,12 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  /** What can be said of a configuration without binding anything. Fails as {@link #start} does. */
+  /** Validates a configuration without binding any port. Fails as {@link #start} does. */
   public static void check(AgentConfig config) throws IOException {
     Checked.of(config);
   }
 
-  /** The parts of a configuration that may be wrong; the files that they name were read. */
+  /** The validated parts of a configuration, with their files loaded. */
   private record Checked(HttpSecurity http, GossipConfig gossip, DnsConfig.Builder dns) {
     static Checked of(AgentConfig config) throws IOException {
       requireToken(config.http());
@@ -99,7 +98,7 @@ public final class Agent implements AutoCloseable {
       config.serviceDirectory().ifPresent(dir -> directory(dir, config).read());
       boolean stale = config.consul().map(ConsulSettings::showsStale).orElse(true);
       DnsConfig.Builder dns = config.dns().config(config.datacenter(), config.node(), stale);
-      dns.build(); // fails now, not when the node runs whose round trips it lacks
+      dns.build(); // validate now, before the node that supplies the round trips is started
       return new Checked(config.http().security(), config.gossip(), dns);
     }
   }
@@ -114,7 +113,7 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  /** The node has the same rule; here it is said in the words of the command line. */
+  /** Repeats the node's check, so that the message can name command-line options. */
   private static void requireEncryption(AgentConfig config) {
     GossipConfig.Security security = config.security();
     boolean verified = security.verifyIncoming() && security.verifyOutgoing();
@@ -248,8 +247,8 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Leaves the cluster, once: whoever calls later gets the same future. It never fails: peers that
-   * could not be told within {@link #LEAVE_MAX} will see a failure instead.
+   * Leaves the cluster. Later calls return the same future, which never fails. Peers that are not
+   * notified within {@link #LEAVE_MAX} detect a failure instead.
    */
   public CompletableFuture<Void> leave() {
     CompletableFuture<Void> mine = new CompletableFuture<>();
@@ -264,7 +263,7 @@ public final class Agent implements AutoCloseable {
     return mine;
   }
 
-  /** First, while peers still answer for what is under way: Consul's clients turn away at once. */
+  /** Runs before the gossip leave, so that Consul's clients stop sending requests immediately. */
   private CompletableFuture<Void> leaveConsul() {
     ConsulSide side = consul;
     return side == null
@@ -284,7 +283,7 @@ public final class Agent implements AutoCloseable {
     left.countDown();
   }
 
-  /** Returns when the agent has left, by whatever road, or lost its name to another process. */
+  /** Blocks until the agent has left the cluster or lost its name to another process. */
   public void awaitLeft() throws InterruptedException {
     left.await();
   }

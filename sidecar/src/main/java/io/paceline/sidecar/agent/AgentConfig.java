@@ -13,27 +13,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What an agent is started with.
- *
- * @param node its name, unique in the cluster
- * @param bind where it gossips; port 0 takes a free one, here and below
- * @param advertise what peers are told instead, if that differs
- * @param network the interface or block in which one of these two was found, if it was: the agent
- *     moves with the host's address there
+ * The configuration of an agent.
+ * @param node node name, unique in the cluster
+ * @param bind gossip address; port 0 selects a free port, here and below
+ * @param advertise address that peers connect to, if it differs
+ * @param network the interface or CIDR block that one of these addresses was taken from, if any;
+ * the agent follows changes of the host's address there
  * @param join seeds, {@code HOST} or {@code HOST:PORT}
- * @param dns where and how it answers DNS
- * @param http where and how it answers HTTP
- * @param mdns what it shows and takes by multicast DNS; off if absent
- * @param dataDirectory where it keeps what survives a restart
- * @param serviceDirectory where files define services that it registers
- * @param security the keys, and whether they are insisted on
- * @param allow whom it talks to and takes up; empty for all
- * @param cluster keeps clusters that share a network apart; empty for none
- * @param profile the cluster's pace
- * @param tags what it says of itself; {@code dc} is set from the datacenter
- * @param datacenter one DNS label; Consul's name for it too
- * @param consulLan whether it is a client of the LAN pool of that datacenter's Consul servers
- * @param consul its servers, if the agent is to talk to them
+ * @param dns DNS server settings
+ * @param http HTTP server settings
+ * @param mdns what to publish and browse by multicast DNS; disabled if absent
+ * @param dataDirectory directory for state that survives a restart
+ * @param serviceDirectory directory of service definition files
+ * @param security gossip keys, and whether encryption is enforced
+ * @param allow addresses from which gossip and members are accepted; empty for all
+ * @param cluster label that separates clusters on one network; empty for none
+ * @param profile gossip timing
+ * @param tags member tags; {@code dc} is set from the datacenter
+ * @param datacenter one DNS label; also the name of Consul's datacenter
+ * @param consulLan whether to join the LAN pool of that datacenter's Consul servers as a client
+ * @param consul settings for Consul's servers, if the agent uses them
  */
 public record AgentConfig(
     String node,
@@ -54,7 +53,7 @@ public record AgentConfig(
     String datacenter,
     boolean consulLan,
     Optional<ConsulSettings> consul) {
-  /** Consul's name for a datacenter that was not given one. */
+  /** Consul's default datacenter name. */
   public static final String DEFAULT_DATACENTER = "dc1";
 
   private static final int LABEL_MAX = 63;
@@ -95,9 +94,8 @@ public record AgentConfig(
   }
 
   /**
-   * The part that the gossip node is started with.
-   *
-   * @throws IllegalArgumentException naming the rule and the value, if one is broken
+   * The configuration of the gossip node.
+   * @throws IllegalArgumentException naming the invalid value and the rule
    */
   GossipConfig gossip() {
     GossipConfig.Builder config =

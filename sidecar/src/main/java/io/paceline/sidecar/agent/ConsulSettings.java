@@ -7,17 +7,16 @@ import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.SharedServices;
 
 /**
- * What an agent has to do with Consul's servers.
- *
- * @param servers which, and how to talk to them
- * @param defaultToken for requests that are passed through without a token of their own
- * @param reads how fresh what it reads has to be; it follows every service
- * @param source where DNS and HTTP answers come from
- * @param shared the services that gossip and Consul share; every other one that Consul knows is
- *     answered from Consul alone
- * @param register whether the services of this agent are registered in Consul, and dead peers are
- *     turned critical there: what takes a token that may write
- * @param mirror whether instances of shared services are registered in the other catalog, too
+ * How an agent uses Consul's servers.
+ * @param servers their addresses and connection settings
+ * @param defaultToken for forwarded requests that have no token
+ * @param reads consistency of reads; the agent watches every service
+ * @param source the catalog that DNS and HTTP read
+ * @param shared the services that gossip and Consul share; any other service known to Consul is
+ * served from Consul alone
+ * @param register whether to register local services in Consul and mark dead peers critical there;
+ * requires a token with write access
+ * @param mirror whether to register instances of shared services in the other catalog too
  */
 public record ConsulSettings(
     ConsulConfig servers,
@@ -28,7 +27,7 @@ public record ConsulSettings(
     boolean register,
     boolean mirror) {
 
-  /** Where DNS and HTTP answers come from. */
+  /** The catalog that DNS and HTTP read. */
   public enum AnswerSource {
     GOSSIP,
     CONSUL,
@@ -59,8 +58,8 @@ public record ConsulSettings(
   }
 
   /**
-   * Without stale reads, what only Consul knows is answered only while it is fresh, as Consul's own
-   * {@code allow_stale = false} has it. Beside gossip, whose part is always fresh, it is shown on.
+   * Without stale reads, Consul's data is served only while it is fresh (Consul: {@code allow_stale
+   * = false}). If it is merged with gossip, which is always fresh, it is still served.
    */
   boolean showsStale() {
     return source != AnswerSource.CONSUL || reads.consistency() == ReadConsistency.STALE;

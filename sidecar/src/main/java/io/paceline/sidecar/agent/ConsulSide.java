@@ -28,9 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that an agent has to do with Consul's servers: it reads their catalog, registers its services
- * there, and reports dead peers. Servers that are away delay this and stop nothing. Safe for use by
- * many threads.
+ * The agent's Consul integration: reads the servers' catalog, registers local services there and
+ * reports dead peers. Unreachable servers only delay this work. Thread-safe.
  */
 final class ConsulSide implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConsulSide.class);
@@ -58,7 +57,7 @@ final class ConsulSide implements AutoCloseable {
     this.shown = node.services();
   }
 
-  /** Begins; nothing waits for a server. */
+  /** Starts without waiting for a server. */
   static ConsulSide start(GossipNode node, AgentConfig config, ConsulSettings settings) {
     ConsulSide side = new ConsulSide(node, config, settings);
     try {
@@ -71,7 +70,7 @@ final class ConsulSide implements AutoCloseable {
       }
       return side;
     } catch (RuntimeException e) {
-      side.close(); // what came up before
+      side.close(); // the parts already started
       throw e;
     }
   }
@@ -123,7 +122,7 @@ final class ConsulSide implements AutoCloseable {
             ? CatalogMirror.start(GossipCluster.of(node), started, carried)
             : CatalogMirror.start(GossipCluster.of(node), started, source, carried);
     mirror = parts.add(carrying);
-    if (!config.consulLan()) { // there the servers see for themselves who is dead
+    if (!config.consulLan()) { // in the LAN pool, the servers detect failures themselves
       reapDeadPeers();
     }
   }
@@ -150,7 +149,7 @@ final class ConsulSide implements AutoCloseable {
         config.consulLan() ? Optional.of(node.name()) : Optional.empty());
   }
 
-  /** How it stands with Consul, for {@code /metrics}; {@code docs/metrics.md} lists them. */
+  /** The Consul metrics for {@code /metrics}, listed in {@code docs/metrics.md}. */
   List<Metric> metrics() {
     List<Metric> metrics = new ArrayList<>();
     metrics.add(metric("requests", Map.of(), Metric.Kind.COUNTER, servers.requests()));
@@ -186,7 +185,7 @@ final class ConsulSide implements AutoCloseable {
   void leave() {
     CatalogMirror carrying = mirror;
     if (carrying != null) {
-      carrying.close(); // it would want to write to a node that is gone
+      carrying.close(); // it would otherwise write to the removed node
     }
     AgentlessRegistration own = registration;
     if (own != null && own.leave(Duration.ZERO)) {
@@ -194,7 +193,10 @@ final class ConsulSide implements AutoCloseable {
     }
   }
 
-  /** Stops at once; what is registered is left to the detectors unless {@link #leave} was first. */
+  /**
+   * Stops immediately. Without a prior {@link #leave}, the registrations remain until peers detect
+   * the failure.
+   */
   @Override
   public void close() {
     parts.close();

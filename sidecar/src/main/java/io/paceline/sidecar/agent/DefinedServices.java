@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this agent's registrations as the files of a directory say: registers what is new or was
- * changed, deregisters what is gone, leaves the rest, and what came by HTTP, alone. The directory
- * is looked at every {@value #LOOK_SECONDS} s, which works on every file system, and when {@link
- * #reload} is called. Owns one thread, on which all of this happens.
+ * Syncs the agent's registrations with the definition files in a directory. It registers new and
+ * changed services and deregisters removed ones. Services registered over HTTP are unaffected.
+ * <p>The directory is read on {@link #reload} and polled every {@value #LOOK_SECONDS} s, which
+ * works on every file system. All work runs on one dedicated thread.
  */
 final class DefinedServices implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DefinedServices.class);
@@ -40,9 +40,9 @@ final class DefinedServices implements AutoCloseable {
             return created;
           });
 
-  // Used by that thread, and before it begins.
+  // Confined to that thread once it has started.
   private final Map<String, Registration> applied = new TreeMap<>();
-  private Set<String> earlier = Set.of(); // of a run before this one
+  private Set<String> earlier = Set.of(); // from a previous run
   private String seen = "";
   private boolean failed;
 
@@ -54,11 +54,10 @@ final class DefinedServices implements AutoCloseable {
   }
 
   /**
-   * Registers what is defined.
-   *
-   * @param dataDirectory where the ids are kept, so that a file that goes while the agent is down
-   *     takes its services along
-   * @throws IllegalArgumentException naming file, line and column of a mistake
+   * Registers the defined services.
+   * @param dataDirectory stores the IDs, so that services are deregistered if their file is deleted
+   * while the agent is stopped
+   * @throws IllegalArgumentException naming the file, line and column of an error
    */
   static DefinedServices start(
       ServiceDirectory directory, ServiceRegistry registry, Optional<Path> dataDirectory) {
@@ -72,12 +71,9 @@ final class DefinedServices implements AutoCloseable {
     return services;
   }
 
-  /**
-   * Reads the files now, whether they seem to have changed or not; done with a message for each
-   * error.
-   */
+  /** Reads the files even if they appear unchanged. Completes with one message per error. */
   CompletableFuture<List<String>> reload() {
-    log.info("reading the service files again");
+    log.info("reloading the service files");
     return CompletableFuture.supplyAsync(() -> look(true), thread);
   }
 
@@ -95,7 +91,7 @@ final class DefinedServices implements AutoCloseable {
         }
       }
     } catch (RuntimeException e) {
-      log.error("service files are left as they were: {}", e.getMessage());
+      log.error("could not reload the service files; keeping the current services: {}", e.getMessage());
       mistakes.add(String.valueOf(e.getMessage()));
     }
     return mistakes;
@@ -144,7 +140,7 @@ final class DefinedServices implements AutoCloseable {
   private boolean done(String what, String id, CompletableFuture<?> change) {
     try {
       change.orTimeout(REGISTER_SECONDS_MAX, TimeUnit.SECONDS).join();
-      log.debug("{} {}, as the service files say", what, id);
+      log.debug("{} {} to match the service files", what, id);
       return true;
     } catch (RuntimeException e) {
       failed = true;

@@ -15,19 +15,18 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * How DNS is answered.
- *
- * @param bind where, UDP and TCP; port 0 takes a free one
+ * The settings of the DNS server.
+ * @param bind listen address, UDP and TCP; port 0 selects a free port
  * @param domain the zone with Consul's names
- * @param alternativeDomain a second name of it
- * @param ttls how long answers may be kept
- * @param answers what goes into them
- * @param near whether members that ask get what is near them, by round trip
- * @param allowStale whether there are answers when the catalog has lost its source; if absent,
- *     where Consul is not read consistently
- * @param maxStale for how long then
- * @param recursors who is asked for names outside the zones
- * @param rateLimit how many UDP responses a public network may be sent
+ * @param alternativeDomain an alternative name of the zone
+ * @param ttls how long records may be cached
+ * @param answers which records a response contains
+ * @param near whether to prefer instances with a short round trip to the querying member
+ * @param allowStale whether to respond while the catalog's source is unreachable; by default true
+ * unless reads from Consul are consistent
+ * @param maxStale how long to serve stale data
+ * @param recursors resolvers for names outside the zones
+ * @param rateLimit limit on UDP responses to one public network
  */
 public record DnsSettings(
     InetSocketAddress bind,
@@ -42,10 +41,9 @@ public record DnsSettings(
     RateLimitSettings rateLimit) {
 
   /**
-   * For the DNS server, with all but the {@link #selection}.
-   *
-   * @param staleByDefault what holds where {@link #allowStale} is absent
-   * @throws IllegalArgumentException naming the rule and the value, if one is broken
+   * The DNS server's configuration, except for the {@link #selection}.
+   * @param staleByDefault the default for {@link #allowStale}
+   * @throws IllegalArgumentException naming the invalid value and the rule
    */
   DnsConfig.Builder config(String datacenter, String node, boolean staleByDefault) {
     DnsConfig.Builder config =
@@ -65,9 +63,8 @@ public record DnsSettings(
   }
 
   /**
-   * Of those who are no members nothing is known, and all is near.
-   *
-   * @param roundTrips from a member of that name
+   * A client that is not a member has no coordinate, so all instances count as near.
+   * @param roundTrips the round-trip times from the named member
    */
   SelectionSettings selection(Function<String, RoundTrips> roundTrips) {
     SelectionSettings plain = SelectionSettings.DEFAULT;

@@ -18,13 +18,12 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /**
- * How the HTTP API is served.
- *
- * @param bind where; beyond loopback only with a token
- * @param tokenFile holds what requests have to show
- * @param tls certificate and key, for HTTPS
- * @param checkTargets where checks that come by the API may connect to
- * @param diagnostics whether threads, heap and recordings of the process can be asked for
+ * The settings of the HTTP API.
+ * @param bind listen address; a non-loopback address requires a token
+ * @param tokenFile contains the token that requests must send
+ * @param tls certificate and key for HTTPS
+ * @param checkTargets addresses that checks registered through the API may connect to
+ * @param diagnostics whether to serve thread dumps, heap histograms and flight recordings
  */
 public record HttpSettings(
     InetSocketAddress bind,
@@ -34,9 +33,8 @@ public record HttpSettings(
     boolean diagnostics) {
   /**
    * PEM files.
-   *
-   * @param certificate the server's, and those between it and the one that clients trust
-   * @param key the server's, PKCS#8
+   * @param certificate the server certificate and any intermediate certificates
+   * @param key the server's private key, PKCS#8
    */
   public record Tls(Path certificate, Path key) {}
 
@@ -69,7 +67,7 @@ public record HttpSettings(
           .build();
     } catch (SSLException | IllegalArgumentException e) {
       throw new KeyFileException(
-          "TLS files " + tls.certificate() + " and " + tls.key() + " are not certificate and key");
+          "TLS files " + tls.certificate() + " and " + tls.key() + " are not a valid certificate and key");
     } catch (IOException e) {
       throw new KeyFileException(
           "could not use TLS certificate file "

@@ -8,15 +8,13 @@ import io.paceline.sidecar.api.History;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes one line for each thing that happens to a member, in the words of Serf's events. */
+/** Logs one line per member event, using Serf's event names. */
 final class MemberLog implements MembershipListener {
   private static final Logger log = LoggerFactory.getLogger(MemberLog.class);
 
   private final Runnable end;
 
-  /**
-   * @param end ends the agent: without its name it is no member any more
-   */
+  /** @param end stops the agent after it has lost a name conflict */
   MemberLog(Runnable end) {
     this.end = end;
   }

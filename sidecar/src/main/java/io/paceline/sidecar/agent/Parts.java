@@ -5,10 +5,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What was started, to be closed in the opposite order, whether all of it came up or not. Safe for
- * use by many threads.
- */
+/** Closes started components in reverse order, also after a partial start. Thread-safe. */
 final class Parts implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Parts.class);
 
@@ -20,7 +17,7 @@ final class Parts implements AutoCloseable {
     return part;
   }
 
-  /** Closes each once; one that fails stops none of the others. Idempotent. */
+  /** Closes each part once, even if another part fails. Idempotent. */
   @Override
   public void close() {
     for (AutoCloseable part = started.poll(); part != null; part = started.poll()) {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is said of every process, under the names that dashboards expect: those of Prometheus'
- * client libraries, and {@code target_info} with OpenTelemetry's resource attributes.
+ * Standard process metrics, named as in the Prometheus client libraries, and {@code target_info}
+ * with OpenTelemetry's resource attributes.
  */
 final class ProcessMetrics {
   private static final Path STATUS = Path.of("/proc/self/status");
@@ -47,7 +47,7 @@ final class ProcessMetrics {
     return new Metric(name, Map.of(), kind, value);
   }
 
-  /** Linux says it; nothing is added elsewhere. */
+  /** Available on Linux only. */
   private static void residentBytes(List<Metric> metrics) {
     try {
       for (String line : Files.readAllLines(STATUS)) {
@@ -57,7 +57,7 @@ final class ProcessMetrics {
         }
       }
     } catch (IOException e) {
-      // then there is none
+      // the metric is omitted
     }
   }
 }

@@ -5,7 +5,7 @@ import io.paceline.gossip.GossipConfig;
 import java.util.Locale;
 import java.util.Map;
 
-/** The pace of failure detection and gossip: it must be that of the cluster. */
+/** The timing of failure detection and gossip. It must be the same on all members. */
 public enum Profile {
   /** One datacenter: Serf's and Consul's default. */
   LAN,
@@ -24,7 +24,7 @@ public enum Profile {
     throw new IllegalArgumentException("profile must be lan, wan or local, not \"" + text + "\"");
   }
 
-  /** What to expect of a cluster at this pace; its members have names like a host's. */
+  /** Estimates for a cluster with this profile and member names as long as typical host names. */
   public ClusterForecast forecast(int members) {
     Map<String, String> tags = Map.of("dc", AgentConfig.DEFAULT_DATACENTER);
     return ClusterForecast.of(config("host-1234.example").tags(tags).build(), members);

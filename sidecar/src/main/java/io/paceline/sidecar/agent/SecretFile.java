@@ -11,10 +11,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/**
- * Reads a file with a secret in it. One that others on the host may read is refused: a secret that
- * was seen is none.
- */
+/** Reads a file that contains a secret. Rejects the file if other users may read it. */
 public final class SecretFile {
   private static final int BYTES_MAX = 64 << 10;
   private static final Set<PosixFilePermission> OWNER_ONLY =
@@ -23,9 +20,8 @@ public final class SecretFile {
   private SecretFile() {}
 
   /**
-   * The content.
-   *
-   * @param what the file is, for messages
+   * Returns the content.
+   * @param what describes the file in error messages
    */
   public static String read(String what, Path file) throws KeyFileException {
     try {
@@ -47,7 +43,7 @@ public final class SecretFile {
     return new KeyFileException("could not use " + what + " " + file + ": " + reason);
   }
 
-  /** Where the file system knows no such permissions there is nothing to check. */
+  /** Does nothing on a file system without POSIX permissions. */
   private static void requireOwnerOnly(String what, Path file) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
     if (view == null) {

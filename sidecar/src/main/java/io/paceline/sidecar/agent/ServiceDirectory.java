@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The definition files of a directory: {@code *.json}, {@code *.yaml}, {@code *.yml}, in the order
- * of their names; no file below a sub-directory. Remembers what each file last said, so that one
- * that is broken keeps its services. Used by one thread at a time.
+ * Reads a directory's {@code *.json}, {@code *.yaml} and {@code *.yml} files in name order, without
+ * subdirectories. It remembers each file's last valid definitions, so an invalid file keeps its
+ * services. Not thread-safe.
  */
 final class ServiceDirectory {
   private final Path directory;
@@ -30,9 +30,8 @@ final class ServiceDirectory {
   }
 
   /**
-   * Everything anew, by id. Nothing changes if this fails.
-   *
-   * @throws IllegalArgumentException naming file, line and column of a mistake
+   * Reads all definitions, by ID. Nothing changes on failure.
+   * @throws IllegalArgumentException naming the file, line and column of an error
    */
   Map<String, Registration> read() {
     List<String> mistakes = new ArrayList<>();
@@ -46,9 +45,8 @@ final class ServiceDirectory {
   }
 
   /**
-   * What holds now, by id: of a file with a mistake, what it said before.
-   *
-   * @param mistakes is told each
+   * The current definitions, by ID. An invalid file keeps its previous definitions.
+   * @param mistakes receives each error
    */
   Map<String, Registration> reread(List<String> mistakes) {
     Map<Path, List<Registration>> now = new TreeMap<>();
@@ -83,7 +81,7 @@ final class ServiceDirectory {
     }
   }
 
-  /** Changes when a file comes, goes or is written. */
+  /** Changes when a file is added, removed or modified. */
   String fingerprint() {
     StringBuilder text = new StringBuilder();
     for (Path file : files()) {

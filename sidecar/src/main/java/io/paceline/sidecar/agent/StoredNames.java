@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A list of names in a file of the data directory, replaced as a whole. Only its owner may read it.
- * Not safe for use by many threads.
+ * Not thread-safe.
  */
 final class StoredNames implements ServiceNameStore {
   private static final Logger log = LoggerFactory.getLogger(StoredNames.class);
@@ -37,7 +37,7 @@ final class StoredNames implements ServiceNameStore {
       return Optional.of(
           new LinkedHashSet<>(Arrays.asList(new Gson().fromJson(text, String[].class))));
     } catch (IOException | RuntimeException e) {
-      log.warn("could not read {}; going on without it: {}", file, e.toString());
+      log.warn("could not read {}; continuing without it: {}", file, e.toString());
       return Optional.empty();
     }
   }
@@ -45,16 +45,16 @@ final class StoredNames implements ServiceNameStore {
   @Override
   public void write(Set<String> names) {
     try {
-      // a temporary file is its owner's alone, whatever the umask says
+      // only the owner can read a temporary file, regardless of the umask
       Path next = Files.createTempFile(file.getParent(), file.getFileName().toString(), ".new");
       try {
         Files.writeString(next, new Gson().toJson(names), StandardCharsets.UTF_8);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
       } finally {
-        Files.deleteIfExists(next); // a full disk must not collect them
+        Files.deleteIfExists(next); // or they accumulate on a full disk
       }
     } catch (IOException e) {
-      log.warn("could not write {}; it is written again when it changes: {}", file, e.toString());
+      log.warn("could not write {}; retrying on the next change: {}", file, e.toString());
     }
   }
 }

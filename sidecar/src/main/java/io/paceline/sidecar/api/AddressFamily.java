@@ -2,7 +2,7 @@ package io.paceline.sidecar.api;
 
 import io.netty.util.NetUtil;
 
-/** Tells IP literals apart without ever asking DNS. */
+/** Classifies IP literals without a DNS lookup. */
 final class AddressFamily {
   private AddressFamily() {}
 
@@ -14,7 +14,7 @@ final class AddressFamily {
     return NetUtil.isValidIpV6Address(address) ? "ipv6" : "";
   }
 
-  /** Whether it is the address that means "any": nobody can be reached there. */
+  /** Whether this is the wildcard address, which clients cannot connect to. */
   static boolean isUnspecified(String address) {
     byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
     if (bytes == null) {

@@ -91,7 +91,7 @@ final class AgentApi {
                     : HttpReply.text(500, "Failed to join " + call.rest()));
   }
 
-  /** Answers when the peers were told; the agent ends right after. */
+  /** Responds after the leave broadcast; the agent then stops. */
   CompletionStage<HttpReply> leave(HttpCall call) {
     return agent.onLeave().get().thenApply(left -> HttpReply.empty());
   }

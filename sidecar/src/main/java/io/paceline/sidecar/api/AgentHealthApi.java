@@ -16,9 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code /v1/agent/health/service/}: how services of this agent are, said by the status code too,
- * for load balancers that read nothing else: 200 passing, 429 warning, 503 critical or maintenance,
- * 404 unknown.
+ * {@code /v1/agent/health/service/}: the health of local services. The status code reports it too,
+ * for load balancers: 200 passing, 429 warning, 503 critical or maintenance, 404 unknown.
  */
 final class AgentHealthApi {
   private static final String NO_DEFINITION =
@@ -148,7 +147,7 @@ final class AgentHealthApi {
     out.endObject();
   }
 
-  /** Consul leaves out here how a check is made, and writes an empty definition in full. */
+  /** On this endpoint Consul writes a check definition with all fields empty. */
   private static void check(JsonWriter out, ShownCheck shown) throws IOException {
     out.beginObject();
     ConsulJson.checked(out, shown);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Consul's blocking queries: a read with the {@code ?index=} or {@code ?hash=} of its current
  * response is held until that response changes, or {@code ?wait=} is over. A held query costs no
- * thread, and no work until {@link #onChange} is called. Safe for use by many threads.
+ * thread, and no work until {@link #onChange} is called. Thread-safe.
  *
  * <p>Any other index but {@link #NEXT_CHANGE} is answered at once. Consul would hold a higher one,
  * but here it comes from another agent and says nothing about what the client has seen.

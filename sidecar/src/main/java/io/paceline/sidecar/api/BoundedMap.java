@@ -6,8 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map with a limit in bytes that evicts its least recently used entries. Safe for use by many
- * threads.
+ * A map with a limit in bytes that evicts its least recently used entries. Thread-safe.
  */
 final class BoundedMap<K, V> {
   private record Sized<V>(V value, int bytes) {}

@@ -56,7 +56,7 @@ final class CatalogRead {
     return catalog.nodes().stream().filter(this::admits).toList();
   }
 
-  /** The instances of one service that the parameters let through. */
+  /** The instances of one service that match the parameters. */
   List<ServiceEntry> service(String name) {
     List<ServiceEntry> entries = catalog.service(name).select(this::admitsEntry);
     return near().isEmpty()
@@ -64,7 +64,7 @@ final class CatalogRead {
         : entries.stream().sorted(roundTrips().nearestFirst()).toList();
   }
 
-  /** How far nodes are from the member that is named as near; without one nothing is known. */
+  /** The round-trip times from the {@code ?near} member; unknown without that parameter. */
   RoundTrips roundTrips() {
     return near().isEmpty() ? RoundTrips.UNKNOWN : agent.roundTripsFrom().apply(member(near()));
   }
@@ -73,7 +73,7 @@ final class CatalogRead {
     return call.parameter("near").orElse("");
   }
 
-  /** As the catalog spells it. Of a stranger nothing is known, and the order stays as it is. */
+  /** The name as the catalog spells it. An unknown member leaves the order unchanged. */
   private String member(String near) {
     return near.equals("_agent")
         ? agent.localMember().name()

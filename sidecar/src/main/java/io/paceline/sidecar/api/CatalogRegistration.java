@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads the body of {@code PUT /v1/catalog/register}: a node, at most one service of it, and what
- * is known of their health. Fields in any letter case.
+ * Parses the body of {@code PUT /v1/catalog/register}: a node, at most one service, and their check
+ * results. Field names are case-insensitive.
  */
 final class CatalogRegistration {
   /**
@@ -164,7 +164,7 @@ final class CatalogRegistration {
     return new NodeEntry(name, address, ownDatacenter, nodeMeta, taggedAddresses);
   }
 
-  /** Whether a node that is known stays as it is. */
+  /** Whether an existing node is left unchanged. */
   boolean skipsNodeUpdate() {
     return skipNodeUpdate;
   }

@@ -13,15 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one client follows: first the full state, then {@code ready}, then every change of it. A
- * client that reads slowly is shown the difference between what it has seen and what is, not each
- * step: what waits for it is bounded, however long it takes. Safe for use by many threads.
+ * One client's event stream: the full state, then {@code ready}, then each change. A slow client
+ * gets the difference between its last state and the current one, so its backlog is bounded.
+ * Thread-safe.
  */
 final class ChangeFeed {
   private static final Bytes READY = ChangeSet.event("ready", null);
   private static final Bytes COMMENT = Bytes.utf8(":\n\n"); // so that a dead connection is noticed
 
-  /** Where the state comes from. Safe for use by many threads. */
+  /** Where the state comes from. Thread-safe. */
   interface Source {
     List<Member> members();
 
@@ -30,7 +30,7 @@ final class ChangeFeed {
     History history();
   }
 
-  /** What a client wants to see. */
+  /** What a client subscribes to. */
   enum Topic {
     MEMBERS,
     SERVICES,
@@ -64,7 +64,7 @@ final class ChangeFeed {
     this.happened = topics.contains(Topic.HISTORY) ? 0 : source.history().last();
   }
 
-  /** Offers the changes up to now, as far as there is room; returns whether some are left. */
+  /** Writes as many pending changes as fit, and returns whether any remain. */
   synchronized boolean offerChanges() {
     if (offerPending()) {
       return true;
@@ -84,7 +84,7 @@ final class ChangeFeed {
     return false;
   }
 
-  /** Says that the connection still stands. */
+  /** Sends a keep-alive comment. */
   void comment() {
     if (stream.isDrained()) {
       stream.offer(COMMENT);

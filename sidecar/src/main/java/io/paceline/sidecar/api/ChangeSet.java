@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pure functions that say how one state of the cluster differs from another, as server-sent events
+ * Pure functions that express the difference between two cluster states as server-sent events
  * (WHATWG HTML, section 9.2): {@code member}, {@code member-gone}, {@code service}, {@code
- * service-gone}. Each is made when it is asked for, so that a large difference takes no room.
+ * service-gone}. Events are created lazily, so a large difference needs no extra memory.
  */
 final class ChangeSet {
   private ChangeSet() {}
 
-  /** What is there now and was not, or not like this; then what is gone. */
+  /** Added and changed members, followed by removed ones. */
   static Stream<Bytes> ofMembers(List<Member> before, List<Member> now) {
     if (before == now) {
       return Stream.empty();
@@ -40,10 +40,9 @@ final class ChangeSet {
   }
 
   /**
-   * The same for services. A change replaces the view of its own service only, so only what changed
-   * is looked at.
-   *
-   * @param only the one service that is of interest; empty for all
+   * The same for services. A change replaces only its own service's view, so unchanged services are
+   * skipped.
+   * @param only the service to include; empty for all
    */
   static Stream<Bytes> ofServices(CatalogSnapshot before, CatalogSnapshot now, String only) {
     if (before == now) {

@@ -21,9 +21,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * {@code /v1/paceline/changes}: members, services and what happened to them, as server-sent events
- * that a page or a command follows. A feed costs no thread: it is written after a change, and when
- * a slow client has caught up. Safe for use by many threads.
+ * {@code /v1/paceline/changes}: members, services and history as server-sent events, for the page
+ * and the CLI. A feed needs no thread: it is written after a change, and when a slow client has
+ * caught up. Thread-safe.
  */
 final class ChangesApi {
   private static final long HEARTBEAT_SECONDS = 10;

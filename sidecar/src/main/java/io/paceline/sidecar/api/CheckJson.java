@@ -19,8 +19,8 @@ import java.util.Optional;
  */
 final class CheckJson {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
-  private static final Duration TIMEOUT = Duration.ofSeconds(10); // Consul's
-  private static final Duration REAP_MIN = Duration.ofMinutes(1); // so is this
+  private static final Duration TIMEOUT = Duration.ofSeconds(10); // as in Consul
+  private static final Duration REAP_MIN = Duration.ofMinutes(1); // as in Consul
 
   private final ProbeJson probe;
   private String id = "";
@@ -47,7 +47,7 @@ final class CheckJson {
     }
   }
 
-  /** A check that comes with its service; the defaults are for what it does not say. */
+  /** Parses a check inside a service registration. The defaults apply to absent fields. */
   static HealthCheck ofService(
       JsonObject json, ServiceInstance service, String idDefault, CheckTargets targets) {
     CheckJson check = new CheckJson(json, targets);
@@ -56,7 +56,7 @@ final class CheckJson {
     return check.read(check.id.isEmpty() ? idDefault : check.id, check.orElse(nameDefault));
   }
 
-  /** A check by itself, of the service that it names, or of the node. */
+  /** Parses a standalone check. It belongs to the service that it names, or else to the node. */
   static RegisteredCheck alone(JsonObject json, CheckTargets targets) {
     CheckJson check = new CheckJson(json, targets);
     if (check.name.isEmpty()) {
@@ -106,7 +106,7 @@ final class CheckJson {
     throw new HttpProblem(400, "Invalid check status: '" + text + "'");
   }
 
-  /** What the check says of itself, as Consul shows it: a TTL has no interval. */
+  /** The interval as Consul reports it. A TTL check has none. */
   static Duration interval(HealthCheck check) {
     return isPassive(check) ? Duration.ZERO : check.interval();
   }

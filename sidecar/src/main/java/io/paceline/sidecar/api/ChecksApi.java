@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** {@code /v1/agent/check/} and maintenance: what changes the health of what is registered here. */
+/** {@code /v1/agent/check/} and maintenance: the endpoints that change local health. */
 final class ChecksApi {
   private final String node;
   private final ServiceRegistry registry;
@@ -70,7 +70,7 @@ final class ChecksApi {
         draft -> {
           if (draft.service(check.serviceId()).isEmpty()) {
             throw new HttpProblem(
-                404, "ServiceID \"" + check.serviceId() + "\" does not exist"); // Consul's words
+                404, "ServiceID \"" + check.serviceId() + "\" does not exist"); // Consul's message
           }
           Registration.requireOwnId(draft, check);
           draft.putCheck(check.serviceId(), check.check());
@@ -84,7 +84,7 @@ final class ChecksApi {
         draft -> remove(draft, id) ? HttpReply.empty() : unknownCheck(id).reply());
   }
 
-  /** Removes any check that this agent lists, maintenance too; tells whether it was there. */
+  /** Removes any listed check, including maintenance, and returns whether it existed. */
   static boolean remove(RegistryDraft draft, String id) {
     List<String> owners =
         Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())

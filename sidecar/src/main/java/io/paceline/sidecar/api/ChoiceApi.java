@@ -15,11 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * {@code /v1/paceline/choose/NAME}: the instances that deserve new work, in the order in which to
- * try them, by the same selector as in Java and in DNS. Consul's own reads show every instance and
+ * {@code /v1/paceline/choose/NAME}: the instances eligible for traffic, in the order to try them.
+ * It uses the same selector as the Java API and DNS. Consul's endpoints return every instance and
  * leave the choice to the client.
- *
- * <p>Each answer is drawn anew, so it does not block on an index.
+ * <p>Each request makes a new selection, so blocking queries are not supported.
  */
 final class ChoiceApi {
   private final LocalAgent agent;
@@ -50,14 +49,14 @@ final class ChoiceApi {
         });
   }
 
-  /** Whoever asks without saying where it is gets instances anywhere. */
+  /** A client that gives no location gets instances from any location. */
   private static SelectionPolicy policy(HttpCall call) {
     SelectionPolicy policy =
         HealthApi.passing(call)
             ? SelectionPolicy.DEFAULT.withWorstHealth(HealthStatus.PASSING)
             : SelectionPolicy.DEFAULT;
     if (call.has("near") && call.has("zone")) {
-      throw new HttpProblem(400, "?near and ?zone exclude each other");
+      throw new HttpProblem(400, "?near and ?zone are mutually exclusive");
     }
     if (call.has("near")) {
       return policy.withLocality(Locality.SHORTEST_ROUND_TRIP);

@@ -24,11 +24,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Members as the gossip node knows them: where they are, what was said of them, what they say. */
+/** The endpoints for gossip members, such as round trips, suspicion history and tags. */
 final class ClusterApi {
   private final GossipNode node;
   private final String datacenter;
-  private CompletableFuture<Void> tagsSet = CompletableFuture.completedFuture(null); // by this
+  private CompletableFuture<Void> tagsSet = CompletableFuture.completedFuture(null); // guarded by this
 
   ClusterApi(LocalAgent agent) {
     this.node = agent.node();
@@ -51,7 +51,7 @@ final class ClusterApi {
     return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
   }
 
-  /** One that was forgotten since is no member, but is still answered for. */
+  /** Also returns the history of a member that has been reaped. */
   private CompletionStage<HttpReply> why(HttpCall call) {
     return node.suspicionHistory(call.rest())
         .thenApply(
@@ -87,7 +87,7 @@ final class ClusterApi {
             rtt -> {
               if (rtt.isEmpty()) {
                 throw new HttpProblem(
-                    404, "no coordinates yet: both must have answered a ping of this agent");
+                    404, "no coordinates yet: both members must have acked a probe from this agent");
               }
               return json(
                   call,
@@ -123,7 +123,7 @@ final class ClusterApi {
   private static Duration timeout(String text) {
     return GoDuration.parse(text)
         .filter(time -> time.compareTo(BlockingQueries.WAIT_MAX) <= 0)
-        .orElseThrow(() -> new HttpProblem(400, "Invalid timeout: such as 5s, at most 10m"));
+        .orElseThrow(() -> new HttpProblem(400, "Invalid timeout: must be a duration such as 5s, at most 10m"));
   }
 
   private static void answers(JsonWriter out, Finished done) throws IOException {
@@ -161,7 +161,7 @@ final class ClusterApi {
     return changeTags(set, deleted).thenApply(changed -> HttpReply.empty());
   }
 
-  /** One change after the other, so that none is lost. */
+  /** Changes are serialized, so that no update is lost. */
   private synchronized CompletableFuture<Void> changeTags(
       Map<String, String> set, List<String> deleted) {
     CompletableFuture<Void> changed =

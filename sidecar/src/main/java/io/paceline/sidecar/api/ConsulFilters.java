@@ -11,7 +11,7 @@ import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import java.util.function.Predicate;
 
-/** What {@code ?filter=} may name, for each kind of answer, under Consul's names. */
+/** The fields that {@code ?filter=} accepts for each response type, under Consul's names. */
 final class ConsulFilters {
   static final FilterSchema<NodeEntry> NODE =
       FilterSchema.<NodeEntry>builder()
@@ -90,7 +90,7 @@ final class ConsulFilters {
 
   private ConsulFilters() {}
 
-  /** What the request asks for; everything, if it asks for nothing. */
+  /** The request's filter. Without one, everything matches. */
   static <T> Predicate<T> of(HttpCall call, FilterSchema<T> schema) {
     String filter = call.parameter("filter").orElse("");
     if (filter.isEmpty()) {

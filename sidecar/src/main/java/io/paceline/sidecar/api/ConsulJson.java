@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Consul's JSON forms, as a Consul 1.22 agent writes them. Fields that Consul lacks ({@code
- * Attributes}, {@code Zone}, {@code Suspect} and the like) appear only where they say something, so
- * that an instance without them reads exactly as from Consul. Raft indexes do not exist here:
- * {@code CreateIndex} and {@code ModifyIndex} are 0.
+ * Consul's JSON formats, as a Consul 1.22 agent writes them. Fields that Consul lacks, such as
+ * {@code Attributes}, {@code Zone} and {@code Suspect}, appear only when set, so other instances
+ * look exactly as in Consul. There is no Raft log: {@code CreateIndex} and {@code ModifyIndex} are
+ * 0.
  */
 final class ConsulJson {
   private ConsulJson() {}
@@ -182,7 +182,7 @@ final class ConsulJson {
     out.endArray();
   }
 
-  /** What was found out about which service: the fields that each form of a check begins with. */
+  /** The leading fields of every check format: the result and its service. */
   static void checked(JsonWriter out, ShownCheck shown) throws IOException {
     Check check = shown.check();
     out.name("Node").value(shown.node());
@@ -225,7 +225,7 @@ final class ConsulJson {
     out.name(prefix + "Connect").beginObject().endObject();
   }
 
-  /** What Consul has no field for. */
+  /** The fields that Consul lacks. */
   static void extras(JsonWriter out, String prefix, ServiceInstance instance) throws IOException {
     if (!instance.attributes().isEmpty()) {
       attributes(out, prefix + "Attributes", instance.attributes());
@@ -236,7 +236,7 @@ final class ConsulJson {
     preferences(out, prefix, instance);
   }
 
-  /** What an instance asks of those who choose among several, where it asks for something. */
+  /** The instance's selection preferences, if it has any. */
   static void preferences(JsonWriter out, String prefix, ServiceInstance instance)
       throws IOException {
     if (!instance.zone().isEmpty()) {

@@ -31,10 +31,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Reads a file of service definitions in Consul's form, {@code service} with one or {@code
- * services} with a list, as JSON or as YAML. The fields are those of a registration by HTTP. JSON
- * is read by the YAML reader, of which it is a part but for tabs, so that every mistake has a line
- * and a column.
+ * Reads a JSON or YAML file of service definitions in Consul's format: one {@code service} or a
+ * list of {@code services}. The fields are those of an HTTP registration. The YAML parser also
+ * reads JSON (a subset of YAML, except for tabs), so every error has a line and a column.
  */
 public final class DefinitionFile {
   private static final int BYTES_MAX = 1 << 20;
@@ -50,10 +49,9 @@ public final class DefinitionFile {
   }
 
   /**
-   * What the file says.
-   *
-   * @param targets where checks may connect to
-   * @throws IllegalArgumentException naming file, line and column of a mistake
+   * Returns the file's definitions.
+   * @param targets addresses that checks may connect to
+   * @throws IllegalArgumentException naming the file, line and column of an error
    */
   public static List<Registration> read(Path file, CheckTargets targets) {
     try {
@@ -105,7 +103,7 @@ public final class DefinitionFile {
 
   private Registration service(Node node) {
     if (!(node instanceof MappingNode mapping)) {
-      throw mistake(node, "a service is a mapping");
+      throw mistake(node, "a service must be a mapping");
     }
     JsonObject fields = object(mapping);
     try {
@@ -117,7 +115,7 @@ public final class DefinitionFile {
     }
   }
 
-  /** The field that a sentence names, or the service as a whole. */
+  /** The field named in an error message, or else the whole service. */
   private Node culprit(MappingNode service, String sentence) {
     for (NodeTuple entry : service.getValue()) {
       String name = key(entry);
@@ -132,7 +130,7 @@ public final class DefinitionFile {
     JsonObject object = new JsonObject();
     for (NodeTuple entry : mapping.getValue()) {
       if (object.has(key(entry))) {
-        throw mistake(entry.getKeyNode(), "\"" + key(entry) + "\" is there twice");
+        throw mistake(entry.getKeyNode(), "duplicate key \"" + key(entry) + "\"");
       }
       object.add(key(entry), value(entry.getValueNode()));
     }
@@ -161,7 +159,7 @@ public final class DefinitionFile {
       try {
         return new JsonPrimitive(new BigDecimal(text));
       } catch (NumberFormatException e) {
-        throw mistake(scalar, "\"" + text + "\" is no decimal number: quote it to make it a text");
+        throw mistake(scalar, "\"" + text + "\" is not a decimal number: quote it to make it a string");
       }
     }
     return new JsonPrimitive(text);
@@ -171,14 +169,14 @@ public final class DefinitionFile {
     if (entry.getKeyNode() instanceof ScalarNode scalar) {
       return scalar.getValue();
     }
-    throw mistake(entry.getKeyNode(), "a key is a plain text");
+    throw mistake(entry.getKeyNode(), "a key must be a string");
   }
 
   private IllegalArgumentException mistake(@Nullable Node node, String what) {
     return mistake(Optional.ofNullable(node).map(Node::getStartMark), what);
   }
 
-  /** People count from 1. */
+  /** Lines and columns are reported starting at 1. */
   private IllegalArgumentException mistake(Optional<Mark> mark, String what) {
     String place = mark.map(m -> ":" + (m.getLine() + 1) + ":" + (m.getColumn() + 1)).orElse("");
     return new IllegalArgumentException(file + place + ": " + what);

@@ -12,9 +12,8 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * {@code /debug/}: what the process does and holds, for an agent in an image without the JDK's
- * tools. Only where it was asked for: a histogram stops the process for a moment, and a recording
- * shows its environment. Safe for use by many threads.
+ * {@code /debug/}: JVM diagnostics for images without the JDK's tools. Disabled by default, because
+ * a histogram pauses the process and a recording exposes its environment. Thread-safe.
  */
 final class DiagnosticsApi {
   private static final int RECORDING_SECONDS_MAX = 300;
@@ -45,7 +44,7 @@ final class DiagnosticsApi {
     }
   }
 
-  /** {@code ?seconds=}, 10 by default: Flight Recorder's view of the time from now on. */
+  /** Runs Flight Recorder for {@code ?seconds=}, 10 by default. */
   private CompletionStage<HttpReply> record(HttpCall call) {
     String text = call.parameter("seconds").orElse("10");
     int seconds = text.matches("\\d{1,3}") ? Integer.parseInt(text) : 0;
@@ -53,7 +52,7 @@ final class DiagnosticsApi {
       throw new HttpProblem(400, "?seconds must be 1 to " + RECORDING_SECONDS_MAX);
     }
     if (!recording.compareAndSet(false, true)) {
-      throw new HttpProblem(409, "another recording is being made");
+      throw new HttpProblem(409, "another recording is in progress");
     }
     return CompletableFuture.supplyAsync(() -> FlightRecording.start())
         .thenCompose(started -> started.after(seconds))

@@ -13,8 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * The services whose last instance vanished with its member, which failed or left. An instance that
- * vanishes while its member stays was deregistered, and does not count (ADR 39). Safe for use by
- * many threads.
+ * vanishes while its member stays was deregistered, and does not count (ADR 39). Thread-safe.
  */
 final class DownServices {
   static final Duration RETENTION = Duration.ofHours(24);

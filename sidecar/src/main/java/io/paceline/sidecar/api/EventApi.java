@@ -46,7 +46,7 @@ final class EventApi {
         .thenApply(entry -> Json.reply(call, out -> event(out, entry)));
   }
 
-  /** Held with {@code ?index=} of the latest event seen, until there is another one. */
+  /** Blocks while {@code ?index=} is the index of the latest event. */
   private CompletionStage<HttpReply> list(HttpCall call) {
     String name = call.parameter("name").orElse("");
     String seen = Long.toUnsignedString(BlockingQueries.index(call));

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
-/** The last {@value #EVENTS_MAX} user events, oldest first. Safe for use by many threads. */
+/** The last {@value #EVENTS_MAX} user events, oldest first. Thread-safe. */
 final class EventLog implements MembershipListener {
   static final int EVENTS_MAX = 256; // Consul's
 
@@ -49,7 +49,7 @@ final class EventLog implements MembershipListener {
       return EventTopic.ofSerfName(event.name());
     }
 
-    /** As Consul makes an index of an id: the two halves, mixed. */
+    /** Derives the index from the two halves of the ID, as Consul does. */
     long index() {
       return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
     }
@@ -73,7 +73,7 @@ final class EventLog implements MembershipListener {
     }
   }
 
-  /** Done with the next such event, listed or not. Cancel it if the event will not come. */
+  /** Completes with the next matching event, listed or not. Cancel it if no event will come. */
   CompletableFuture<Entry> expect(String serfName, Bytes payload) {
     Expected fired = new Expected(serfName, payload, new CompletableFuture<>());
     expected.add(fired);
@@ -92,7 +92,7 @@ final class EventLog implements MembershipListener {
     onAdded.run();
   }
 
-  /** Those of one name, or all if it is empty. */
+  /** The events with this name, or all events if it is empty. */
   synchronized List<Entry> list(String name) {
     List<Entry> listed = new ArrayList<>();
     for (Entry entry : entries) {

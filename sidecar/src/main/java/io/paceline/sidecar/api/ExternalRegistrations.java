@@ -11,11 +11,10 @@ import io.paceline.sidecar.http.HttpProblem;
 import java.util.List;
 
 /**
- * Nodes without an agent that this one speaks for: a managed database, a device. Their services are
- * records of this agent's member. So the whole cluster shows them, and they vanish with it.
- *
- * <p>Ids are unique at a node only, but in a member's records altogether: there a service of an
- * external node has the id {@code NODE/ID}.
+ * External nodes, such as a managed database or a device, that were registered at this agent. This
+ * member owns their records, so they replicate to the cluster and disappear with the member.
+ * <p>A service ID is unique only within its node, but record IDs must be unique within a member. An
+ * external service's record therefore has the ID {@code NODE/ID}.
  */
 final class ExternalRegistrations {
   private static final String SEPARATOR = "/";
@@ -29,7 +28,7 @@ final class ExternalRegistrations {
   /** A service's id at its node. */
   static String idAtNode(ServiceInstance instance) {
     if (instance.externalNode().isEmpty()) {
-      return instance.id(); // nearly always so, for each instance in each answer
+      return instance.id(); // fast path: this runs for each instance in each response
     }
     String prefix = instance.node() + SEPARATOR;
     return instance.id().startsWith(prefix)

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 
-/** A recording of Flight Recorder that runs. The one class that needs the module jdk.jfr. */
+/** A running Flight Recorder recording. Only this class needs the module jdk.jfr. */
 final class FlightRecording {
-  private static final long BYTES_MAX = 8 << 20; // the answer is made in memory
+  private static final long BYTES_MAX = 8 << 20; // the response is built in memory
 
   private final Recording recording;
 
@@ -31,11 +31,11 @@ final class FlightRecording {
       recording.start();
       return new FlightRecording(recording);
     } catch (IOException | ParseException e) {
-      throw new IllegalStateException("the JDK's own settings cannot be read", e);
+      throw new IllegalStateException("could not read the JDK's recording settings", e);
     }
   }
 
-  /** What it has recorded by then, as a file for JDK Mission Control. */
+  /** The recording after that duration, as a file for JDK Mission Control. */
   CompletionStage<HttpReply> after(int seconds) {
     return CompletableFuture.supplyAsync(
         this::end, CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS));
@@ -43,7 +43,7 @@ final class FlightRecording {
 
   private HttpReply end() {
     try (recording) {
-      Path file = Files.createTempFile("paceline", ".jfr"); // nobody else may read it
+      Path file = Files.createTempFile("paceline", ".jfr"); // readable by the owner only
       try {
         recording.dump(file);
         Map<String, String> type = Map.of("Content-Type", "application/octet-stream");

@@ -16,7 +16,7 @@ public final class GoDuration {
 
   private GoDuration() {}
 
-  /** Absent if the text is none, or negative. */
+  /** Absent if the text is not a duration, or is negative. */
   public static Optional<Duration> parse(String text) {
     if (text.equals("0")) {
       return Optional.of(Duration.ZERO);

@@ -122,7 +122,7 @@ final class HealthApi {
     }
   }
 
-  /** Present without a value it means true; otherwise the words that Go takes for a boolean. */
+  /** True if present without a value; otherwise parsed as Go parses a boolean. */
   static boolean passing(HttpCall call) {
     if (!call.has("passing")) {
       return false;

@@ -3,7 +3,7 @@ package io.paceline.sidecar.api;
 import io.paceline.service.ServiceEntry;
 import java.util.List;
 
-/** An instance with all checks that decide over it. */
+/** An instance with all checks that determine its health. */
 record HealthEntry(ServiceEntry entry, List<ShownCheck> checks) {
   HealthEntry {
     checks = List.copyOf(checks);

@@ -12,20 +12,18 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The last things that happened in the cluster, as this agent learnt of them: {@value #KEPT_MAX} of
- * members, and as many user events, so that neither drives out the other. Safe for use by many
- * threads.
+ * The last {@value #KEPT_MAX} member events and as many user events. They are stored separately, so
+ * that neither kind evicts the other. Thread-safe.
  */
 public final class History implements MembershipListener {
   static final int KEPT_MAX = 256;
 
   /**
-   * One of them.
-   *
-   * @param number grows by each
-   * @param at when this agent learnt of it
-   * @param what {@code member-join} and the like; {@code user-event}
-   * @param name of the member or of the event
+   * One event.
+   * @param number sequence number
+   * @param at when this agent saw the event
+   * @param what the event type, such as {@code member-join} or {@code user-event}
+   * @param name the name of the member or user event
    * @param detail the member's address, or the event's payload in base64
    */
   record Happened(long number, Instant at, String what, String name, String detail) {}
@@ -67,7 +65,7 @@ public final class History implements MembershipListener {
     return last;
   }
 
-  /** What happened to members after that number, oldest first. */
+  /** The member events after that number, oldest first. */
   synchronized List<Happened> ofMembersAfter(long number) {
     return ofMembers.stream().filter(one -> one.number() > number).toList();
   }
@@ -77,7 +75,7 @@ public final class History implements MembershipListener {
     return events.stream().filter(one -> one.number() > number).toList();
   }
 
-  /** Serf's word for what happened to a member, and our own where it has none. */
+  /** Serf's name for the event, or Paceline's if Serf has none. */
   public static String word(MembershipEvent event) {
     if (event instanceof MembershipEvent.Joined) {
       return "member-join";

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 
-/** The whole HTTP API of an agent. Safe for use by many threads. */
+/** The whole HTTP API of an agent. Thread-safe. */
 public final class HttpApi implements HttpHandler {
   private static final String ACL_POLICY = "X-Consul-Default-Acl-Policy";
 

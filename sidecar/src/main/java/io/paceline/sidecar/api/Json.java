@@ -11,11 +11,11 @@ import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Map;
 
-/** Writes JSON into memory, field by field, in the order in which it is told. */
+/** Writes JSON to memory, with fields in call order. */
 final class Json {
   private Json() {}
 
-  /** Something that writes one JSON value. */
+  /** Writes one JSON value. */
   @FunctionalInterface
   interface Body {
     void writeTo(JsonWriter out) throws IOException;
@@ -35,7 +35,7 @@ final class Json {
       body.writeTo(out);
       out.flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("writing to memory", e); // cannot be
+      throw new UncheckedIOException("writing to memory", e); // unreachable
     }
     return Bytes.utf8(text.toString());
   }
@@ -56,7 +56,7 @@ final class Json {
     out.endObject();
   }
 
-  /** As Go writes a map that was never made: {@code null} instead of an empty object. */
+  /** Writes an empty map as {@code null}, as Go writes a nil map. */
   static void stringsOrNull(JsonWriter out, String name, Map<String, String> values)
       throws IOException {
     if (values.isEmpty()) {

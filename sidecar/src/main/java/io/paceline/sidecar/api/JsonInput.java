@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads JSON from a stranger: strict grammar, bounded nesting, exactly one value, and every fault
- * is a 400 that says what is wrong. The size was bounded before it came here.
+ * Parses untrusted JSON with a strict grammar, bounded nesting and exactly one value. Every error
+ * is a 400 with the reason. The caller has already limited the size.
  */
 final class JsonInput {
   private static final int NESTING_MAX = 32;
@@ -114,7 +114,7 @@ final class JsonInput {
       try {
         return new BigDecimal(value.getAsString()).intValueExact();
       } catch (ArithmeticException | NumberFormatException e) {
-        throw bad(field + " must be an integer of 32 bits");
+        throw bad(field + " must be a 32-bit integer");
       }
     }
     throw bad(field + " must be a number");
@@ -139,7 +139,7 @@ final class JsonInput {
     }
   }
 
-  /** Whether it is Go's zero value, or an object of such: clients send them for what is not set. */
+  /** Whether this is a Go zero value, or an object of them. Clients send these for unset fields. */
   static boolean isZero(JsonElement value) {
     if (value instanceof JsonObject object) {
       return object.asMap().values().stream().allMatch(JsonInput::isZero);

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /v1/operator/keyring}: the gossip keys of all members. GET lists, POST installs, PUT uses,
- * DELETE removes. Keys come in bodies only, and no error repeats one.
+ * {@code /v1/operator/keyring}: the gossip keys of all members. GET lists, POST installs, PUT uses
+ * and DELETE removes. Keys are accepted only in bodies and never appear in errors.
  */
 final class KeyringApi {
   private final GossipNode node;
@@ -68,7 +68,7 @@ final class KeyringApi {
         });
   }
 
-  /** A node without keys is the caller's mistake, not ours. */
+  /** A keyring operation on a node without keys is a client error. */
   private static KeyringReport known(@Nullable KeyringReport report, @Nullable Throwable failure) {
     if (report != null) {
       return report;
@@ -81,9 +81,9 @@ final class KeyringApi {
     return String.valueOf(cause.getMessage());
   }
 
-  /** What to do again, and where. */
+  /** Lists the members on which the operation failed. */
   private static String whatFailed(KeyringReport report) {
-    StringBuilder text = new StringBuilder("not all members did it, so repeat it:");
+    StringBuilder text = new StringBuilder("the operation did not succeed on all members; retry it:");
     report.silent().forEach(name -> text.append(' ').append(name).append(" did not answer;"));
     for (Map.Entry<String, KeyResponse> answer : report.answers().entrySet()) {
       if (!answer.getValue().result()) {

@@ -16,18 +16,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The agent as every endpoint of the HTTP API sees it. Safe for use by many threads.
- *
+ * The agent's interface to the HTTP endpoints. Thread-safe.
  * @param node membership, events, coordinates and keys; services are not read from it
- * @param services the catalog that the agent answers from, the same as for DNS
- * @param datacenter the agent's own
- * @param httpAddress where this API listens
- * @param dnsDomain the zone that its DNS serves; empty if it has no DNS
- * @param version of the program
- * @param roundTripsFrom the distance of nodes from the member with a given name
- * @param metrics those of the agent's other parts, shown beside the node's
- * @param onReload applies the service files again; done with a message for each error
- * @param onLeave leaves the cluster and then ends the agent; done when peers have been told
+ * @param services the catalog that HTTP and DNS read
+ * @param datacenter the agent's datacenter
+ * @param httpAddress the listen address of this API
+ * @param dnsDomain the DNS zone; empty if the agent serves no DNS
+ * @param version the program's version
+ * @param roundTripsFrom the round-trip times from the named member
+ * @param metrics the metrics of the components other than the node
+ * @param onReload reloads the service files; completes with one message per error
+ * @param onLeave leaves the cluster and stops the agent; completes after the leave broadcast
  */
 public record LocalAgent(
     GossipNode node,
@@ -66,7 +65,7 @@ public record LocalAgent(
     return node.services().snapshot();
   }
 
-  /** What is registered here, and the one way to change it. */
+  /** The local registry, through which all registrations change. */
   ServiceRegistry registry() {
     return node.services();
   }

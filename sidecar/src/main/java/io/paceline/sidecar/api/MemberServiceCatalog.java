@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * A node's catalog with the service {@code consul} added. In Consul its instances are the servers,
  * and clients rely on it. Here they are the alive Paceline members, at their gossip address. They
  * are derived from the membership, not registered or replicated. A change of the node's catalog is
- * visible here at once. Safe for use by many threads.
+ * visible here at once. Thread-safe.
  */
 public final class MemberServiceCatalog implements ServiceCatalog {
   private static final String SERVICE = "consul";

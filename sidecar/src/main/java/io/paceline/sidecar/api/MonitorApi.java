@@ -16,9 +16,9 @@ import java.util.function.Function;
 import org.slf4j.event.Level;
 
 /**
- * {@code /v1/agent/monitor}: the agent's log from now on, from the level that is asked for,
- * whatever its own. A client that reads too slowly loses lines, and is told how many: nobody can
- * make the agent keep them, or wait.
+ * {@code /v1/agent/monitor}: streams the agent's log at the requested level, independent of the
+ * configured one. Lines for a slow client are dropped and their count is reported, so a client
+ * cannot block the agent or exhaust its memory.
  */
 final class MonitorApi {
   void addTo(Router.Builder routes) {
@@ -48,7 +48,7 @@ final class MonitorApi {
   }
 
   private static LogLine missing(LogLine next, int lines) {
-    String message = lines + " lines were lost here: they are read too slowly";
+    String message = lines + " lines were dropped: the client reads too slowly";
     return new LogLine(next.at(), Level.WARN, "Monitor", message, "");
   }
 
@@ -59,6 +59,6 @@ final class MonitorApi {
         return level;
       }
     }
-    throw new HttpProblem(400, "Unknown log level: " + name); // Consul's status and words
+    throw new HttpProblem(400, "Unknown log level: " + name); // Consul's status and message
   }
 }

@@ -6,8 +6,8 @@ import io.paceline.sidecar.http.Router;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The parts of Consul's API that have no counterpart in a cluster of peers. They answer 501 with a
- * sentence, so that nobody takes an empty answer, or a path that is not known, for a fact.
+ * The parts of Consul's API that have no counterpart in a peer-to-peer cluster. They return 501
+ * with a reason, because a client could mistake an empty response or a 404 for real data.
  */
 final class NotServedApi {
   static final String WAN = "Paceline has no WAN pool: all datacenters share one pool";
@@ -29,7 +29,7 @@ final class NotServedApi {
     }
   }
 
-  private static final String MESH = "there is no service mesh here";
+  private static final String MESH = "Paceline has no service mesh";
 
   private static CompletionStage<HttpReply> missing(String sentence) {
     throw new HttpProblem(501, sentence);

@@ -10,7 +10,7 @@ import io.paceline.sidecar.http.Router;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code /v1/paceline/}: what Consul's API has no path for. */
+/** {@code /v1/paceline/}: endpoints that Consul's API lacks. */
 final class PacelineApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;

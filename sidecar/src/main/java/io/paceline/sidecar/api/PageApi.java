@@ -16,13 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code /ui/}: the page that shows the cluster. Files out of the jar, which contain nothing of the
- * cluster: the page asks the agent for that, as every other client does.
+ * {@code /ui/}: the static files of the web page. They contain no cluster data; the page reads that
+ * from the API like any other client.
  */
 final class PageApi {
   private static final String FILES = "/io/paceline/sidecar/ui/";
 
-  /** No slash and one dot: what is asked for cannot lead out of the folder. */
+  /** No slash and exactly one dot, which prevents path traversal. */
   private static final Pattern NAME = Pattern.compile("[a-z]+\\.(html|css|js|svg)");
 
   private static final Map<String, String> TYPES =
@@ -33,15 +33,15 @@ final class PageApi {
           "svg", "image/svg+xml");
 
   /**
-   * The page runs and loads only what came from here, talks to nobody else, stands in no frame, and
-   * cannot make markup of text, even if a mistake in it tried to.
+   * Restricts resources and connections to this origin, and forbids framing and the parsing of text
+   * as markup. This also holds if the page has a bug.
    */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'; trusted-types 'none'";
 
-  /** Those that were asked for: anyone may ask, and to read one from the jar takes far longer. */
+  /** Caches the files, because requests need no token and reading from the jar is slow. */
   private static final Map<String, Bytes> READ = new ConcurrentHashMap<>();
 
   private PageApi() {}

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The fields of Consul's definition of a check that say what it connects to, and how. */
+/** The fields of Consul's check definition that describe the target and the protocol. */
 final class ProbeJson {
   private final CheckTargets targets;
 
@@ -80,7 +80,7 @@ final class ProbeJson {
     }
   }
 
-  /** Absent if no target is named. Of several, the one counts that Consul would run. */
+  /** Absent if there is no target. Among several targets, Consul's precedence applies. */
   Optional<HealthCheck> check() {
     if (!http.isEmpty()) {
       return Optional.of(httpCheck());

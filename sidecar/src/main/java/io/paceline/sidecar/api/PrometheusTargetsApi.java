@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code /v1/paceline/targets}: instances as Prometheus' {@code http_sd_configs} reads them. Each
- * is a group of its own, because its labels are its own; they are named as those of {@code
- * consul_sd_configs}, so that rules for relabelling can stay.
+ * {@code /v1/paceline/targets}: instances in the format of Prometheus' {@code http_sd_configs}.
+ * Each instance has its own labels and so forms its own group. Label names match those of {@code
+ * consul_sd_configs}, so existing relabelling rules keep working.
  */
 final class PrometheusTargetsApi {
   private static final String LABEL = "__meta_consul_";
@@ -31,7 +31,7 @@ final class PrometheusTargetsApi {
     routes.get("/v1/paceline/targets", call -> CompletableFuture.completedStage(targets(call)));
   }
 
-  /** All services, or those that {@code ?service=} names; what has no port cannot be scraped. */
+  /** All services, or those in {@code ?service=}. Instances without a port are omitted. */
   HttpReply targets(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     HealthStatus worst = HealthApi.passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
@@ -72,7 +72,7 @@ final class PrometheusTargetsApi {
     out.endObject();
   }
 
-  /** What a label's name cannot contain becomes an underscore, as Prometheus does it. */
+  /** Replaces invalid characters in label names with underscores, as Prometheus does. */
   private static void metadata(JsonWriter out, String kind, Map<String, String> meta)
       throws IOException {
     for (Map.Entry<String, String> one : meta.entrySet()) {

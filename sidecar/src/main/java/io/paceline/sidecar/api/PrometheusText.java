@@ -59,7 +59,7 @@ final class PrometheusText {
     }
   }
 
-  /** The last bucket counts all, which the format also wants to read under another name. */
+  /** The last bucket holds the total, which the format also requires as {@code _count}. */
   private static void bucket(
       StringBuilder text, String name, Map<String, String> labels, String value) {
     sample(text, name + "_bucket", labels, value);

@@ -6,7 +6,7 @@ import io.paceline.sidecar.http.HttpReply;
 /**
  * Gives each read its own {@code X-Consul-Index}, which grows when the content of the response
  * changes (ADR 31). A read that was evicted gets a new index, which costs its client one identical
- * response. Safe for use by many threads.
+ * response. Thread-safe.
  */
 final class QueryIndexes {
   static final String HEADER = "X-Consul-Index";

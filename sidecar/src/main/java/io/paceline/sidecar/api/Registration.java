@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A service that is to be registered, still without a node, and its checks.
- *
- * @param source what both were read from: equal sources ask for the same
+ * A service to register, still without a node, and its checks.
+ * @param source the input that both were parsed from; equal sources mean equal registrations
  */
 public record Registration(ServiceInstance instance, List<HealthCheck> checks, JsonObject source) {
   public Registration {
@@ -21,9 +20,8 @@ public record Registration(ServiceInstance instance, List<HealthCheck> checks, J
   }
 
   /**
-   * Registers it as Consul does: checks that the service has and that are not among these go on.
-   *
-   * @param replace whether they end instead
+   * Registers the service. As in Consul, existing checks that are not listed here are kept.
+   * @param replace whether to remove those checks instead
    */
   public void applyTo(RegistryDraft draft, boolean replace) {
     List<HealthCheck> all = new ArrayList<>();
@@ -38,7 +36,7 @@ public record Registration(ServiceInstance instance, List<HealthCheck> checks, J
     draft.register(instance, all);
   }
 
-  /** Ids of checks are unique in an agent, as in Consul: a report names nothing else. */
+  /** As in Consul, check IDs are unique within an agent, because an update carries only the ID. */
   static void requireOwnId(RegistryDraft draft, RegisteredCheck check) {
     Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
         .filter(service -> !service.key().equals(check.serviceId()))

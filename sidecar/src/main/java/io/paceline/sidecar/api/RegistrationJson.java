@@ -19,11 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads the body of {@code PUT /v1/agent/service/register}: Consul's fields, in any letter case,
- * and those that Paceline adds: {@code Attributes} (TXT attributes: text, or null for one without a
- * value), {@code Transport} ({@code tcp} or {@code udp}), {@code Zone}, and the times {@code
- * WarmUp} and {@code Drain}, as Go writes them. A field that is known to Consul but not served here
- * is refused when it asks for something.
+ * Parses the body of {@code PUT /v1/agent/service/register}. Field names are case-insensitive. An
+ * unsupported Consul field is rejected unless it is empty.
+ * <p>Paceline adds {@code Attributes} (TXT attributes: a string, or null for no value), {@code
+ * Transport} ({@code tcp} or {@code udp}), {@code Zone}, and the Go durations {@code WarmUp} and
+ * {@code Drain}.
  */
 final class RegistrationJson {
   private static final int BAD_REQUEST = 400;

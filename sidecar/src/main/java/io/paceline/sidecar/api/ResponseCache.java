@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a response again while its inputs are equal: clients repeat the same read, and thousands
- * of them at once after a change. Safe for use by many threads.
+ * Caches a response while its inputs are unchanged. Clients repeat the same read, thousands of them
+ * at once after a change. Thread-safe.
  */
 final class ResponseCache {
   static final int BYTES_MAX = 2 << 20;

@@ -7,10 +7,9 @@ import io.paceline.service.ServiceInstance;
 import java.util.List;
 
 /**
- * A check together with what it belongs to; one of a node has no service.
- *
- * @param interval as Go writes it; known of this agent's own checks only
- * @param timeout likewise
+ * A check with its node and service. A node check has no service.
+ * @param interval a Go duration; known only for local checks
+ * @param timeout a Go duration; known only for local checks
  */
 record ShownCheck(
     String node,
@@ -29,7 +28,7 @@ record ShownCheck(
           "",
           "Agent alive and reachable");
 
-  /** The check that each member of a gossip pool has: it is there, so it is reachable. */
+  /** The {@code serfHealth} check. It passes for every member that is in the catalog. */
   static ShownCheck serfHealth(String node) {
     return ofNode(node, ALIVE);
   }

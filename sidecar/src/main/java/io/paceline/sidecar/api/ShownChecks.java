@@ -17,10 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * The checks of one moment, in Consul's order: of an instance those of its node first, all else by
- * id.
- */
+/** A snapshot of checks in Consul's order: an instance's node checks first, otherwise by ID. */
 final class ShownChecks {
   private static final Comparator<ShownCheck> BY_ID =
       Comparator.comparing(check -> check.check().id());
@@ -47,7 +44,7 @@ final class ShownChecks {
     }
   }
 
-  /** What decides over one instance. */
+  /** The checks that determine an instance's health. */
   List<ShownCheck> of(ServiceEntry entry) {
     List<ShownCheck> checks = new ArrayList<>();
     for (Check check : entry.instance().checks()) {
@@ -90,7 +87,7 @@ final class ShownChecks {
     return sorted;
   }
 
-  /** This agent's own: of its node, and of the services registered here. */
+  /** The checks of the local node and its services. */
   List<ShownCheck> ofAgent(List<ServiceInstance> registrations) {
     List<ShownCheck> checks = new ArrayList<>();
     registry.nodeChecks().forEach(check -> checks.add(timed(ShownCheck.ofNode(self, check))));
@@ -110,7 +107,7 @@ final class ShownChecks {
     checks.put(List.of(check.serviceId(), check.check().id()), check);
   }
 
-  /** How often others check is not gossiped. */
+  /** The check intervals of peers are not gossiped. */
   private ShownCheck timed(ShownCheck check) {
     if (!check.node().equals(self)) {
       return check;

@@ -1,7 +1,6 @@
 /**
- * The HTTP API: Consul's paths and JSON forms, answered from gossip; what Consul lacks lies under
- * {@code /v1/paceline/}. Handlers are functions of the request and of {@code LocalAgent}; nothing
- * here knows a socket.
+ * The HTTP API: Consul's paths and JSON formats, with extensions under {@code /v1/paceline/}.
+ * Handlers are functions of the request and {@code LocalAgent}, and do not access sockets.
  */
 @NullMarked
 package io.paceline.sidecar.api;

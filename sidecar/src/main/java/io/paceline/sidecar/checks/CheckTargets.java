@@ -8,11 +8,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Where checks that come by the HTTP API may connect to. A client that may register a service could
- * otherwise scan the networks of this agent, and read the result from the status.
- *
- * @param blocks of addresses; none stand for those of this host, which an application has itself
- *     checked at, not only at loopback
+ * The addresses that checks registered over HTTP may connect to. Without this limit, a client could
+ * use check results to scan the agent's networks.
+ * @param blocks the allowed CIDR blocks; if empty, all addresses of this host, because applications
+ * also register checks on their non-loopback addresses
  */
 public record CheckTargets(List<Cidr> blocks) {
   public static final CheckTargets THIS_HOST = new CheckTargets(List.of());
@@ -34,7 +33,7 @@ public record CheckTargets(List<Cidr> blocks) {
           || address.isAnyLocalAddress()
           || NetworkInterface.getByInetAddress(address) != null;
     } catch (SocketException e) {
-      return false; // not known to be, then
+      return false; // treated as not local
     }
   }
 

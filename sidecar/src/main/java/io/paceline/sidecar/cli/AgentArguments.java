@@ -7,14 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The options of an agent as they were typed. The plain way of typing them, {@code --option value}
- * or {@code --option=value}, is read here: loading picocli would cost an agent about a tenth of a
- * second of its start and some megabytes for as long as it runs. Everything else (help, mistakes,
- * repetitions) is left to picocli, which knows how to say it.
+ * An agent's command-line options. The simple forms {@code --option value} and {@code
+ * --option=value} are parsed here, because loading picocli costs about 0.1 s of startup and several
+ * megabytes of memory. Help, errors and repetitions are left to picocli.
  */
 record AgentArguments(Map<AgentOption, List<String>> values) {
 
-  /** Absent if anything is out of the ordinary. */
+  /** Absent if the arguments need picocli. */
   static Optional<AgentArguments> readPlain(List<String> words) {
     Map<AgentOption, List<String>> values = new EnumMap<>(AgentOption.class);
     int next = 0;

@@ -19,8 +19,8 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Talks to an agent over HTTP. The old {@code HttpURLConnection} is meant: it is loaded in a
- * fraction of the time that {@code java.net.http} takes, and a command makes one request.
+ * The CLI's HTTP client. It uses {@code HttpURLConnection}, which loads much faster than {@code
+ * java.net.http}; a command makes only one request.
  */
 final class AgentClient {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
@@ -44,7 +44,7 @@ final class AgentClient {
     this.trusted = trusted;
   }
 
-  /** The body of a successful answer. */
+  /** The body of a successful response. */
   String get(String path) throws CommandFailure {
     return request("GET", path, "");
   }
@@ -53,7 +53,7 @@ final class AgentClient {
     return request("PUT", path, body);
   }
 
-  /** One part of a path, so that it stays one part whatever it contains. */
+  /** Percent-encodes one path segment. */
   static String encode(String part) {
     return URLEncoder.encode(part, StandardCharsets.UTF_8).replace("+", "%20");
   }
@@ -69,9 +69,8 @@ final class AgentClient {
   }
 
   /**
-   * Reads an answer that goes on, line by line, until the agent ends it.
-   *
-   * @param silenceMax for how long the agent may say nothing; zero for no limit
+   * Reads a streaming response line by line until the agent ends it.
+   * @param silenceMax the read timeout; zero for none
    */
   void follow(String path, Duration silenceMax, Consumer<String> line) throws CommandFailure {
     try {

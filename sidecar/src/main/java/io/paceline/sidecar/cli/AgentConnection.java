@@ -35,7 +35,7 @@ final class AgentConnection {
       defaultValue = "${env:PACELINE_HTTP_CA_FILE}")
   private @Nullable Path caFile;
 
-  @Option(names = "--json", description = "print JSON, for programs")
+  @Option(names = "--json", description = "print JSON")
   private boolean json;
 
   AgentClient client() throws CommandFailure {
@@ -68,7 +68,7 @@ final class AgentConnection {
     return json;
   }
 
-  /** Prints an answer as it is for programs, as text for people. */
+  /** Prints a response: unchanged with {@code --json}, otherwise as text. */
   void print(String answer, Function<String, String> forPeople) {
     String text = json ? DisplayText.json(answer) : forPeople.apply(answer);
     System.out.print(text.endsWith("\n") ? text : text + "\n");

@@ -20,7 +20,7 @@ enum AgentOption {
       Section.CLUSTER,
       "--profile lan|wan|local",
       "gossip timing; the same on all members (default: lan)"),
-  TAG(Section.CLUSTER, "--tag KEY=VALUE", "tag of this member; all together at most 512 bytes"),
+  TAG(Section.CLUSTER, "--tag KEY=VALUE", "tag of this member; at most 512 bytes in total"),
   DC(Section.CLUSTER, "--dc NAME", "datacenter (default: dc1)"),
   SKIP_LEAVE(
       Section.CLUSTER,
@@ -33,7 +33,7 @@ enum AgentOption {
 
   DNS(Section.DNS, "--dns ADDRESS[:PORT]", "DNS address, UDP and TCP (default: 127.0.0.1:8600)"),
   DNS_DOMAIN(Section.DNS, "--dns-domain NAME", "zone to serve (default: consul)"),
-  DNS_ALT_DOMAIN(Section.DNS, "--dns-alt-domain NAME", "a second name of that zone"),
+  DNS_ALT_DOMAIN(Section.DNS, "--dns-alt-domain NAME", "alternative name of the zone"),
   DNS_ONLY_PASSING(Section.DNS, "--dns-only-passing", "omit instances with a warning"),
   DNS_NODE_TTL(Section.DNS, "--dns-node-ttl TIME", "TTL of node records (default: 0s)"),
   DNS_SERVICE_TTL(
@@ -72,7 +72,7 @@ enum AgentOption {
   DNS_RATE_LIMIT(
       Section.DNS,
       "--dns-rate-limit COUNT",
-      "UDP responses a second to a public network; more are truncated (default: 1000; 0: no limit)"),
+      "UDP responses per second to a public network; more are truncated (default:" + " 1000; 0: no limit)"),
   MDNS(Section.DNS, "--mdns ADDRESS", "address of the link for multicast DNS (default: none)"),
   MDNS_PUBLISH(
       Section.DNS, "--mdns-publish SERVICE[,...]", "local services to publish by multicast DNS"),
@@ -163,7 +163,7 @@ enum AgentOption {
       "allow unencrypted gossip on non-loopback addresses"),
 
   CONFIG(Section.FILES, "--config FILE", "YAML file with these options"),
-  DATA_DIR(Section.FILES, "--data-dir DIR", "keeps registrations and known peers over a restart"),
+  DATA_DIR(Section.FILES, "--data-dir DIR", "keeps registrations and known peers across restarts"),
   SERVICE_DIR(Section.FILES, "--service-dir DIR", "service definitions; reloaded when they change"),
   LOG_LEVEL(
       Section.FILES, "--log-level LEVEL", "trace, debug, info, warn or error (default: info)"),

@@ -45,9 +45,8 @@ final class AgentRun {
   private AgentRun() {}
 
   /**
-   * Runs it.
-   *
-   * @param flags what was typed; environment and file are read here
+   * Runs the agent.
+   * @param flags the command-line options; the environment and the configuration file are read here
    */
   static void run(AgentArguments flags, PrintStream out) throws CommandFailure {
     NettyDefaults.set();
@@ -94,7 +93,7 @@ final class AgentRun {
         + PeerAddress.of(agent.httpAddress());
   }
 
-  /** What an agent would be started with, checked as far as that can be without starting it. */
+  /** The agent's configuration, validated as far as possible without starting it. */
   static AgentConfig checked(AgentArguments arguments) throws CommandFailure {
     return attempt(
         () -> {
@@ -105,7 +104,7 @@ final class AgentRun {
         });
   }
 
-  /** Something that fails in one of the ways in which an agent's start can fail. */
+  /** A step that can fail with the same exceptions as an agent's start. */
   private interface Attempt<T> {
     T make() throws IOException;
   }
@@ -139,7 +138,7 @@ final class AgentRun {
     };
   }
 
-  /** Before anything is logged: a logger keeps what it begins with. */
+  /** Must run before any logging, because a logger keeps its initial settings. */
   private static boolean setLogging(AgentArguments arguments) {
     arguments.value(AgentOption.LOG_LEVEL).ifPresent(StderrLogging::setLevel);
     arguments.value(AgentOption.LOG_FORMAT).ifPresent(StderrLogging::setFormat);
@@ -161,7 +160,7 @@ final class AgentRun {
     return e.getMessage() == null ? e.toString() : e.getMessage();
   }
 
-  /** What the options mean. */
+  /** Builds the configuration from the options. */
   static AgentConfig config(AgentArguments arguments) throws IOException {
     return new AgentConfig(
         node(arguments),
@@ -252,7 +251,7 @@ final class AgentRun {
         arguments.has(AgentOption.ALLOW_UNENCRYPTED));
   }
 
-  /** What is on unless it is said to be off. */
+  /** A boolean option that defaults to true. */
   static boolean isOn(AgentArguments arguments, AgentOption option) {
     return isOn(arguments, option, "true");
   }

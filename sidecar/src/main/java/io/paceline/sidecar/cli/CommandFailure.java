@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-/** A command that ends with a sentence for people and an exit code for scripts. */
+/** A command's failure, with a message and an exit code. */
 final class CommandFailure extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -24,10 +24,10 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * Reads the options of an agent from a YAML file: one mapping, whose keys are the names of the
- * flags without dashes. An option that may be repeated takes a list; one of pairs, as {@code tag},
- * also a mapping. An alias cannot grow it, since the text is bounded and no object is made of it.
- * Every mistake is named with line and column.
+ * Reads an agent's options from a YAML mapping whose keys are the flag names without leading
+ * dashes. A repeatable option takes a list; a key-value option such as {@code tag} also takes a
+ * mapping. Aliases cannot exhaust memory, because the file size is limited and no objects are
+ * constructed. Every error has a line and a column.
  */
 final class ConfigFile {
   private static final int BYTES_MAX = 1 << 20;
@@ -40,9 +40,8 @@ final class ConfigFile {
   }
 
   /**
-   * What the file says.
-   *
-   * @throws IllegalArgumentException naming file, line and column of a mistake
+   * Returns the file's options.
+   * @throws IllegalArgumentException naming the file, line and column of an error
    */
   static Map<AgentOption, List<String>> read(Path file) {
     try {
@@ -70,7 +69,7 @@ final class ConfigFile {
     for (NodeTuple entry : mapping.getValue()) {
       AgentOption option = option(entry.getKeyNode());
       if (options.put(option, values(option, entry.getValueNode())) != null) {
-        throw mistake(entry.getKeyNode(), "\"" + option.key() + "\" is there twice");
+        throw mistake(entry.getKeyNode(), "duplicate key \"" + option.key() + "\"");
       }
     }
     return options;
@@ -120,14 +119,14 @@ final class ConfigFile {
     if (node instanceof ScalarNode text) {
       return text.getValue();
     }
-    throw mistake(node, "a plain value is needed here");
+    throw mistake(node, "expected a scalar value");
   }
 
   private IllegalArgumentException mistake(Node node, String what) {
     return mistake(Optional.ofNullable(node.getStartMark()), what);
   }
 
-  /** People count from 1. */
+  /** Lines and columns are reported starting at 1. */
   private IllegalArgumentException mistake(Optional<Mark> mark, String what) {
     String place = mark.map(m -> ":" + (m.getLine() + 1) + ":" + (m.getColumn() + 1)).orElse("");
     return new IllegalArgumentException(file + place + ": " + what);

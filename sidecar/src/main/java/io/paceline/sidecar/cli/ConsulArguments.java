@@ -24,9 +24,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the options that begin with {@code --consul} mean. The token comes from a file or from
- * Consul's own environment variables, never from the command line, which every user of the host can
- * read.
+ * Parses the {@code --consul} options. The token comes from a file or from Consul's environment
+ * variables, never from the command line, which every user of the host can read.
  */
 final class ConsulArguments {
   static final String TOKEN_VARIABLE = "CONSUL_HTTP_TOKEN";
@@ -35,7 +34,7 @@ final class ConsulArguments {
   private static final List<AgentOption> DEPENDENT =
       Arrays.stream(AgentOption.values())
           .filter(option -> option.flag().startsWith("--consul-"))
-          .filter(option -> option != AgentOption.CONSUL_LAN) // gossip's affair
+          .filter(option -> option != AgentOption.CONSUL_LAN) // a gossip option
           .toList();
 
   private final AgentArguments arguments;
@@ -92,7 +91,7 @@ final class ConsulArguments {
             .toArray(String[]::new);
     ConsulConfig.Builder config = config(servers).token(token());
     if (tls && config.build().servers().stream().noneMatch(ConsulAddress::tls)) {
-      throw new IllegalArgumentException("TLS is asked for, but every --consul is http://");
+      throw new IllegalArgumentException("TLS options are given, but every --consul is http://");
     }
     serverName.ifPresent(config::tlsServerName);
     try {
@@ -116,7 +115,7 @@ final class ConsulArguments {
     Optional<Path> key = arguments.value(AgentOption.CONSUL_KEY_FILE).map(Path::of);
     if (certificate.isPresent() != key.isPresent()) {
       throw new IllegalArgumentException(
-          "--consul-cert-file and --consul-key-file belong together");
+          "--consul-cert-file and --consul-key-file must be given together");
     }
     if (ca.isEmpty() && certificate.isEmpty()) {
       return Optional.empty();

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the options that begin with {@code --dns} mean. */
+/** Parses the {@code --dns} options. */
 final class DnsArguments {
   private static final int BIND_PORT = 8600;
   private static final int DNS_PORT = 53;

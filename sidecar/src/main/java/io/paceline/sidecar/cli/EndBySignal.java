@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * What SIGTERM and SIGINT do to an agent. It is there before the agent, whose peers may know it
- * while it still starts: they shall be told then too, instead of seeing a failure.
+ * Handles SIGTERM and SIGINT. It is installed before the agent starts, because peers may already
+ * know a starting agent and should see it leave, not fail.
  */
 final class EndBySignal {
   /** A little more than the agent itself allows for leaving. */
@@ -23,7 +23,7 @@ final class EndBySignal {
   private final CompletableFuture<Optional<Agent>> started = new CompletableFuture<>();
   private final Thread hook = new Thread(this::end, "paceline-shutdown");
 
-  /** Waits for a signal from now on. */
+  /** Installs the signal handlers. */
   EndBySignal(boolean leaveOnInterrupt, boolean leaveOnTerminate) {
     this.leave = leaveOnInterrupt;
     if (leaveOnTerminate != leaveOnInterrupt) { // a shutdown hook does not learn which signal came
@@ -37,14 +37,14 @@ final class EndBySignal {
     Runtime.getRuntime().exit(TERMINATED);
   }
 
-  /** The start is over; null if it failed, and there is nothing to end. */
+  /** Reports the end of the start. The agent is null if the start failed. */
   void onStarted(@Nullable Agent agent) {
     started.complete(Optional.ofNullable(agent));
   }
 
   /**
-   * Whether a signal came before the agent ended by itself; returns when the agent is closed then.
-   * If none came, none is waited for any more.
+   * Returns whether a signal arrived before the agent stopped by itself. If so, blocks until the
+   * agent is closed; otherwise stops waiting for signals.
    */
   boolean came() throws InterruptedException {
     try {
@@ -66,7 +66,7 @@ final class EndBySignal {
     if (leave) {
       agent.leave().completeOnTimeout(null, SECONDS_MAX, TimeUnit.SECONDS).join();
     } else {
-      LoggerFactory.getLogger(EndBySignal.class).info("ending without leaving the cluster");
+      LoggerFactory.getLogger(EndBySignal.class).info("stopping without leaving the cluster");
     }
     agent.close();
   }

@@ -19,7 +19,7 @@ final class EventCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "PAYLOAD",
-      description = "for the receivers; with the name at most 512 bytes")
+      description = "event payload; at most 512 bytes including the name")
   private String payload = "";
 
   @Override

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.cli;
 
-/** How a command ended: the process's exit status. The numbers are a promise to scripts. */
+/** The exit status of a command. The numbers are stable, so scripts can rely on them. */
 enum ExitCode {
-  /** Done. */
+  /** Success. */
   OK(0),
-  /** Something unforeseen; the message has the details. */
+  /** An unexpected error; the message has the details. */
   FAILED(1),
   /** The command line is wrong: an unknown option, a bad value, tags that are too large. */
   USAGE(2),
@@ -13,11 +13,11 @@ enum ExitCode {
    * directory is in use, or this host does not have the address.
    */
   UNAVAILABLE(3),
-  /** A key, token or TLS file cannot be used: missing, open to others, of a wrong length. */
+  /** A key, token or TLS file is missing, readable by other users, or invalid. */
   BAD_KEY(4),
   /** No agent answers at the HTTP address. */
   AGENT_UNREACHABLE(5),
-  /** The agent refused the request and said why. */
+  /** The agent rejected the request. */
   REFUSED(6),
   /** It would listen beyond loopback without protection. */
   UNSAFE(7),

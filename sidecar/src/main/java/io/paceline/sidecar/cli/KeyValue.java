@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-/** {@code KEY=VALUE} as it is typed; the value may hold more of {@code =}. */
+/** A {@code KEY=VALUE} argument. The value may contain {@code =}. */
 record KeyValue(String key, String value) {
 
   static KeyValue parse(String option, String text) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /** A new gossip key, like {@code serf keygen}, or the whole file that {@code --key-file} reads. */
 @Command(
     name = "keygen",
-    description = "Make a gossip key. All agents of a cluster need the same one.",
+    description = "Generate a gossip key. All agents of a cluster need the same one.",
     mixinStandardHelpOptions = true)
 final class KeygenCommand implements Callable<Integer> {
   private static final int KEY_BYTES = 32; // AES-256

@@ -32,7 +32,7 @@ final class KeysCommand implements Callable<Integer> {
 
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(index = "0", paramLabel = "list|install|use|remove", description = "what to do")
+  @Parameters(index = "0", paramLabel = "list|install|use|remove", description = "keyring operation")
   private String action = "";
 
   @Parameters(
@@ -67,7 +67,7 @@ final class KeysCommand implements Callable<Integer> {
     return ExitCode.OK.status();
   }
 
-  /** All keys of the file are installed, the first is used. Which one to remove must be certain. */
+  /** Install takes all keys of the file, use takes the first, and remove requires exactly one. */
   private List<Bytes> keys() throws CommandFailure {
     List<Bytes> keys = read();
     if (action.equals("remove") && keys.size() > 1) {

@@ -1,11 +1,11 @@
 package io.paceline.sidecar.cli;
 
 /**
- * Netty settings for a small process that is started often: measured to save 80 ms of start and 2.6
- * MB. Without Flight Recorder's events for buffers the first packet leaves 0.2 s earlier: they load
- * all of it, whether anybody records or not. Without its search for leaks, which wraps one buffer
- * of 128 in another class, the compiler knows what it calls, and a DNS answer costs a quarter less
- * on JDK 17. What the user set by {@code -D} stays.
+ * Netty settings for a small process that starts often. They save a measured 80 ms of startup and
+ * 2.6 MB. Properties set with {@code -D} take precedence.
+ * <p>Buffer events load all of Flight Recorder even without a recording; disabling them sends the
+ * first packet 0.2 s earlier. Leak detection wraps one buffer in 128 in another class; disabling it
+ * keeps call sites monomorphic and makes a DNS response 25% cheaper on JDK 17.
  */
 final class NettyDefaults {
   private NettyDefaults() {}

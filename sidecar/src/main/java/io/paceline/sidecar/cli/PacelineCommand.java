@@ -15,7 +15,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The command {@code paceline} and all below it. Errors are one line on standard error. */
+/** The {@code paceline} command and its subcommands. An error is one line on standard error. */
 @Command(
     name = "paceline",
     description = "Peer-to-peer service discovery.",
@@ -92,7 +92,7 @@ public final class PacelineCommand implements Runnable {
         .setExecutionExceptionHandler(PacelineCommand::onFailure);
   }
 
-  /** Without a command there is nothing to do but to say what there is. */
+  /** Runs if no subcommand is given, which is a usage error. */
   @Override
   public void run() {
     throw new ParameterException(spec.commandLine(), "a command is missing");

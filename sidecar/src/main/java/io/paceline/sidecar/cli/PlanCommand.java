@@ -76,17 +76,17 @@ final class PlanCommand implements Callable<Integer> {
     return String.format(
         Locale.ROOT,
         """
-        %,d members, %,d instances of services, on a network that works:
+        %,d members, %,d service instances, on a healthy network:
 
-        a crash is known to all after     %s, in 95 of 100 cases within %s
+        all members detect a crash after  %s (95th percentile: %s)
         a join, leave or tag change after %s
-        a registration after              %s and the network's delay
+        a registration after              %s plus network latency
 
-        each member, at rest:
+        each idle member:
 
-        packets  %.1f a second out, as many in
-        traffic  %.1f kB a second out, as much in
-        heap     %.1f MB for the catalog, beside what an agent takes anyway
+        packets  %.1f per second in each direction
+        traffic  %.1f kB per second in each direction
+        heap     %.1f MB for the catalog, in addition to the base heap of an agent
         """,
         forecast.members(),
         instances,

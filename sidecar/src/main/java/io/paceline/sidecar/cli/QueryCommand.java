@@ -43,7 +43,7 @@ final class QueryCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "such as 2s, at most 20s (default: by the cluster's size)")
+      description = "such as 2s, at most 20s (default: depends on the cluster size)")
   private String timeout = "";
 
   @Override

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "register",
-    description = "Register a service at the agent, or replace the one with the same id.",
+    description = "Register a service with the agent, or replace the one with the same ID.",
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class RegisterCommand implements Callable<Integer> {

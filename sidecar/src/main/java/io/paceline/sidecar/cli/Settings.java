@@ -8,15 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The options of an agent from all three places where they may be given, and where each came from:
- * a flag beats the environment, the environment beats the file. An option is taken whole from one
- * place: lists are not put together.
- *
- * @param arguments what holds in the end
- * @param origins where from, for each option that was given
+ * An agent's effective options and their origins. Flags override the environment, which overrides
+ * the file. Each option comes from one source; lists are not merged.
+ * @param arguments the effective options
+ * @param origins the source of each given option
  */
 record Settings(AgentArguments arguments, Map<AgentOption, Origin> origins) {
-  /** Places, the strongest first. */
+  /** The sources of options, highest precedence first. */
   enum Origin {
     FLAG,
     ENVIRONMENT,
@@ -24,10 +22,9 @@ record Settings(AgentArguments arguments, Map<AgentOption, Origin> origins) {
   }
 
   /**
-   * Reads the other two places.
-   *
-   * @param flags what was typed
-   * @throws IllegalArgumentException naming the place of a mistake
+   * Merges the flags with the environment and the file.
+   * @param flags the command-line options
+   * @throws IllegalArgumentException naming the location of an error
    */
   static Settings of(AgentArguments flags, Map<String, String> environment) {
     Map<AgentOption, List<String>> values = new EnumMap<>(AgentOption.class);
@@ -84,7 +81,7 @@ record Settings(AgentArguments arguments, Map<AgentOption, Origin> origins) {
     }
   }
 
-  /** A flag without a value can be said to be off in the other places. */
+  /** The environment and the file can set a valueless flag to false. */
   private static boolean isSwitchedOff(Map.Entry<AgentOption, List<String>> entry) {
     return !entry.getKey().takesValue() && entry.getValue().get(0).equals("false");
   }

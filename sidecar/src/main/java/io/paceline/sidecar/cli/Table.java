@@ -8,8 +8,8 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /**
- * A table for people: columns as wide as their widest cell, two spaces between. On a terminal a
- * status that needs somebody has a colour.
+ * A text table. Each column is as wide as its widest cell, with two spaces between columns. On a
+ * terminal, statuses that need attention are coloured.
  */
 final class Table {
   private static final String STATUS = "STATUS";

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "tags",
-    description = "Change the agent's tags until it is started again.",
+    description = "Change the agent's tags until it restarts.",
     mixinStandardHelpOptions = true)
 final class TagsCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Reads the authorities that vouch for an agent's certificate from a PEM file. */
+/** Reads the CA certificates that verify an agent from a PEM file. */
 final class TrustedCa {
   private TrustedCa() {}
 
@@ -36,7 +36,7 @@ final class TrustedCa {
     } catch (IOException e) {
       throw unusable(file, FileProblem.describe(file, e));
     } catch (GeneralSecurityException e) {
-      throw unusable(file, "it is no list of PEM certificates: " + e.getMessage());
+      throw unusable(file, "it is not a list of PEM certificates: " + e.getMessage());
     }
   }
 

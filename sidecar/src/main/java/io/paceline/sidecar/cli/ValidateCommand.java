@@ -28,7 +28,7 @@ final class ValidateCommand {
     out.flush();
   }
 
-  /** In the form of the file. */
+  /** Formats the options as a configuration file. */
   static String text(Settings settings, String node) {
     StringBuilder text = new StringBuilder();
     text.append("# node: ").append(quoted(node)).append('\n');

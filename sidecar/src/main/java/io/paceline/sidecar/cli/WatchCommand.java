@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class WatchCommand implements Callable<Integer> {
-  /** The agent says something every 10 s. */
+  /** The agent sends a keep-alive every 10 s. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
   private static final String EVENT = "event: ";

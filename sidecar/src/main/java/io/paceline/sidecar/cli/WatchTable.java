@@ -11,10 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Rows of a table that has no end: its columns are as wide as what is usual, since nobody knows
- * what is still to come.
- */
+/** The rows of a streaming table. Column widths are fixed, because later values are unknown. */
 final class WatchTable {
   private static final String FORMAT = "%-20s  %-14s  %-24s  %-16s  %-22s  %s";
   static final String HEADER =
@@ -23,7 +20,7 @@ final class WatchTable {
   private final Set<String> known = new HashSet<>();
   private boolean ready;
 
-  /** Absent for what is not for people. */
+  /** Absent for events that the table does not show. */
   Optional<String> row(String event, JsonObject data) {
     return switch (event) {
       case "member" -> Optional.of(member(data));

@@ -1,4 +1,4 @@
-/** The command line: one jar that is the agent and the tool to talk to it. */
+/** The command line: the agent and its client commands, in one jar. */
 @NullMarked
 package io.paceline.sidecar.cli;
 

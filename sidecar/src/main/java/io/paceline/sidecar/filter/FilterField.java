@@ -45,7 +45,7 @@ interface FilterField<T> {
     };
   }
 
-  /** A list of texts. */
+  /** A list of strings. */
   static <T> FilterField<T> texts(Function<T, ? extends Collection<String>> value) {
     return (below, whole) -> {
       requireEnd(below, whole);
@@ -53,7 +53,7 @@ interface FilterField<T> {
     };
   }
 
-  /** Texts by key; a key that is not there equals nothing and is empty. */
+  /** A map of strings. A missing key is empty and equals no value. */
   static <T> FilterField<T> map(Function<T, Map<String, String>> value) {
     return (below, whole) -> {
       if (below.selector().isEmpty()) {
@@ -71,7 +71,7 @@ interface FilterField<T> {
     };
   }
 
-  /** A list of records: a match of a field of theirs is true if it is for any of them. */
+  /** A list of records, which matches if any record matches. */
   static <T, E> FilterField<T> any(Function<T, List<E>> value, FilterSchema<E> elements) {
     return (below, whole) -> {
       if (!below.selector().isEmpty()) {
@@ -146,7 +146,7 @@ interface FilterField<T> {
     };
   }
 
-  /** In the words of Consul, which are those of Go. */
+  /** Fails with Consul's message, which comes from Go's strconv. */
   private static FilterException coerce(Match whole, String function) {
     String value = '"' + whole.value() + '"';
     String selector = '"' + whole.prefix(whole.selector().size()) + '"';

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts an expression into words, quoted strings and signs. A word is a field's name, a keyword or a
- * plain value; which, only the parser knows.
+ * Splits an expression into words, quoted strings and symbols. The parser decides whether a word is
+ * a field name, a keyword or a value.
  */
 final class FilterLexer {
   private final String text;
@@ -97,7 +97,7 @@ final class FilterLexer {
     return name;
   }
 
-  /** Between back quotes nothing is special; between double quotes a backslash is. */
+  /** Backquoted strings are raw; double-quoted strings have backslash escapes. */
   private String string() throws FilterException {
     int at = next + 1;
     char quote = text.charAt(next++);
@@ -110,7 +110,7 @@ final class FilterLexer {
       value.append(c);
     }
     if (next == text.length()) {
-      throw new FilterException(at + ": the string has no end");
+      throw new FilterException(at + ": unterminated string");
     }
     next++;
     return value.toString();

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * </pre>
  */
 final class FilterParser<T> {
-  /** Deeper ones would cost stack, and nobody writes them. */
+  /** Limits stack use. Real expressions are far shallower. */
   private static final int NESTING_MAX = 64;
 
   private final List<Token> tokens;
@@ -111,7 +111,7 @@ final class FilterParser<T> {
 
   private static List<String> selector(Token token) throws FilterException {
     if (token.kind() != Kind.WORD) {
-      throw new FilterException(token.at() + ": " + token + " is no name of a field");
+      throw new FilterException(token.at() + ": " + token + " is not a field name");
     }
     return token.selector();
   }

@@ -13,7 +13,7 @@ record Match(List<String> selector, Operator operator, String value) {
     selector = List.copyOf(selector);
   }
 
-  /** The first so many parts of the selector, as they were written. */
+  /** The leading parts of the selector, as written. */
   String prefix(int parts) {
     return String.join(".", selector.subList(0, parts));
   }

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides by its headers whether a request is let in. With a token, only what shows it, by whatever
- * name it came: a page that was rebound to this server cannot know it. Without one, only what names
- * this server. Health needs no token: probes of an orchestrator have no secret, and learn nothing.
- * Neither does the page, since it has to come before it can ask for the token: its files say
- * nothing of the cluster.
+ * Admits or rejects a request by its headers. If a token is configured, the request must carry it
+ * and may name any host, because a DNS rebinding page cannot know the token. Otherwise the Host
+ * header must name this server.
+ * <p>The health endpoints need no token, because orchestrator probes have none. Neither do the
+ * page's files, which must load before the page can ask for it. Neither exposes cluster data.
  */
 final class AccessGuard {
   private final HostGuard host;
@@ -25,9 +25,8 @@ final class AccessGuard {
   }
 
   /**
-   * Why not; absent if it may come in.
-   *
-   * @param request whose URL is well-formed; its body is not looked at
+   * The reason for rejection; absent if the request is admitted.
+   * @param request a request with a well-formed URL; its body is ignored
    */
   Optional<Rejection> rejection(HttpRequest request) {
     List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
@@ -39,7 +38,7 @@ final class AccessGuard {
       return Optional.of(Rejection.FOREIGN_PAGE);
     }
     if (token.isEmpty()) {
-      // A browser always sends Host, so an HTTP/1.0 probe without one is no rebound page.
+      // A browser always sends Host, so an HTTP/1.0 probe without one is not DNS rebinding.
       boolean ours = hosts.isEmpty() || host.admits(hosts.get(0));
       return ours ? Optional.empty() : Optional.of(Rejection.FOREIGN_HOST);
     }
@@ -52,7 +51,7 @@ final class AccessGuard {
     return new HttpCaller(request.headers(), token);
   }
 
-  /** A page of any origin may send a POST without asking first, unlike PUT and DELETE. */
+  /** A cross-origin POST needs no CORS preflight, unlike PUT and DELETE. */
   private static boolean isFromPage(HttpRequest request) {
     return request.method().equals(HttpMethod.POST)
         && request.headers().contains(HttpHeaderNames.ORIGIN);

@@ -25,7 +25,7 @@ final class BoundedHeaders extends DefaultHttpHeaders {
 
   private BoundedHeaders() {}
 
-  /** How the codec adds each header that it finds. */
+  /** The codec calls this for each header. */
   @Override
   public HttpHeaders add(CharSequence name, Object value) {
     if (size() >= HttpLimits.HEADERS_MAX) {

@@ -7,10 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The places for connections of a server. No source address can take all of them: it may hold as
- * many as it leaves free. So the first gets half of them, the next one half of the rest, and an
- * address that has none yet finds one. A host with IPv6 has a whole /64, which counts as one
- * address. Used on the server's event loop only.
+ * A server's connection slots. A source address may hold only as many slots as it leaves free: the
+ * first gets half, the next half of the rest, so a new address still finds one. An IPv6 /64 counts
+ * as one address. Used on the server's event loop only.
  */
 final class ConnectionPlaces {
   private static final int IPV6_NETWORK_BYTES = 8;
@@ -23,7 +22,7 @@ final class ConnectionPlaces {
     this.max = max;
   }
 
-  /** Takes a place; false if there is none for this address. */
+  /** Acquires a slot; false if none is available to this address. */
   boolean take(InetAddress source) {
     int ofSource = taken.getOrDefault(key(source), 0);
     if (ofSource >= max - total) {
@@ -34,7 +33,7 @@ final class ConnectionPlaces {
     return true;
   }
 
-  /** Gives back a place that was taken. */
+  /** Releases a slot. */
   void giveBack(InetAddress source) {
     total--;
     taken.computeIfPresent(key(source), (address, count) -> count == 1 ? null : count - 1);

@@ -6,9 +6,9 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops DNS rebinding: a page in a browser whose own name was pointed at this server sends that
- * name as {@code Host}. Only the address that the server listens on, and for a loopback server the
- * loopback names, are let through. The port is not looked at: a tunnel may change it.
+ * Prevents DNS rebinding, where a web page's name is pointed at this server and sent as {@code
+ * Host}. It admits only the listen address and, on loopback, the loopback names. The port is
+ * ignored, because a tunnel may change it.
  */
 final class HostGuard {
   private final InetAddress own;

@@ -25,13 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's connection: reads a request, has it answered, writes the reply, reads the next. One
- * request at a time: while a reply is being made, or waits for a client that does not read, nothing
- * more is read from the socket. What came in the same read as an earlier request waits in a queue,
- * which one read of at most 64 KiB bounds. Used on the connection's event loop only.
+ * Serves one client connection, one request at a time. It reads no further requests while a reply
+ * is pending or the client is not reading. Pipelined requests wait in a queue, which is bounded by
+ * one read of at most 64 KiB. Used on the connection's event loop only.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
-  /** Asks a connection to close as soon as nothing is owed to its client. */
+  /** Asks a connection to close as soon as no reply is pending. */
   static final Object DRAIN = new Object();
 
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
@@ -45,7 +44,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final Deque<Received> queue = new ArrayDeque<>();
   private boolean answering;
   private boolean paused; // until the client has read more of its replies
-  private boolean closing; // after the reply that is being made
+  private boolean closing; // after the pending reply
   private boolean over; // the last reply was written
   private @Nullable StreamWriter streaming;
   private @Nullable HttpCaller waiting;
@@ -72,10 +71,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
     if (!ctx.channel().isActive()) {
-      return; // the codec finds half a request in what was left
+      return; // the codec decodes the remaining bytes as a partial request
     }
     if (streaming != null) {
-      ctx.close(); // after an answer that goes on there is no turn for another request
+      ctx.close(); // no request can follow a streaming response
       return;
     }
     if (over && !reader.isInsideRequest()) {
@@ -100,7 +99,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     faults.count(why.kind(), ctx.channel().remoteAddress(), call.method() + " " + call.path());
   }
 
-  /** Goes on reading a request that is not whole yet. */
+  /** Continues reading an incomplete request. */
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
     if (!answering && !paused) {
@@ -134,7 +133,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     reply.whenComplete((made, failure) -> answered(ctx, made, failure, next));
   }
 
-  /** At once if it can be: but not where more wait, each of which would stand on the one before. */
+  /** Replies synchronously if possible, unless more requests are queued: that would recurse. */
   private void answered(
       ChannelHandlerContext ctx,
       @Nullable HttpReply reply,
@@ -157,12 +156,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  /** A handler owes an answer to everything; one that fails itself is a bug. */
+  /** A handler must turn every error into a reply, so a failure here is a bug. */
   private static HttpReply orFailed(@Nullable HttpReply reply, @Nullable Throwable failure) {
     if (reply != null) {
       return reply;
     }
-    log.error("a request was not answered", failure);
+    log.error("could not respond to a request", failure);
     return HttpReply.text(500, "internal error");
   }
 
@@ -188,8 +187,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   /**
-   * A client that is still sending a rejected request would have its connection reset by a close,
-   * and might never read the reply: what it sends is dropped for a moment.
+   * Discards input briefly before closing. Closing while the client still sends a rejected request
+   * would reset the connection, and the client might never read the reply.
    */
   private void closeAfterRequest(ChannelHandlerContext ctx) {
     if (reader.isInsideRequest()) {
@@ -237,7 +236,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     ctx.fireChannelInactive();
   }
 
-  /** The server closes: at once if nothing is owed to the client, else after the answer. */
+  /** On server shutdown, closes the connection after any pending reply. */
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event != DRAIN) {
@@ -254,9 +253,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof DecoderException && cause.getCause() != null) {
-      // by class: a message may show what was sent, such as a token
+      // only the class: the message may contain request data, such as a token
       String reason = cause.getCause().getClass().getSimpleName();
-      faults.count("connection closed: no TLS or HTTP", ctx.channel().remoteAddress(), reason);
+      faults.count("connection closed: TLS or HTTP error", ctx.channel().remoteAddress(), reason);
     } else if (cause instanceof IOException || cause.getCause() instanceof IOException) {
       log.debug("{} closed: {}", ctx.channel().remoteAddress(), cause.getMessage());
     } else {

@@ -3,8 +3,8 @@ package io.paceline.sidecar.http;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Answers the requests of one route. Called on the server's event loop, so it must not block: an
- * answer that takes time completes its stage later, on any thread.
+ * Handles the requests of one route. It runs on the server's event loop and must not block. A slow
+ * handler completes its stage later, on any thread.
  */
 @FunctionalInterface
 public interface HttpHandler {

@@ -2,17 +2,17 @@ package io.paceline.sidecar.http;
 
 import java.time.Duration;
 
-/** Everything that a client can make grow in the HTTP server, and how far. */
+/** The limits on all resources that a client can consume in the HTTP server. */
 final class HttpLimits {
   /** A registration is a few KiB; anything near this is a mistake or an attack. */
   static final int BODY_BYTES_MAX = 1 << 20;
 
-  /** Of all requests that are being received or answered: a quarter of this for each at most. */
+  /** The total for the bodies of all requests in progress. One body takes at most a quarter. */
   static final long BODIES_BYTES_MAX = share(32 << 20, 16, 4 * BODY_BYTES_MAX);
 
   static final int HEADER_BYTES_MAX = 16 << 10;
 
-  /** Each costs more memory than the five bytes that it may have. */
+  /** A header can be as short as five bytes, but takes far more memory. */
   static final int HEADERS_MAX = 100;
 
   static final int REQUEST_LINE_BYTES_MAX = 8 << 10;
@@ -28,16 +28,16 @@ final class HttpLimits {
   /** From the first byte of a request (of a connection, for its first request) to its last. */
   static final Duration READ_DEADLINE = Duration.ofSeconds(10);
 
-  /** How long a connection may rest between two requests. */
+  /** How long a connection may be idle between requests. */
   static final Duration IDLE_MAX = Duration.ofSeconds(75);
 
   /** How long a client that was rejected may go on sending, so that it reads the reply. */
   static final Duration LINGER = Duration.ofMillis(500);
 
-  /** Answers that go on, at the same time: logs and changes that are followed, pages. */
+  /** Concurrent streaming responses: log monitors, change feeds and pages. */
   static final int STREAMS_MAX = 256;
 
-  /** What waits of each for a client that reads slowly. */
+  /** The bytes buffered per stream for a slow client. */
   static final int STREAM_BYTES_MAX = 128 << 10;
 
   private HttpLimits() {}

@@ -1,13 +1,13 @@
 package io.paceline.sidecar.http;
 
-/** A request that cannot be answered as asked; it becomes a text answer. State is unchanged. */
+/** Rejects a request with a plain-text error response. No state has changed. */
 public final class HttpProblem extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final int status;
 
   public HttpProblem(int status, String sentence) {
-    super(sentence, null, false, false); // part of the conversation, so no stack trace
+    super(sentence, null, false, false); // an expected error, so no stack trace
     this.status = status;
   }
 

@@ -7,12 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One answer: complete, or one that goes on.
- *
+ * A complete or streaming response.
  * @param status the HTTP status code
- * @param headers every header but those of the connection and the content's length
+ * @param headers all headers except the connection headers and the content length
  * @param body the content
- * @param stream instead of the content, if it goes on
+ * @param stream replaces the body in a streaming response
  */
 public record HttpReply(
     int status, Map<String, String> headers, Bytes body, Optional<HttpStream> stream) {
@@ -26,7 +25,7 @@ public record HttpReply(
     this(status, headers, body, Optional.empty());
   }
 
-  /** One that goes on until the client has enough, and that nobody on the way may keep. */
+  /** An uncacheable response that streams until the client disconnects. */
   public static HttpReply following(String contentType, HttpStream stream) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(CONTENT_TYPE, contentType);
@@ -34,7 +33,7 @@ public record HttpReply(
     return new HttpReply(200, headers, Bytes.EMPTY, Optional.of(stream));
   }
 
-  /** A sentence for people. */
+  /** A plain-text response. */
   public static HttpReply text(int status, String sentence) {
     return new HttpReply(
         status, Map.of(CONTENT_TYPE, "text/plain; charset=utf-8"), Bytes.utf8(sentence));
@@ -45,7 +44,7 @@ public record HttpReply(
     return new HttpReply(200, Map.of(CONTENT_TYPE, "application/json"), json);
   }
 
-  /** Done, and nothing to say: Consul still calls it JSON. */
+  /** An empty success response. As in Consul, its content type is still JSON. */
   public static HttpReply empty() {
     return new HttpReply(200, Map.of(CONTENT_TYPE, "application/json; charset=utf-8"), Bytes.EMPTY);
   }

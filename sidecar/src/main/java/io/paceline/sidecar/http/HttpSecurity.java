@@ -4,12 +4,11 @@ import io.netty.handler.ssl.SslContext;
 import java.util.Optional;
 
 /**
- * What protects a server beyond the address that it listens on.
- *
- * @param token what requests have to show; without one the Host header is looked at instead
- * @param tls what connections are encrypted with
+ * A server's authentication and encryption.
+ * @param token the token that requests must send; without one, the Host header is checked
+ * @param tls the TLS context for connections
  */
 public record HttpSecurity(Optional<HttpToken> token, Optional<SslContext> tls) {
-  /** Nothing: for a server on loopback. */
+  /** No token and no TLS, for a server on loopback. */
   public static final HttpSecurity NONE = new HttpSecurity(Optional.empty(), Optional.empty());
 }

@@ -32,9 +32,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An HTTP/1.1 server on one address. It owns one daemon thread; handlers run on it. What is allowed
- * to grow is listed in {@link HttpLimits}. It sends no CORS headers, so a page of another origin
- * can neither read an answer nor send a PUT.
+ * An HTTP/1.1 server on one address. Handlers run on its single daemon thread. {@link HttpLimits}
+ * lists its limits. It sends no CORS headers, so a page of another origin can neither read a
+ * response nor send a PUT.
  */
 public final class HttpServer implements AutoCloseable {
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
@@ -50,10 +50,9 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Bound and answering.
-   *
-   * @param faults counts and logs what clients do wrong
-   * @throws BindException if the address cannot be had
+   * Binds and starts the server.
+   * @param faults counts and logs client errors
+   * @throws BindException if the address cannot be bound
    */
   public static HttpServer start(
       InetSocketAddress address, HttpHandler handler, HttpSecurity security, Faults faults)
@@ -109,12 +108,12 @@ public final class HttpServer implements AutoCloseable {
     throw new ListenException(ListenException.Protocol.HTTP, Transport.TCP, address, bound.cause());
   }
 
-  /** Where it listens; the port is the real one if 0 was asked for. */
+  /** The listen address, with the actual port if 0 was requested. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.localAddress();
   }
 
-  /** Stops listening, lets answers that are due go out, closes every connection. Idempotent. */
+  /** Stops listening, sends pending responses and closes all connections. Idempotent. */
   @Override
   public void close() {
     listener.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
@@ -164,12 +163,12 @@ public final class HttpServer implements AutoCloseable {
     @Override
     protected void initChannel(Channel channel) {
       InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
-      if (client == null) { // gone already
+      if (client == null) { // already disconnected
         channel.close();
         return;
       }
       if (!places.take(client.getAddress())) {
-        faults.count("connection rejected: too many", client, "");
+        faults.count("connection rejected: too many connections", client, "");
         channel.close();
         return;
       }

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body that goes on: its source offers parts, the connection takes them as fast as its client
- * reads. What waits is bounded by {@link HttpLimits#STREAM_BYTES_MAX}: a part that finds no room is
- * refused, and it is for the source to say what that means. Safe for use by many threads.
+ * A streaming body. The source offers parts, and the connection takes them as fast as the client
+ * reads. A part that would exceed the buffer limit, {@link HttpLimits#STREAM_BYTES_MAX}, is
+ * rejected; the source decides how to handle that. Thread-safe.
  */
 public final class HttpStream {
   private final Consumer<HttpStream> onClosed;
@@ -27,15 +27,14 @@ public final class HttpStream {
   private @Nullable Runnable onDrained;
 
   /**
-   * A body without a reader yet.
-   *
-   * @param onClosed told once when no part is taken any more; it may be called by any thread
+   * Creates a body without a reader.
+   * @param onClosed called once, on any thread, when the stream stops accepting parts
    */
   public HttpStream(Consumer<HttpStream> onClosed) {
     this.onClosed = onClosed;
   }
 
-  /** Whether the part will be sent, if the client stays. A drained stream takes any size. */
+  /** Returns whether the part was accepted. A drained stream accepts any size. */
   public boolean offer(Bytes part) {
     Runnable tell;
     synchronized (this) {
@@ -87,7 +86,7 @@ public final class HttpStream {
     end();
   }
 
-  /** Whether all that was offered was taken. */
+  /** Whether the buffer is empty. */
   public synchronized boolean isDrained() {
     return parts.isEmpty();
   }
@@ -109,7 +108,7 @@ public final class HttpStream {
     task.run();
   }
 
-  /** No part will follow; the ones that wait still go out. */
+  /** Ends the body. Buffered parts are still sent. */
   public void end() {
     Runnable tell;
     synchronized (this) {
@@ -127,7 +126,7 @@ public final class HttpStream {
 
   // The connection's side.
 
-  /** Has it told of each part from now on. */
+  /** Sets the callback for each offered part. */
   synchronized void onOffered(Runnable tell) {
     onOffered = tell;
   }
@@ -148,7 +147,7 @@ public final class HttpStream {
     return part;
   }
 
-  /** Whether ending the body now would pass a part of it off as the whole. */
+  /** Whether ending the body now would make a truncated body look complete. */
   synchronized boolean isIncomplete() {
     return aborted || (finite && !isOver());
   }

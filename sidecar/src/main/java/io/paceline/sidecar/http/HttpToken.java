@@ -9,10 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The secret that a request has to show: in {@code X-Consul-Token}, as {@code Authorization:
- * Bearer}, or, for clients that know no better, as {@code ?token=}. Digests are compared, in
- * constant time, so that how long a refusal takes says neither how much of a guess is right nor how
- * long the secret is. It is never printed. Immutable.
+ * The secret that a request must send as {@code X-Consul-Token}, {@code Authorization: Bearer} or,
+ * for legacy clients, {@code ?token=}. Digests are compared in constant time, so timing reveals
+ * neither a matching prefix nor the secret's length. The secret is never printed. Immutable.
  */
 public final class HttpToken {
   private static final String BEARER = "Bearer ";

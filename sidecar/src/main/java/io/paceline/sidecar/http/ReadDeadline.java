@@ -49,18 +49,18 @@ final class ReadDeadline extends ChannelInboundHandlerAdapter {
     ctx.fireChannelInactive();
   }
 
-  /** A whole request is here: how long its answer takes is not the client's fault. */
+  /** The request is complete. The handler's time does not count against the client. */
   void onRequestRead() {
     disarm();
   }
 
-  /** The answer is out; part of the next request may already be here. */
+  /** The reply was written. Part of the next request may have arrived already. */
   void onReplyWritten(ChannelHandlerContext ctx) {
     insideRequest = false;
     arm(ctx, idle);
   }
 
-  /** The reply is out before the request is whole: its client has a moment to read it. */
+  /** The reply was written before the request was complete. The client gets time to read it. */
   void onRejected(ChannelHandlerContext ctx) {
     rejected = true;
     insideRequest = true;

@@ -17,9 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the requests of one connection together from what the codec finds. Each is let in or
- * rejected by its headers, before any of its body is kept. Bodies take from a budget that all
- * connections share, until {@link #release}. Used on the connection's event loop only.
+ * Assembles one connection's requests from the codec's output. A request is admitted or rejected by
+ * its headers, before its body is buffered. Bodies count against a budget shared by all connections
+ * until {@link #release}. Used on the connection's event loop only.
  */
 final class RequestReader {
   /**
@@ -57,7 +57,7 @@ final class RequestReader {
     }
     ended = part instanceof LastHttpContent;
     if (part.decoderResult().isFailure()) {
-      ended = true; // the codec finds no end of it any more
+      ended = true; // the codec can no longer find its end
       return reject(malformed(part.decoderResult().cause()));
     }
     Optional<Rejection> rejection =
@@ -108,7 +108,7 @@ final class RequestReader {
   private @Nullable Received whole() {
     HttpCall begun = call;
     if (begun == null) {
-      return null; // the end of nothing
+      return null; // no request is in progress
     }
     Bytes whole = Bytes.wrap(body.toByteArray());
     call = null;

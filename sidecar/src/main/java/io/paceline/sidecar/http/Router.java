@@ -10,10 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the handler of a request by method and path, and turns every failure into an answer. A
- * route that ends in {@code /} takes all paths below it: the remainder is {@link HttpCall#rest}.
- * Only {@code /} itself takes nothing but itself. Immutable after it was built; safe for use by
- * many threads.
+ * Dispatches a request by method and path, and turns every failure into a response. A route that
+ * ends in {@code /} matches all paths below it; the remainder is {@link HttpCall#rest}. The route
+ * {@code /} matches only itself. Immutable and thread-safe.
  */
 public final class Router implements HttpHandler {
   private static final Logger log = LoggerFactory.getLogger(Router.class);
@@ -36,7 +35,7 @@ public final class Router implements HttpHandler {
     return new Builder();
   }
 
-  /** Never fails: what goes wrong is an answer with a status of 400 or more. */
+  /** Never fails: an error becomes a response with a status of 400 or above. */
   @Override
   public CompletionStage<HttpReply> handle(HttpCall call) {
     CompletionStage<HttpReply> reply;
@@ -90,7 +89,7 @@ public final class Router implements HttpHandler {
     if (cause instanceof IllegalArgumentException) {
       return HttpReply.text(400, String.valueOf(cause.getMessage()));
     }
-    if (cause instanceof IOException) { // of the agent's surroundings, such as a full disk
+    if (cause instanceof IOException) { // caused by the environment, such as a full disk
       log.warn("{} {} failed: {}", call.method(), call.path(), cause.getMessage());
       return HttpReply.text(500, String.valueOf(cause.getMessage()));
     }
@@ -116,7 +115,7 @@ public final class Router implements HttpHandler {
       return add("PUT", path, handler);
     }
 
-    /** Whatever the method. */
+    /** Adds a route for all methods. */
     public Builder any(String path, HttpHandler handler) {
       return add(ANY, path, handler);
     }

@@ -15,9 +15,9 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.paceline.service.Bytes;
 
 /**
- * Writes an answer that goes on, in chunks (RFC 9112 section 7.1), as long as the socket takes
- * them: what it does not take stays in the {@link HttpStream}. The connection ends with it. Used on
- * the connection's event loop only.
+ * Writes a streaming response in chunks (RFC 9112 section 7.1) while the socket is writable. The
+ * rest stays in the {@link HttpStream}. The connection closes when the stream ends. Used on the
+ * connection's event loop only.
  */
 final class StreamWriter {
   private final ChannelHandlerContext ctx;
@@ -30,7 +30,7 @@ final class StreamWriter {
     this.stream = stream;
   }
 
-  /** Sends the head, and what already waits. */
+  /** Sends the headers and any buffered parts. */
   static StreamWriter start(ChannelHandlerContext ctx, HttpReply reply, HttpStream stream) {
     HttpResponse head =
         new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()));
@@ -41,13 +41,13 @@ final class StreamWriter {
     StreamWriter writer = new StreamWriter(ctx, stream);
     stream.onOffered(() -> ctx.executor().execute(writer::writeOn));
     writer.writeOn();
-    ctx.read(); // only to learn that the client went away
+    ctx.read(); // only to detect a disconnect
     return writer;
   }
 
   /**
-   * Writes until the socket or the stream has enough. The event that the socket takes more may come
-   * out of a write, in the middle of a chunk: it is looked at when that is finished.
+   * Writes until the socket is full or the stream is empty. A write can trigger a writability event
+   * in the middle of a chunk; that event is handled after the chunk.
    */
   void writeOn() {
     if (writing || over) {

@@ -1,4 +1,4 @@
-/** A small HTTP/1.1 server with limits: sockets here, what is answered elsewhere. */
+/** A small HTTP/1.1 server with resource limits. The endpoints are in another package. */
 @NullMarked
 package io.paceline.sidecar.http;
 

@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
 /**
- * Those who follow the log of this process while it runs, each from a level of its own. There is
- * one list for the process, as slf4j has one provider. A follower is told on the thread that logs:
- * it must neither wait nor log. Safe for use by many threads.
+ * The subscribers to this process's log, each with its own level. The list is process-wide, like
+ * slf4j's provider. A follower is called on the logging thread and must neither block nor log.
+ * Thread-safe.
  */
 public final class LogFollowers {
   private record Follower(Level from, Consumer<LogLine> told) {}
@@ -17,7 +17,7 @@ public final class LogFollowers {
 
   private LogFollowers() {}
 
-  /** Told of each line of that level or above, until what is returned is run. */
+  /** Subscribes to lines at or above the level. Run the result to unsubscribe. */
   public static Runnable add(Level from, Consumer<LogLine> told) {
     Follower follower = new Follower(from, told);
     ALL.add(follower);

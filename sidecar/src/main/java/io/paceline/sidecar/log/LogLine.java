@@ -7,12 +7,11 @@ import java.util.Locale;
 import org.slf4j.event.Level;
 
 /**
- * One thing that was logged.
- *
- * @param at to the millisecond
- * @param logger the short name of its class
- * @param message as it was said; a peer may have chosen parts of it
- * @param trace of the failure that came with it; empty without one
+ * One log event.
+ * @param at the time, to the millisecond
+ * @param logger the simple class name
+ * @param message the raw message, which may contain text from a peer
+ * @param trace the exception's stack trace; empty if there is none
  */
 public record LogLine(Instant at, Level level, String logger, String message, String trace) {
 

@@ -11,7 +11,7 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/** Writes each {@link LogLine} to standard error, and shows it to whoever follows the log. */
+/** Writes each {@link LogLine} to standard error and passes it to the {@link LogFollowers}. */
 final class StderrLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1L;
 
@@ -24,9 +24,8 @@ final class StderrLogger extends LegacyAbstractLogger {
   }
 
   /**
-   * A logger.
-   *
-   * @param followed whether those who follow the log may see what is below the threshold
+   * Creates a logger.
+   * @param followed whether followers may receive lines below the threshold
    */
   StderrLogger(String name, Level threshold, boolean followed) {
     this.name = name;

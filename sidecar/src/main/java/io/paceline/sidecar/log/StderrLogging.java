@@ -16,16 +16,16 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * The log of an agent: one line an event, on standard error. slf4j-simple would do, but its dates
- * load the locale machinery of the JDK: a sixth of the time from process start to the first answer.
- * It is chosen by {@link #install} and not as a service, so that whoever has this module on a class
- * path keeps the logging that they have. Safe for use by many threads.
+ * The agent's slf4j provider: one line per event on standard error. slf4j-simple's timestamps would
+ * load the JDK's locale support, a sixth of the time from process start to the first response. It
+ * is selected by {@link #install}, not as a service, so an application with this module on its
+ * class path keeps its own logging. Thread-safe.
  */
 public final class StderrLogging implements SLF4JServiceProvider {
   /** {@code debug} shows more, {@code warn} less. */
   public static final String LEVEL_PROPERTY = "paceline.log.level";
 
-  /** {@code json} for one object a line; {@code text} for people. */
+  /** {@code json} for one object per line, or {@code text}. */
   static final String FORMAT_PROPERTY = "paceline.log.format";
 
   private static final String PROVIDER_PROPERTY = "slf4j.provider";
@@ -39,7 +39,7 @@ public final class StderrLogging implements SLF4JServiceProvider {
       name -> loggers.computeIfAbsent(name, n -> new StderrLogger(n, level(n), !isOfLibrary(n)));
 
   /**
-   * For loggers that are made from now on.
+   * Sets the level of loggers created later.
    *
    * @throws IllegalArgumentException if there is no such level
    */
@@ -52,9 +52,8 @@ public final class StderrLogging implements SLF4JServiceProvider {
   }
 
   /**
-   * The same for {@code text} or {@code json}.
-   *
-   * @throws IllegalArgumentException if it is another
+   * Sets the format of loggers created later: {@code text} or {@code json}.
+   * @throws IllegalArgumentException for any other format
    */
   public static void setFormat(String name) {
     if (!name.equals("text") && !name.equals("json")) {
@@ -63,10 +62,10 @@ public final class StderrLogging implements SLF4JServiceProvider {
     System.setProperty(FORMAT_PROPERTY, name);
   }
 
-  /** Takes effect if nothing was logged yet and the user did not choose another. */
+  /** Has no effect if logging has started or the user selected another provider. */
   public static void install() {
     setIfAbsent(PROVIDER_PROPERTY, StderrLogging.class.getName());
-    setIfAbsent(VERBOSITY_PROPERTY, "WARN"); // else slf4j tells that it obeys
+    setIfAbsent(VERBOSITY_PROPERTY, "WARN"); // suppresses slf4j's notice about the provider
   }
 
   private static void setIfAbsent(String property, String value) {
@@ -81,7 +80,7 @@ public final class StderrLogging implements SLF4JServiceProvider {
         || logger.startsWith("org.apache.http.");
   }
 
-  /** What libraries say below these levels is of use to their authors, or anybody can cause it. */
+  /** Below these levels, library messages are internal details or can be triggered remotely. */
   private static Level level(String logger) {
     if (logger.startsWith("javax.jmdns.")) {
       return Level.ERROR;

@@ -1,9 +1,9 @@
-// The agent that this page came from: answers in JSON, and its stream of changes.
+// The client of the agent that served this page: JSON responses and the change stream.
 
 const TOKEN = 'paceline-token';
-const SILENCE_MAX = 30_000; // it says something every 10 s
+const SILENCE_MAX = 30_000; // the agent sends a keep-alive every 10 s
 
-/** The agent wants a token, or another one. */
+/** The token is missing or was rejected. */
 export class TokenWanted extends Error {}
 
 export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
@@ -25,8 +25,8 @@ async function ask(path, signal) {
 export const get = async (path) => (await ask(path)).json();
 
 /**
- * Server-sent events, in the lists in which they arrive. Not by EventSource: that could show a
- * token in the URL only, where logs keep it. Ends or fails with the connection.
+ * Server-sent events, in batches as they arrive. EventSource is not used, because it could send the
+ * token only in the URL, which gets logged. Ends or fails with the connection.
  */
 export async function* follow(path) {
   const silence = new AbortController();
@@ -54,8 +54,8 @@ function event(block) {
 }
 
 /**
- * What a view shows beside the stream. It gets the last answer at once, and is shown again when a
- * newer one has come.
+ * Caches the responses that views need besides the stream. A view gets the cached response
+ * immediately, and is rendered again when a newer one arrives.
  */
 export class Answers {
   #known = new Map();
@@ -65,7 +65,7 @@ export class Answers {
     this.#onChange = onChange;
   }
 
-  /** The answer, undefined before the first one. It is asked for again when `age` is another. */
+  /** The cached response, initially undefined. It is fetched again when `age` changes. */
   read(path, age) {
     const known = this.#known.get(path) ?? {};
     if (!known.asking && known.age !== age) {

@@ -99,7 +99,7 @@ function instance(data) {
   };
 }
 
-/** Why clients may turn to others although its checks pass. */
+/** Why clients may avoid an instance although its checks pass. */
 const restraint = (data) => (data.Suspect ? 'suspect' : data.DrainingUntil ? 'draining' : 'passing');
 
 const address = (host, port) => (host.includes(':') ? `[${host}]` : host) + (port ? `:${port}` : '');
@@ -108,7 +108,7 @@ const address = (host, port) => (host.includes(':') ? `[${host}]` : host) + (por
 function service(name, instances) {
   instances.sort(worstFirst);
   const others = instances.filter(({ status }) => status !== 'draining');
-  const staying = others.length > 0 ? others : instances; // if all drain, they are asked to the end
+  const staying = others.length > 0 ? others : instances; // if all instances drain, clients keep using them
   const serving = staying.filter(({ status }) => status !== 'critical').length;
   const worst = staying[0]?.status ?? 'critical';
   const status = serving === 0 ? 'critical' : worst === 'critical' ? 'warning' : worst;

@@ -1,4 +1,4 @@
-// Elements are made from text, never from markup: what a peer calls itself cannot become a part of the page.
+// Elements are built from text, never from markup, so a peer cannot inject HTML.
 
 const SVG = 'http://www.w3.org/2000/svg';
 
@@ -9,8 +9,8 @@ const UNSAFE = /(?![\t\n\r])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 export const plain = (text) => String(text).replace(UNSAFE, '?');
 
 /**
- * An element. Children may be nested lists; null, undefined and false are left out. The attribute
- * `key` tells it from its siblings when they change places.
+ * Creates an element. Children may be nested lists; null, undefined and false are skipped. The
+ * attribute `key` identifies the element when siblings are reordered.
  */
 export const el = (name, attributes, ...children) => fill(document.createElement(name), attributes, children);
 
@@ -34,8 +34,8 @@ const present = (children) =>
     .map((child) => (child instanceof Node ? child : plain(child)));
 
 /**
- * Makes the children of an element look like these, and touches only what differs: a user who reads,
- * selects or tabs through a table is not disturbed by a change elsewhere in it.
+ * Patches an element's children to match these. Unchanged nodes stay, which preserves the user's
+ * selection and focus.
  */
 export function show(parent, ...children) {
   const focused = document.activeElement;

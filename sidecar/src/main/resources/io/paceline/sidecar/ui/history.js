@@ -1,4 +1,4 @@
-// What happened, in words.
+// Renders the event history.
 
 import { el } from './dom.js';
 import { memberLink } from './links.js';

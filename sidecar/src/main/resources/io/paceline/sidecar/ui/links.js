@@ -1,4 +1,4 @@
-// Where things are on this page. The address says what is shown, so that it can be shared.
+// The page's routes. The URL identifies the view, so that it can be shared.
 
 import { el } from './dom.js';
 
@@ -10,7 +10,7 @@ export const serviceLink = (name) => el('a', { href: to('services', name) }, nam
 
 export const memberAddress = (name) => to('members', name);
 
-/** What the address asks for; a malformed name matches nothing. */
+/** Parses the URL; a malformed name matches nothing. */
 export function place(hash) {
   const [path, options] = hash.replace(/^#\/?/, '').split('?');
   const [view, name = ''] = path.split('/');

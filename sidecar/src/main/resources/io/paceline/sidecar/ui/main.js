@@ -1,4 +1,4 @@
-// Keeps the page and the agent together: follows its changes, shows the view that the address names.
+// Follows the agent's changes and renders the view that the URL names.
 
 import { Answers, follow, hasToken, TokenWanted, useToken } from './agent.js';
 import { Cluster } from './cluster.js';
@@ -9,7 +9,7 @@ import { place } from './links.js';
 import * as views from './views.js';
 
 const RETRY_MAX = 15_000;
-const CLOCK = 15_000; // "2 minutes ago" grows older by itself
+const CLOCK = 15_000; // refreshes relative times such as "2 minutes ago"
 
 const VIEWS = { '': 'Overview', services: 'Services', members: 'Members', history: 'History' };
 const [nav, main, search, connection, news, dialog] = ['nav', 'main', 'search', 'connection', 'news', 'token'].map(
@@ -22,7 +22,7 @@ let drawing = false;
 
 const answers = new Answers(draw);
 
-/** Soon, once for all that changed until then. */
+/** Schedules one render for all changes until then. */
 function draw() {
   if (!drawing) {
     drawing = true;
@@ -80,7 +80,7 @@ function view(seen, at) {
   return at.view && Object.hasOwn(VIEWS, at.view) ? views[at.view](seen, at) : views.overview(seen);
 }
 
-/** A state that is still arriving is not shown: half a cluster looks like a disaster. */
+/** A partial state is not shown, because it would look like an outage. */
 async function live() {
   const arriving = new Cluster();
   for await (const events of follow('/v1/paceline/changes')) {
@@ -99,7 +99,7 @@ async function live() {
   }
 }
 
-/** For those who do not see the page. */
+/** Announces an event to screen readers. */
 function announce(events) {
   const seen = new Set(events.filter(({ name }) => name === 'happened').map(({ data }) => data.Number));
   if (!events.some(({ name }) => name === 'ready')) {

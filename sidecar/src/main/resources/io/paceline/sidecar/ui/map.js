@@ -1,7 +1,6 @@
-// The map of round trips, as seen from one member: the distance from the middle is the round trip, the direction
-// comes from the coordinates, so that those who are near each other stand together.
-//
-// Coordinates are Vivaldi's as Serf keeps them: a point in eight dimensions, and a height for the way to the network.
+// The map of round trips from one member. The distance from the centre is the round-trip time. The
+// direction comes from the coordinates, so nearby members appear together. These are Serf's Vivaldi
+// coordinates: a point in eight dimensions, and a height for the access link.
 
 import { isTrouble } from './cluster.js';
 import { el, svg } from './dom.js';
@@ -14,7 +13,7 @@ const EDGE = 225;
 const LABEL_HEIGHT = 12;
 const LARGE = 0.75;
 const SMALL = 0.45;
-const CROWD = 100; // from so many members on they are drawn small
+const CROWD = 100; // from this many members, dots are drawn small
 
 /** Estimated round trip in seconds, by Serf's formula. */
 export function distance(a, b) {
@@ -33,7 +32,7 @@ export function roundTripMap(members, coordinates, center) {
   const points = others.map((member) => ({ ...member, ...polar(middle, coordinates.get(member.name)) }));
   const flat = plane(points.map(({ way }) => way));
   const reach = Math.max(...points.map(({ seconds }) => seconds));
-  const scale = (seconds) => RADIUS * Math.sqrt(seconds / reach); // near ones want more room than far ones
+  const scale = (seconds) => RADIUS * Math.sqrt(seconds / reach); // near members need more room than far ones
   for (const point of points) {
     const angle = Math.atan2(product(point.way, flat[1]), product(point.way, flat[0]));
     point.x = Math.cos(angle) * scale(point.seconds);
@@ -52,7 +51,7 @@ export function roundTripMap(members, coordinates, center) {
       spot({ ...self, x: 0, y: 0, seconds: 0 }, LARGE),
       labels([{ ...self, x: 0, y: 0 }, ...points]),
     ),
-    el('figcaption', {}, `Round trips as ${center} estimates them. The list of members has the figures.`),
+    el('figcaption', {}, `Round-trip times estimated by ${center}. The member list has the values.`),
   );
 }
 
@@ -69,7 +68,7 @@ const product = (a, b) => a.reduce((sum, part, i) => sum + part * b[i], 0);
 function plane(ways) {
   const found = [];
   while (found.length < 2) {
-    let axis = ways[0].map((_, i) => 1 + i / 7); // any that is no axis of its own
+    let axis = ways[0].map((_, i) => 1 + i / 7); // any start vector that is not an axis
     for (let round = 0; round < 30; round++) {
       axis = unit(
         without(
@@ -116,7 +115,7 @@ function rings(reach, scale) {
 
 const ringText = (seconds) => `${Number((seconds * 1000).toPrecision(1))} ms`;
 
-/** A way for the mouse only: to other users the map is one picture, and the list of members has the links. */
+/** A mouse-only link. For other users the map is one image, and the member list has the links. */
 const spot = ({ name, status, x, y, seconds }, size) =>
   svg(
     'g',
@@ -129,7 +128,7 @@ const spot = ({ name, status, x, y, seconds }, size) =>
     ),
   );
 
-/** Names beside their dots, where they cover nothing; the name of one in trouble may cover other dots. */
+/** Places labels where they cover nothing. An unhealthy member's label may cover other dots. */
 function labels(points) {
   const covers = (box, x, end, y) => Math.abs(box.y - y) < LABEL_HEIGHT && x < box.end && end > box.x;
   const shown = [];

@@ -1,4 +1,4 @@
-// What each address of the page shows. Each view is a function of the cluster and of answers of the agent.
+// The page's views. Each is a function of the cluster state and the agent's responses.
 
 import { isTrouble } from './cluster.js';
 import { dnsNames } from './dns.js';
@@ -20,9 +20,8 @@ const REFRESH = 15_000;
 const period = () => Math.floor(Date.now() / REFRESH);
 
 /**
- * What a view is made from.
- *
- * @param read the agent's answer to a GET, undefined before it is there; see Answers
+ * The inputs of a view.
+ * @param read returns the response to a GET, or undefined until it arrives; see Answers
  */
 export class Seen {
   constructor(cluster, read) {
@@ -38,7 +37,7 @@ export class Seen {
     return this.read(path, `${this.cluster.version} ${period()}`);
   }
 
-  /** What was asked about the cluster as it is now. */
+  /** A list response that is fetched again when the cluster changes. */
   readNow(path) {
     const answer = this.#readFresh(path);
     return Array.isArray(answer) ? answer : [];
@@ -75,7 +74,7 @@ export function overview(seen) {
   ];
 }
 
-/** Is everything all right? If not, what is not? */
+/** The overall health and the list of problems. */
 function verdict(seen) {
   const { members, services } = seen.troubles();
   const failed = members.filter(({ status }) => status === 'failed').length;
@@ -266,7 +265,7 @@ const evidence = (said) =>
       ),
   );
 
-/** Whatever contains all the words, wherever one looked before. */
+/** The search results that contain all words, regardless of the current view. */
 export function found(seen, query) {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   const matches = (...texts) => {

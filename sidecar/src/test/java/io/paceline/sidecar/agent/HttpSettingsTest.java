@@ -88,7 +88,7 @@ class HttpSettingsTest {
     Files.setPosixFilePermissions(noise, PosixFilePermissions.fromString("rw-------"));
     assertThatThrownBy(() -> tls(noise, noise).security())
         .isInstanceOf(KeyFileException.class)
-        .hasMessageContaining("are not certificate and key")
+        .hasMessageContaining("are not a valid certificate and key")
         .hasMessageNotContaining("a5ecret");
     assertThatThrownBy(() -> token(noise).security())
         .isInstanceOf(KeyFileException.class)

@@ -76,7 +76,7 @@ class ServiceDirectoryTest {
         "{service: {port: 1}}                        | :1:11: Missing service name",
         "{service: {name: web, port: 99999}}         | port (99999)",
         "{service: {name: web}                       | :1:",
-        "{service: {name: web, name: api}}           | :1:23: \"name\" is there twice",
+        "{service: {name: web, name: api}}           | :1:23: duplicate key \"name\"",
         "{zork: 1}                                   | :1:2: unknown key \"zork\"",
         "[]                                          | must have \"service\" or \"services\"",
         "{services: {name: web}}                     | takes a list",

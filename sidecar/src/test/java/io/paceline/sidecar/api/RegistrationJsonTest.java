@@ -101,9 +101,9 @@ class RegistrationJsonTest {
           {'Name':'x','Address':'0.0.0.0'}      | Invalid service address
           {'Name':'x','Address':'::'}           | Invalid service address
           {'Name':'x','Port':'80'}              | Port must be a number
-          {'Name':'x','Port':1.5}               | Port must be an integer
-          {'Name':'x','Port':99999999999}       | Port must be an integer
-          {'Name':'x','Port':1e999999999}       | Port must be an integer
+          {'Name':'x','Port':1.5}               | Port must be a 32-bit integer
+          {'Name':'x','Port':99999999999}       | Port must be a 32-bit integer
+          {'Name':'x','Port':1e999999999}       | Port must be a 32-bit integer
           {'Name':1}                            | Name must be a string
           {'Name':'x','Tags':'a'}               | Tags must be an array
           {'Name':'x','Tags':[1]}               | Tags must be a string

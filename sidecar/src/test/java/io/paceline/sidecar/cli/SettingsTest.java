@@ -88,10 +88,10 @@ class SettingsTest {
           """
           node: a\\nzork: 1      | :2:1: unknown key "zork"
           node: a\\n  bind: x    | :2:
-          node: a\\nnode: b      | :2:1: "node" is there twice
+          node: a\\nnode: b      | :2:1: duplicate key "node"
           node: [a, b]          | :1:7: "node" takes one value
           join: {a: b}          | :1:7: "join" takes a value, or a list
-          join: [[a]]           | :1:8: a plain value is needed here
+          join: [[a]]           | :1:8: expected a scalar value
           config: other         | :1:1: unknown key "config"
           - node                | :1:1: must be a mapping of options
           'node: "a'            | :1:

@@ -184,9 +184,9 @@ class PageIT {
     try (RunningAgent guarded =
         RunningAgent.start(directory, "guarded", "--http-token-file", file.toString())) {
       browser.open("http://" + guarded.http());
-      browser.awaitText("dialog[open]", text -> text.contains("asks for a token"));
+      browser.awaitText("dialog[open]", text -> text.contains("requires a token"));
       browser.type("a wrong but long token", Keys.ENTER);
-      browser.awaitText("dialog[open]", text -> text.contains("refused this token"));
+      browser.awaitText("dialog[open]", text -> text.contains("rejected this token"));
       browser.type(TOKEN, Keys.ENTER);
       browser.awaitText("h1", "All is well"::equals);
       assertThat(String.valueOf(browser.run("return location.href"))).doesNotContain(TOKEN);

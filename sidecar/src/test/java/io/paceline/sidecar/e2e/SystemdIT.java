@@ -56,7 +56,7 @@ class SystemdIT {
       assertThat(system.run("systemctl", "restart", "paceline").err()).isEmpty();
       eventually(() -> answers(system));
       assertThat(log(system))
-          .contains("ending without leaving")
+          .contains("stopping without leaving")
           .doesNotContain("left the cluster", "status=130");
 
       assertThat(system.run("systemctl", "stop", "paceline").exitCode()).isZero();

@@ -120,8 +120,8 @@ class FilterSchemaTest {
           Service.Port is full        | 17: expected "empty", found "full"
           Service.Up == 1 Service     | 17: expected "and", "or" or the end, found "Service"
           (Service.Up == 1            | 17: expected ")", found the end
-          "Service.Up" == 1           | 1: "Service.Up" is no name of a field
-          Service.Name == "web        | 17: the string has no end
+          "Service.Up" == 1           | 1: "Service.Up" is not a field name
+          Service.Name == "web        | 17: unterminated string
           Service.Meta[version] == 2  | 14: a quoted name must follow "["
           Service.Meta["version" == 2 | 23: "]" is missing
           Service.Name == "\\z"       | unknown escape

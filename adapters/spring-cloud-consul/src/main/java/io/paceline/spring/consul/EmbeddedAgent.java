@@ -30,7 +30,7 @@ import org.springframework.http.client.ClientHttpResponse;
 
 /**
  * Answers the requests of a Spring HTTP client with the sidecar's HTTP API, called in this process
- * without a socket (ADR 41). Safe for use by many threads.
+ * without a socket (ADR 41). Thread-safe.
  */
 final class EmbeddedAgent implements ClientHttpRequestInterceptor {
   /** Only the application registers checks, and it can connect to any address itself. */

@@ -16,7 +16,7 @@ import org.springframework.web.client.support.RestClientAdapter;
 
 /**
  * Replaces Spring Cloud Consul's {@link ConsulClient} with one that the application's node answers.
- * The client is safe for use by many threads. Its key/value methods throw {@link
+ * The client is thread-safe. Its key/value methods throw {@link
  * UnsupportedOperationException}; a rejected request throws Spring's {@link
  * org.springframework.web.client.HttpStatusCodeException}.
  */
