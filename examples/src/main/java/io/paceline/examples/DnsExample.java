@@ -25,7 +25,7 @@ public final class DnsExample {
       try (DnsServer server = DnsServer.start(config, catalog)) {
         int port = server.address().getPort();
         System.out.println("dig @127.0.0.1 -p " + port + " web.service.consul");
-        Thread.currentThread().join(); // for ever
+        Thread.currentThread().join(); // until the process is stopped
       }
       // endregion
     }

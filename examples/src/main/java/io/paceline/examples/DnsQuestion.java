@@ -61,7 +61,7 @@ record DnsQuestion(InetSocketAddress server, String name) {
     return lines;
   }
 
-  /** The ports of the instances in the response. */
+  /** The ports of the instances in the response. A failed query throws. */
   List<Integer> ports() {
     return ask().getSection(Section.ANSWER).stream()
         .filter(SRVRecord.class::isInstance)

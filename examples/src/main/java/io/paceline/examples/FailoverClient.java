@@ -32,7 +32,7 @@ final class FailoverClient {
   }
 
   // region http
-  /** The answer of the first instance that gives one; only for what may be asked twice. */
+  /** Returns the first response from any instance. Use it only for idempotent requests. */
   String get(String path) throws IOException, InterruptedException {
     IOException last = new IOException("no instance of " + service);
     for (int i = 0; i < TRIES; i++) {
@@ -57,7 +57,7 @@ final class FailoverClient {
       answered = true;
       return response.body();
     } finally {
-      chosen.end(begun, answered); // one that does not answer is avoided from now on
+      chosen.end(begun, answered); // later calls avoid an instance that did not respond
     }
   }
 

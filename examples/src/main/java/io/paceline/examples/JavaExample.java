@@ -108,7 +108,7 @@ public final class JavaExample {
     node.answer("uptime", query -> query.respond("3 days".getBytes(UTF_8)), EXECUTOR);
 
     QueryRequest request = QueryRequest.toAll("uptime", Bytes.EMPTY).onlyWhere("role", "^orders$");
-    QueryProgress.Finished finished = node.query(request).join(); // done when the time is over
+    QueryProgress.Finished finished = node.query(request).join(); // completes at the timeout
     finished.answers().forEach((member, response) -> System.out.println(member + " responded"));
     // endregion
   }

@@ -19,7 +19,7 @@ public final class JdkResolverExample {
   @SuppressWarnings("AddressSelection") // as libraries do
   public static void main(String[] args) throws Exception {
     // region resolver
-    Security.setProperty("networkaddress.cache.ttl", "0"); // first of all: it is read once
+    Security.setProperty("networkaddress.cache.ttl", "0"); // set this first: it is read once
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
 
     GossipNode node = GossipNode.start(GossipConfig.lan("shop-1").seeds(args).build());

@@ -26,10 +26,10 @@ public final class MdnsExample {
             InetAddress.getByName("192.168.1.5"), // the one interface that is used
             "paceline-orders-1", // announced as paceline-orders-1.local
             List.of("web"), // services of this node that are published
-            List.of("_ipp._tcp")); // types that are brought into the catalog
+            List.of("_ipp._tcp")); // service types to import into the catalog
     try (MdnsBridge bridge = MdnsBridge.start(config, node)) {
       System.out.println(bridge.status());
-      Thread.currentThread().join(); // for ever
+      Thread.currentThread().join(); // until the process is stopped
     }
     // endregion
   }

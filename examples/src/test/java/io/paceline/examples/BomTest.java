@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 
-/** The BOM has no parent to take anything from, so what it says is held against the other poms. */
+/** The BOM has no parent to inherit from, so it is compared with the other poms. */
 class BomTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String BOM = "adapters/paceline-bom";
@@ -36,7 +36,7 @@ class BomTest {
         .isEqualTo(values(pom("."), "/project/version"));
   }
 
-  /** The parent writes it into the manifest of each jar, but has none to give. */
+  /** The parent writes the name into each jar's manifest, but provides no default. */
   @Test
   void every_published_jar_has_a_module_name_of_its_own() throws Exception {
     List<Document> published = published();

@@ -31,7 +31,7 @@ class FailoverTest {
   }
 
   @Test
-  void a_deployment_that_leaves_on_purpose_is_never_asked_in_vain() {
+  void a_graceful_leave_causes_no_failed_request() {
     Scenario.cluster("shop", "orders-1", "orders-2")
         .register("orders-1", "orders", 8080)
         .register("orders-2", "orders", 8080)
@@ -66,7 +66,7 @@ class FailoverTest {
   }
 
   @Test
-  void a_quarter_of_all_packets_lost_kills_nobody() {
+  void packet_loss_of_25_percent_causes_no_false_failure() {
     Scenario.cluster(6)
         .register("a", "orders", 8080)
         .converge()

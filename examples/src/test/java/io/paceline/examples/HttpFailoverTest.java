@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the example prints, in this order. Its times are for people. */
+/** Verifies the example's output and its order, but not the printed times. */
 class HttpFailoverTest {
   private static final long SECONDS_MAX = 180;
 
   @TempDir Path directory;
 
   @Test
-  void a_call_is_answered_by_the_survivor_before_the_catalog_has_forgotten_the_dead()
+  void a_call_fails_over_before_the_catalog_removes_the_dead_instance()
       throws IOException, InterruptedException {
     Path out = directory.resolve("out");
     Process example =

@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Watches one service for one channel. The channel gets a new address list when the service
  * changes, a drain ends or a warm-up advances.
+ *
  * <p>A service without a healthy instance is reported as an error, not as an empty list. gRPC then
  * keeps its working connections and fails calls only if there are none. An instance that the
  * catalog drops by mistake thus stays in use while it responds.
+ *
  * <p>The catalog watch and host name resolution run on the channel's offload executor. The listener
  * is called in the channel's synchronization context, which also guards the second group of fields.
  */

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Without a load balancing policy gRPC sends everything to the first address. The provider never closes the catalog. Close the channels before the catalog. Thread-safe.
+ * <p>Without a load balancing policy gRPC sends everything to the first address. The provider never
+ * closes the catalog. Close the channels before the catalog. Thread-safe.
  */
 public final class PacelineNameResolverProvider extends NameResolverProvider {
   /** The scheme of targets. */
@@ -50,10 +51,11 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
 
   /**
    * Uses a custom selection of instances.
+   *
    * @param catalog a node's services, or another catalog
    * @param choosers selects the instances of a service that get calls, by zone, tags, health and
-   * last known good. Its strategy is ignored, because the channel's load balancing policy picks the
-   * instance
+   *     last known good. Its strategy is ignored, because the channel's load balancing policy picks
+   *     the instance
    */
   public PacelineNameResolverProvider(
       ServiceCatalog catalog, Function<String, ServiceChooser.Builder> choosers) {

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a channel is told, step by step: the test runs the channel's tasks. */
+/** The updates that a channel receives. The test runs the channel's tasks step by step. */
 class CatalogNameResolverTest {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final CatalogWatches watches = new CatalogWatches();
@@ -146,7 +146,7 @@ class CatalogNameResolverTest {
   }
 
   @Test
-  void a_service_without_a_fit_instance_is_an_error_that_says_how_many_are_unfit() {
+  void a_service_without_a_healthy_instance_is_an_error_with_the_instance_count() {
     start();
     put("n1", HealthStatus.CRITICAL);
     Status status = results.get(results.size() - 1).getAddressesOrError().getStatus();
@@ -157,7 +157,7 @@ class CatalogNameResolverTest {
   }
 
   @Test
-  void a_refresh_tells_the_same_again() {
+  void a_refresh_reports_the_same_addresses_again() {
     put("n1", HealthStatus.PASSING);
     NameResolver resolver = start();
     List<EquivalentAddressGroup> first = lastAddresses();
@@ -169,7 +169,7 @@ class CatalogNameResolverTest {
   }
 
   @Test
-  void nothing_is_told_after_shutdown() {
+  void the_listener_is_not_called_after_shutdown() {
     NameResolver resolver = start();
     int before = results.size();
     resolver.refresh(); // under way

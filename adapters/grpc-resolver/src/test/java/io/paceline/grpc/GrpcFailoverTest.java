@@ -37,7 +37,7 @@ class GrpcFailoverTest {
   private ManagedChannel channel;
 
   private record Peer(GossipNode node, Server server) {
-    /** As by kill -9: neither the node nor the server says goodbye. */
+    /** Like kill -9: neither the node nor the server shuts down gracefully. */
     void kill() {
       node.close();
       server.shutdownNow();
@@ -123,8 +123,7 @@ class GrpcFailoverTest {
   }
 
   @Test
-  void a_call_fails_with_the_reason_while_nobody_offers_the_service_and_works_as_soon_as_one_does()
-      throws Exception {
+  void a_call_fails_with_the_reason_until_the_service_has_an_instance() throws Exception {
     assertThatThrownBy(() -> WhoService.ask(channel))
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,

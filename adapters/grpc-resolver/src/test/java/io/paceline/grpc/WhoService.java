@@ -14,7 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** A service that answers with the name of its server; texts in place of generated messages. */
+/** A service that responds with its server's name. It uses strings as messages. */
 final class WhoService implements BindableService {
   private static final long DEADLINE_SECONDS = 30;
 

@@ -18,9 +18,16 @@ import java.util.Locale;
  * InetAddress.getByName("orders.paceline");
  * }</pre>
  *
- * <p>A name is {@code SERVICE.DOMAIN} or {@code TAG.SERVICE.DOMAIN}. Addresses are returned in the order to try them. The order varies between lookups and favours higher weights. A name without a healthy instance fails immediately with {@link UnknownHostException}. Other domains go to the JVM's built-in resolver.
+ * <p>A name is {@code SERVICE.DOMAIN} or {@code TAG.SERVICE.DOMAIN}. Addresses are returned in the
+ * order to try them. The order varies between lookups and favours higher weights. A name without a
+ * healthy instance fails immediately with {@link UnknownHostException}. Other domains go to the
+ * JVM's built-in resolver.
  *
- * <p>Requires JDK 18 or later, and this jar directly on the class path, not nested in another jar; otherwise {@link Builder#install} throws. By default {@link InetAddress} caches results for 30 seconds and unknown names for 10. To avoid stale results, set the security properties {@code networkaddress.cache.ttl} and {@code networkaddress.cache.negative.ttl} to 0 before the first lookup.
+ * <p>Requires JDK 18 or later, and this jar directly on the class path, not nested in another jar;
+ * otherwise {@link Builder#install} throws. By default {@link InetAddress} caches results for 30
+ * seconds and unknown names for 10. To avoid stale results, set the security properties {@code
+ * networkaddress.cache.ttl} and {@code networkaddress.cache.negative.ttl} to 0 before the first
+ * lookup.
  *
  * <p>Thread-safe. No thread of the catalog ever waits for a lookup.
  */
@@ -96,8 +103,9 @@ public final class CatalogResolver implements AutoCloseable {
 
     /**
      * Starts resolving the domains.
+     *
      * @throws IllegalStateException if there is no domain, a domain is already served, or the JVM
-     * did not load this resolver
+     *     did not load this resolver
      * @throws UnsupportedOperationException on JDK 17, whose resolver cannot be replaced
      */
     public CatalogResolver install() {
@@ -106,7 +114,8 @@ public final class CatalogResolver implements AutoCloseable {
       }
       if (Runtime.version().feature() < JAVA_MIN) {
         throw new UnsupportedOperationException(
-            "a custom InetAddress resolver requires JDK 18 or later (JEP 418); this is " + Runtime.version());
+            "a custom InetAddress resolver requires JDK 18 or later (JEP 418); this is "
+                + Runtime.version());
       }
       requireLoaded();
       SelectionContext context = new SelectionContext(caller, zone, roundTrips, 0);
@@ -125,7 +134,9 @@ public final class CatalogResolver implements AutoCloseable {
       }
       if (!ServedDomains.JVM.isLoaded()) {
         throw new IllegalStateException(
-            "the JVM did not load Paceline's resolver: the jdk-resolver jar must be on the" + " class path itself, not inside another jar, and no other jar may provide a" + " resolver");
+            "the JVM did not load Paceline's resolver: the jdk-resolver jar must be on the"
+                + " class path itself, not inside another jar, and no other jar may provide a"
+                + " resolver");
       }
     }
   }

@@ -6,6 +6,7 @@ import java.net.spi.InetAddressResolverProvider;
 /**
  * The service provider that the JVM loads at its first name lookup. Applications use {@link
  * CatalogResolver} instead.
+ *
  * <p>Only JDK 18 and later load this class.
  */
 public final class CatalogResolverProvider extends InetAddressResolverProvider {

@@ -33,7 +33,9 @@ final class ServedDomains {
     for (ServedDomain domain : added) {
       if (domains.stream().anyMatch(served -> served.name().equals(domain.name()))) {
         throw new IllegalStateException(
-            "the domain " + domain.name() + " is already served from a catalog; close that resolver first");
+            "the domain "
+                + domain.name()
+                + " is already served from a catalog; close that resolver first");
       }
     }
     domains.addAll(added);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 
-/** The answers themselves, beside a built-in resolver that notes what it is asked. */
+/** Lookups with a built-in resolver that records the delegated names. */
 @EnabledForJreRange(min = JRE.JAVA_18) // the JDK's types are not in 17
 class CatalogNamesTest {
   private final SnapshotBuilder builder = new SnapshotBuilder();
@@ -77,8 +77,7 @@ class CatalogNamesTest {
   }
 
   @Test
-  void an_instance_without_an_address_is_at_its_node_and_two_there_are_one_address()
-      throws Exception {
+  void instances_without_an_address_resolve_to_their_node_without_duplicates() throws Exception {
     put("web", "a", "", HealthStatus.PASSING);
     put("web", "b", "", HealthStatus.PASSING);
     assertThat(lookup("web.paceline", IPV4)).containsExactly("10.9.9.9");

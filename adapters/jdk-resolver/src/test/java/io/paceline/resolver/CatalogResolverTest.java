@@ -108,7 +108,7 @@ class CatalogResolverTest {
       throws Exception {
     CatalogResolver resolver = install("paceline");
     try {
-      assertThatThrownBy(() -> InetAddress.getByName("nobody.paceline"))
+      assertThatThrownBy(() -> InetAddress.getByName("unknown.paceline"))
           .isInstanceOf(UnknownHostException.class)
           .hasMessageContaining("the catalog has no healthy instance");
       assertThat(InetAddress.getByName("localhost").isLoopbackAddress()).isTrue();
@@ -119,7 +119,7 @@ class CatalogResolverTest {
 
   @Test
   @EnabledForJreRange(min = JRE.JAVA_18)
-  void a_closed_resolver_answers_no_more_and_makes_room_for_another() throws Exception {
+  void a_closed_resolver_stops_resolving_and_frees_its_domains() throws Exception {
     register("o1", "10.0.0.1");
     awaitInstances(1);
     CatalogResolver first = install("paceline");

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The catalog's resolver beside a built-in one that notes what it is asked. A test class that named
- * the JDK's types itself could not even be loaded on JDK 17, to be skipped there.
+ * The catalog's resolver with a built-in resolver that records its lookups. A test class that named
+ * the JDK 18 types itself would fail to load on JDK 17, before it could be skipped.
  */
 final class ObservedResolver {
   private final InetAddressResolver names;
 
   /**
-   * A resolver of these domains.
+   * A resolver for these domains.
    *
-   * @param passedOn gets what the built-in resolver is asked
+   * @param passedOn receives the lookups delegated to the built-in resolver
    */
   ObservedResolver(ServedDomains domains, List<String> passedOn) {
     names = new CatalogNames(domains, new Builtin(passedOn));

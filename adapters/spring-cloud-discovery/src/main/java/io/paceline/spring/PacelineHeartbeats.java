@@ -17,6 +17,7 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Publishes a {@link HeartbeatEvent} with an increasing number when the catalog or the membership
  * changes. Listeners such as gateways then query the discovery client again.
+ *
  * <p>Events are published one at a time on a dedicated thread. Catalog changes are coalesced if the
  * listeners fall behind.
  */

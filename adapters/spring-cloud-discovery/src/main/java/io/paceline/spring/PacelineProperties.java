@@ -8,12 +8,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The properties under {@code paceline}. An unset string is empty.
+ *
  * @param enabled whether to start a node
  * @param name node name, unique in the cluster; by default the application's name and a random
- * number
+ *     number
  * @param profile timing of failure detection and gossip; must match the cluster's
  * @param bind listen address, HOST[:PORT], UDP and TCP; port 0 selects a free port. By default
- * 127.0.0.1:7946; if that is in use, a free port, with 127.0.0.1:7946 as the default seed
+ *     127.0.0.1:7946; if that is in use, a free port, with 127.0.0.1:7946 as the default seed
  * @param advertise address that peers connect to, HOST[:PORT]; by default the bind address
  * @param seeds members to join through, HOST or HOST:PORT
  * @param tags member tags, at most 512 bytes
@@ -57,6 +58,7 @@ public record PacelineProperties(
   /**
    * The application's registration. It takes place after the web server has started, unless {@code
    * spring.cloud.service-registry.auto-registration.enabled} is false.
+   *
    * @param service service name; by default the application's
    * @param id unique among the node's instances; by default the service name
    * @param address IP address or host name; by default the node's
@@ -80,6 +82,7 @@ public record PacelineProperties(
 
   /**
    * Which instances the discovery clients return.
+   *
    * @param onlyPassing whether to omit instances with a warning; critical ones are always omitted
    * @param preferZone whether to omit other zones while the local zone has enough healthy instances
    * @param order position among the discovery clients; the lowest comes first

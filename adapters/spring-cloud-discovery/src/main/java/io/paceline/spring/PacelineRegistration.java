@@ -9,6 +9,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 /**
  * A catalog instance as a Spring Cloud registration. An application registers additional services
  * by passing one to {@link PacelineServiceRegistry}.
+ *
  * @param instance the instance to register; its node is set on registration
  * @param host the host that is reported to Spring
  */

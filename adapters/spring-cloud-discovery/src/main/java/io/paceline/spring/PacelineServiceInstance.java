@@ -11,6 +11,7 @@ import org.springframework.cloud.client.DefaultServiceInstance;
 
 /**
  * A catalog instance in Spring Cloud's form.
+ *
  * <p>The metadata contains the instance's metadata, its TXT attributes, and three keys for Spring
  * Cloud LoadBalancer: {@code zone}, {@code weight} and {@code secure}.
  */

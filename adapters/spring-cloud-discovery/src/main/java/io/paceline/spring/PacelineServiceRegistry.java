@@ -59,6 +59,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
 
   /**
    * Sets the status of a service. Does nothing if the service is not registered.
+   *
    * @param status {@code UP}, or the reason for taking no traffic, such as {@code OUT_OF_SERVICE}
    */
   @Override

@@ -35,7 +35,7 @@ class PacelineAutoConfigurationTest {
           .withPropertyValues("paceline.bind=127.0.0.1:0", "paceline.profile=local");
 
   @Test
-  void there_is_nothing_where_it_is_disabled() {
+  void no_beans_are_created_when_disabled() {
     for (String off : List.of("paceline.enabled=false", "spring.cloud.discovery.enabled=false")) {
       runner
           .withPropertyValues(off)

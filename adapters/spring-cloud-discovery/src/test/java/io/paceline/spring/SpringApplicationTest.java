@@ -136,7 +136,7 @@ class SpringApplicationTest {
   }
 
   @Test
-  void heartbeats_tell_of_a_service_and_health_tells_of_members() {
+  void heartbeats_report_service_changes_and_health_reports_members() {
     ConfigurableApplicationContext shop = start("shop");
     AtomicInteger heard = shop.getBean(Heartbeats.class).heard;
     await("the first heartbeat").atMost(PATIENCE).until(() -> heard.get() > 0);

@@ -64,6 +64,7 @@ public final class Agent implements AutoCloseable {
 
   /**
    * Binds all ports and starts the agent.
+   *
    * @throws java.net.BindException naming the address that could not be bound
    * @throws IllegalArgumentException naming the invalid value and the rule
    */

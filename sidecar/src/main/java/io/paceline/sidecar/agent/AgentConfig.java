@@ -14,11 +14,12 @@ import java.util.Optional;
 
 /**
  * The configuration of an agent.
+ *
  * @param node node name, unique in the cluster
  * @param bind gossip address; port 0 selects a free port, here and below
  * @param advertise address that peers connect to, if it differs
  * @param network the interface or CIDR block that one of these addresses was taken from, if any;
- * the agent follows changes of the host's address there
+ *     the agent follows changes of the host's address there
  * @param join seeds, {@code HOST} or {@code HOST:PORT}
  * @param dns DNS server settings
  * @param http HTTP server settings
@@ -95,6 +96,7 @@ public record AgentConfig(
 
   /**
    * The configuration of the gossip node.
+   *
    * @throws IllegalArgumentException naming the invalid value and the rule
    */
   GossipConfig gossip() {

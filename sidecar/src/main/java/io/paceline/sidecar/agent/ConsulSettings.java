@@ -8,14 +8,15 @@ import io.paceline.consul.SharedServices;
 
 /**
  * How an agent uses Consul's servers.
+ *
  * @param servers their addresses and connection settings
  * @param defaultToken for forwarded requests that have no token
  * @param reads consistency of reads; the agent watches every service
  * @param source the catalog that DNS and HTTP read
  * @param shared the services that gossip and Consul share; any other service known to Consul is
- * served from Consul alone
+ *     served from Consul alone
  * @param register whether to register local services in Consul and mark dead peers critical there;
- * requires a token with write access
+ *     requires a token with write access
  * @param mirror whether to register instances of shared services in the other catalog too
  */
 public record ConsulSettings(

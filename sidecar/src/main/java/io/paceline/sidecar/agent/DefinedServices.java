@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Syncs the agent's registrations with the definition files in a directory. It registers new and
  * changed services and deregisters removed ones. Services registered over HTTP are unaffected.
+ *
  * <p>The directory is read on {@link #reload} and polled every {@value #LOOK_SECONDS} s, which
  * works on every file system. All work runs on one dedicated thread.
  */
@@ -55,8 +56,9 @@ final class DefinedServices implements AutoCloseable {
 
   /**
    * Registers the defined services.
+   *
    * @param dataDirectory stores the IDs, so that services are deregistered if their file is deleted
-   * while the agent is stopped
+   *     while the agent is stopped
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
   static DefinedServices start(
@@ -91,7 +93,8 @@ final class DefinedServices implements AutoCloseable {
         }
       }
     } catch (RuntimeException e) {
-      log.error("could not reload the service files; keeping the current services: {}", e.getMessage());
+      log.error(
+          "could not reload the service files; keeping the current services: {}", e.getMessage());
       mistakes.add(String.valueOf(e.getMessage()));
     }
     return mistakes;

@@ -16,6 +16,7 @@ import java.util.function.Function;
 
 /**
  * The settings of the DNS server.
+ *
  * @param bind listen address, UDP and TCP; port 0 selects a free port
  * @param domain the zone with Consul's names
  * @param alternativeDomain an alternative name of the zone
@@ -23,7 +24,7 @@ import java.util.function.Function;
  * @param answers which records a response contains
  * @param near whether to prefer instances with a short round trip to the querying member
  * @param allowStale whether to respond while the catalog's source is unreachable; by default true
- * unless reads from Consul are consistent
+ *     unless reads from Consul are consistent
  * @param maxStale how long to serve stale data
  * @param recursors resolvers for names outside the zones
  * @param rateLimit limit on UDP responses to one public network
@@ -42,6 +43,7 @@ public record DnsSettings(
 
   /**
    * The DNS server's configuration, except for the {@link #selection}.
+   *
    * @param staleByDefault the default for {@link #allowStale}
    * @throws IllegalArgumentException naming the invalid value and the rule
    */
@@ -64,6 +66,7 @@ public record DnsSettings(
 
   /**
    * A client that is not a member has no coordinate, so all instances count as near.
+   *
    * @param roundTrips the round-trip times from the named member
    */
   SelectionSettings selection(Function<String, RoundTrips> roundTrips) {

@@ -19,6 +19,7 @@ import javax.net.ssl.SSLException;
 
 /**
  * The settings of the HTTP API.
+ *
  * @param bind listen address; a non-loopback address requires a token
  * @param tokenFile contains the token that requests must send
  * @param tls certificate and key for HTTPS
@@ -33,6 +34,7 @@ public record HttpSettings(
     boolean diagnostics) {
   /**
    * PEM files.
+   *
    * @param certificate the server certificate and any intermediate certificates
    * @param key the server's private key, PKCS#8
    */
@@ -67,7 +69,11 @@ public record HttpSettings(
           .build();
     } catch (SSLException | IllegalArgumentException e) {
       throw new KeyFileException(
-          "TLS files " + tls.certificate() + " and " + tls.key() + " are not a valid certificate and key");
+          "TLS files "
+              + tls.certificate()
+              + " and "
+              + tls.key()
+              + " are not a valid certificate and key");
     } catch (IOException e) {
       throw new KeyFileException(
           "could not use TLS certificate file "

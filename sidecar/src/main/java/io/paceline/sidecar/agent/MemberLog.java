@@ -14,7 +14,9 @@ final class MemberLog implements MembershipListener {
 
   private final Runnable end;
 
-  /** @param end stops the agent after it has lost a name conflict */
+  /**
+   * @param end stops the agent after it has lost a name conflict
+   */
   MemberLog(Runnable end) {
     this.end = end;
   }

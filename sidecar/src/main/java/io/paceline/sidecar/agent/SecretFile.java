@@ -21,6 +21,7 @@ public final class SecretFile {
 
   /**
    * Returns the content.
+   *
    * @param what describes the file in error messages
    */
   public static String read(String what, Path file) throws KeyFileException {

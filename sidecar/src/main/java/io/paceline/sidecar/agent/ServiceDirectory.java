@@ -31,6 +31,7 @@ final class ServiceDirectory {
 
   /**
    * Reads all definitions, by ID. Nothing changes on failure.
+   *
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
   Map<String, Registration> read() {
@@ -46,6 +47,7 @@ final class ServiceDirectory {
 
   /**
    * The current definitions, by ID. An invalid file keeps its previous definitions.
+   *
    * @param mistakes receives each error
    */
   Map<String, Registration> reread(List<String> mistakes) {

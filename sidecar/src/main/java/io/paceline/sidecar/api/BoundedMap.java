@@ -5,9 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A map with a limit in bytes that evicts its least recently used entries. Thread-safe.
- */
+/** A map with a limit in bytes that evicts its least recently used entries. Thread-safe. */
 final class BoundedMap<K, V> {
   private record Sized<V>(V value, int bytes) {}
 

@@ -42,6 +42,7 @@ final class ChangeSet {
   /**
    * The same for services. A change replaces only its own service's view, so unchanged services are
    * skipped.
+   *
    * @param only the service to include; empty for all
    */
   static Stream<Bytes> ofServices(CatalogSnapshot before, CatalogSnapshot now, String only) {

@@ -18,6 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * {@code /v1/paceline/choose/NAME}: the instances eligible for traffic, in the order to try them.
  * It uses the same selector as the Java API and DNS. Consul's endpoints return every instance and
  * leave the choice to the client.
+ *
  * <p>Each request makes a new selection, so blocking queries are not supported.
  */
 final class ChoiceApi {

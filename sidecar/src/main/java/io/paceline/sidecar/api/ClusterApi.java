@@ -28,7 +28,8 @@ import java.util.concurrent.CompletionStage;
 final class ClusterApi {
   private final GossipNode node;
   private final String datacenter;
-  private CompletableFuture<Void> tagsSet = CompletableFuture.completedFuture(null); // guarded by this
+  private CompletableFuture<Void> tagsSet =
+      CompletableFuture.completedFuture(null); // guarded by this
 
   ClusterApi(LocalAgent agent) {
     this.node = agent.node();
@@ -87,7 +88,8 @@ final class ClusterApi {
             rtt -> {
               if (rtt.isEmpty()) {
                 throw new HttpProblem(
-                    404, "no coordinates yet: both members must have acked a probe from this agent");
+                    404,
+                    "no coordinates yet: both members must have acked a probe from this agent");
               }
               return json(
                   call,
@@ -123,7 +125,10 @@ final class ClusterApi {
   private static Duration timeout(String text) {
     return GoDuration.parse(text)
         .filter(time -> time.compareTo(BlockingQueries.WAIT_MAX) <= 0)
-        .orElseThrow(() -> new HttpProblem(400, "Invalid timeout: must be a duration such as 5s, at most 10m"));
+        .orElseThrow(
+            () ->
+                new HttpProblem(
+                    400, "Invalid timeout: must be a duration such as 5s, at most 10m"));
   }
 
   private static void answers(JsonWriter out, Finished done) throws IOException {

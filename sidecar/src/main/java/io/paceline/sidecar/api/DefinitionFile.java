@@ -50,6 +50,7 @@ public final class DefinitionFile {
 
   /**
    * Returns the file's definitions.
+   *
    * @param targets addresses that checks may connect to
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
@@ -159,7 +160,8 @@ public final class DefinitionFile {
       try {
         return new JsonPrimitive(new BigDecimal(text));
       } catch (NumberFormatException e) {
-        throw mistake(scalar, "\"" + text + "\" is not a decimal number: quote it to make it a string");
+        throw mistake(
+            scalar, "\"" + text + "\" is not a decimal number: quote it to make it a string");
       }
     }
     return new JsonPrimitive(text);

@@ -13,6 +13,7 @@ import java.util.List;
 /**
  * External nodes, such as a managed database or a device, that were registered at this agent. This
  * member owns their records, so they replicate to the cluster and disappear with the member.
+ *
  * <p>A service ID is unique only within its node, but record IDs must be unique within a member. An
  * external service's record therefore has the ID {@code NODE/ID}.
  */

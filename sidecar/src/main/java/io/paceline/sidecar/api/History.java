@@ -20,6 +20,7 @@ public final class History implements MembershipListener {
 
   /**
    * One event.
+   *
    * @param number sequence number
    * @param at when this agent saw the event
    * @param what the event type, such as {@code member-join} or {@code user-event}

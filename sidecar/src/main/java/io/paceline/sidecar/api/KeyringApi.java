@@ -83,7 +83,8 @@ final class KeyringApi {
 
   /** Lists the members on which the operation failed. */
   private static String whatFailed(KeyringReport report) {
-    StringBuilder text = new StringBuilder("the operation did not succeed on all members; retry it:");
+    StringBuilder text =
+        new StringBuilder("the operation did not succeed on all members; retry it:");
     report.silent().forEach(name -> text.append(' ').append(name).append(" did not answer;"));
     for (Map.Entry<String, KeyResponse> answer : report.answers().entrySet()) {
       if (!answer.getValue().result()) {

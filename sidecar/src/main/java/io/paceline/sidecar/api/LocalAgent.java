@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 
 /**
  * The agent's interface to the HTTP endpoints. Thread-safe.
+ *
  * @param node membership, events, coordinates and keys; services are not read from it
  * @param services the catalog that HTTP and DNS read
  * @param datacenter the agent's datacenter

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * A service to register, still without a node, and its checks.
+ *
  * @param source the input that both were parsed from; equal sources mean equal registrations
  */
 public record Registration(ServiceInstance instance, List<HealthCheck> checks, JsonObject source) {
@@ -21,6 +22,7 @@ public record Registration(ServiceInstance instance, List<HealthCheck> checks, J
 
   /**
    * Registers the service. As in Consul, existing checks that are not listed here are kept.
+   *
    * @param replace whether to remove those checks instead
    */
   public void applyTo(RegistryDraft draft, boolean replace) {

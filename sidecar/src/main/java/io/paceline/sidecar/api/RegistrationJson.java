@@ -21,6 +21,7 @@ import java.util.Optional;
 /**
  * Parses the body of {@code PUT /v1/agent/service/register}. Field names are case-insensitive. An
  * unsupported Consul field is rejected unless it is empty.
+ *
  * <p>Paceline adds {@code Attributes} (TXT attributes: a string, or null for no value), {@code
  * Transport} ({@code tcp} or {@code udp}), {@code Zone}, and the Go durations {@code WarmUp} and
  * {@code Drain}.

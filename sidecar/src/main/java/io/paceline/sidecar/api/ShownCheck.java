@@ -8,6 +8,7 @@ import java.util.List;
 
 /**
  * A check with its node and service. A node check has no service.
+ *
  * @param interval a Go duration; known only for local checks
  * @param timeout a Go duration; known only for local checks
  */

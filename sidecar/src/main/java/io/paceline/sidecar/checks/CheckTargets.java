@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
 /**
  * The addresses that checks registered over HTTP may connect to. Without this limit, a client could
  * use check results to scan the agent's networks.
+ *
  * @param blocks the allowed CIDR blocks; if empty, all addresses of this host, because applications
- * also register checks on their non-loopback addresses
+ *     also register checks on their non-loopback addresses
  */
 public record CheckTargets(List<Cidr> blocks) {
   public static final CheckTargets THIS_HOST = new CheckTargets(List.of());

@@ -70,6 +70,7 @@ final class AgentClient {
 
   /**
    * Reads a streaming response line by line until the agent ends it.
+   *
    * @param silenceMax the read timeout; zero for none
    */
   void follow(String path, Duration silenceMax, Consumer<String> line) throws CommandFailure {

@@ -72,7 +72,8 @@ enum AgentOption {
   DNS_RATE_LIMIT(
       Section.DNS,
       "--dns-rate-limit COUNT",
-      "UDP responses per second to a public network; more are truncated (default:" + " 1000; 0: no limit)"),
+      "UDP responses per second to a public network; more are truncated (default:"
+          + " 1000; 0: no limit)"),
   MDNS(Section.DNS, "--mdns ADDRESS", "address of the link for multicast DNS (default: none)"),
   MDNS_PUBLISH(
       Section.DNS, "--mdns-publish SERVICE[,...]", "local services to publish by multicast DNS"),

@@ -46,6 +46,7 @@ final class AgentRun {
 
   /**
    * Runs the agent.
+   *
    * @param flags the command-line options; the environment and the configuration file are read here
    */
   static void run(AgentArguments flags, PrintStream out) throws CommandFailure {

@@ -41,6 +41,7 @@ final class ConfigFile {
 
   /**
    * Returns the file's options.
+   *
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
   static Map<AgentOption, List<String>> read(Path file) {

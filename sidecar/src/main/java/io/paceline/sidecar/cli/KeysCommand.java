@@ -32,7 +32,10 @@ final class KeysCommand implements Callable<Integer> {
 
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Parameters(index = "0", paramLabel = "list|install|use|remove", description = "keyring operation")
+  @Parameters(
+      index = "0",
+      paramLabel = "list|install|use|remove",
+      description = "keyring operation")
   private String action = "";
 
   @Parameters(

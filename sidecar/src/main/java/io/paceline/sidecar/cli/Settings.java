@@ -10,6 +10,7 @@ import java.util.Optional;
 /**
  * An agent's effective options and their origins. Flags override the environment, which overrides
  * the file. Each option comes from one source; lists are not merged.
+ *
  * @param arguments the effective options
  * @param origins the source of each given option
  */
@@ -23,6 +24,7 @@ record Settings(AgentArguments arguments, Map<AgentOption, Origin> origins) {
 
   /**
    * Merges the flags with the environment and the file.
+   *
    * @param flags the command-line options
    * @throws IllegalArgumentException naming the location of an error
    */

@@ -12,6 +12,7 @@ import java.util.Optional;
  * Admits or rejects a request by its headers. If a token is configured, the request must carry it
  * and may name any host, because a DNS rebinding page cannot know the token. Otherwise the Host
  * header must name this server.
+ *
  * <p>The health endpoints need no token, because orchestrator probes have none. Neither do the
  * page's files, which must load before the page can ask for it. Neither exposes cluster data.
  */
@@ -26,6 +27,7 @@ final class AccessGuard {
 
   /**
    * The reason for rejection; absent if the request is admitted.
+   *
    * @param request a request with a well-formed URL; its body is ignored
    */
   Optional<Rejection> rejection(HttpRequest request) {

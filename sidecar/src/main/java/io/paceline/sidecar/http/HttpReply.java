@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * A complete or streaming response.
+ *
  * @param status the HTTP status code
  * @param headers all headers except the connection headers and the content length
  * @param body the content

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * A server's authentication and encryption.
+ *
  * @param token the token that requests must send; without one, the Host header is checked
  * @param tls the TLS context for connections
  */

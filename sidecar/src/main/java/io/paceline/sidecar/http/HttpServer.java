@@ -51,6 +51,7 @@ public final class HttpServer implements AutoCloseable {
 
   /**
    * Binds and starts the server.
+   *
    * @param faults counts and logs client errors
    * @throws BindException if the address cannot be bound
    */

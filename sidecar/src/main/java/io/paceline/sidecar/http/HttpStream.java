@@ -28,6 +28,7 @@ public final class HttpStream {
 
   /**
    * Creates a body without a reader.
+   *
    * @param onClosed called once, on any thread, when the stream stops accepting parts
    */
   public HttpStream(Consumer<HttpStream> onClosed) {

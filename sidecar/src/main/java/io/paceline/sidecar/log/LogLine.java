@@ -8,6 +8,7 @@ import org.slf4j.event.Level;
 
 /**
  * One log event.
+ *
  * @param at the time, to the millisecond
  * @param logger the simple class name
  * @param message the raw message, which may contain text from a peer

@@ -25,6 +25,7 @@ final class StderrLogger extends LegacyAbstractLogger {
 
   /**
    * Creates a logger.
+   *
    * @param followed whether followers may receive lines below the threshold
    */
   StderrLogger(String name, Level threshold, boolean followed) {

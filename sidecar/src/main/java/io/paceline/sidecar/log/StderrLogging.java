@@ -53,6 +53,7 @@ public final class StderrLogging implements SLF4JServiceProvider {
 
   /**
    * Sets the format of loggers created later: {@code text} or {@code json}.
+   *
    * @throws IllegalArgumentException for any other format
    */
   public static void setFormat(String name) {

@@ -58,7 +58,7 @@ class HttpSettingsTest {
       List<String> command = List.of("members", "--json", "--http-addr", address);
       assertThat(PacelineCommand.run(with(command, "--http-ca-file", certificate.toString())))
           .isZero();
-      assertThat(PacelineCommand.run(command)).isEqualTo(5); // nobody vouches for the agent
+      assertThat(PacelineCommand.run(command)).isEqualTo(5); // the certificate is not trusted
     }
   }
 

@@ -63,7 +63,7 @@ class KeyFileTest {
   }
 
   @Test
-  void key_of_a_wrong_length_is_named_by_its_place() throws IOException {
+  void key_of_a_wrong_length_is_reported_with_its_position() throws IOException {
     Path file = file("[\"" + KEY_32 + "\",\"YWJj\"]", "rw-------");
     assertRefused(file, "key 2");
     assertRefused(file, "has 3 bytes");

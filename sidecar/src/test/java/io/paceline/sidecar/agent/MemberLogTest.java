@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberLogTest {
   @Test
-  void each_event_is_one_line_in_serfs_words() {
+  void each_event_is_one_line_with_serfs_event_name() {
     assertThat(MemberLog.line(new MembershipEvent.Joined(member(false))))
         .isEqualTo("member-join: b 127.0.0.1:7946");
     assertThat(MemberLog.line(new MembershipEvent.Failed(member(false))))

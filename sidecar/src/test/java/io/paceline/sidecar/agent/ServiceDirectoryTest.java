@@ -29,7 +29,7 @@ class ServiceDirectoryTest {
   }
 
   @Test
-  void consuls_json_and_yaml_say_the_same() throws IOException {
+  void json_and_yaml_definitions_are_equivalent() throws IOException {
     write(
         "a.json",
         """
@@ -83,7 +83,7 @@ class ServiceDirectoryTest {
         "{services: [{name: web}, {name: web}]}      | service id \"web\" is defined twice",
         "{service: {name: w, check: {args: [sh]}}}   | script"
       })
-  void mistake_is_named_with_its_place(String text, String said) throws IOException {
+  void error_names_its_location(String text, String said) throws IOException {
     write("a.yaml", text);
     assertThatThrownBy(directory::read)
         .isInstanceOf(IllegalArgumentException.class)
@@ -92,7 +92,7 @@ class ServiceDirectoryTest {
   }
 
   @Test
-  void broken_file_keeps_what_it_said_and_the_others_are_read() throws IOException {
+  void invalid_file_keeps_its_definitions_and_other_files_are_read() throws IOException {
     write("a.yaml", "service: {name: web, port: 80}");
     write("b.yaml", "service: {name: api, port: 81}");
     directory.read();
@@ -112,7 +112,7 @@ class ServiceDirectoryTest {
   }
 
   @Test
-  void id_of_another_file_is_refused_and_stays_its_own() throws IOException {
+  void id_defined_in_another_file_is_rejected() throws IOException {
     write("a.yaml", "service: {name: web, port: 80}");
     write("b.yaml", "service: {name: web, port: 81}");
     List<String> mistakes = new ArrayList<>();

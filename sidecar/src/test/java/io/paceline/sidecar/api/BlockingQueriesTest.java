@@ -153,7 +153,7 @@ class BlockingQueriesTest {
     "zork,1s,Invalid index", "-3,1s,Invalid index", "1,5,Invalid wait time",
     "1,zork,Invalid wait time", "1,-1s,Invalid wait time", "1,1s5,Invalid wait time"
   })
-  void mistakes_are_refused(String index, String wait, String reason) {
+  void invalid_parameters_are_rejected(String index, String wait, String reason) {
     assertThat(get(WEB + "&index=" + index + "&wait=" + wait))
         .isCompletedWithValue(HttpReply.text(400, reason));
   }

@@ -26,7 +26,7 @@ class CatalogReadTest {
         .containsExactly("webC", "webD", "webA", "webB");
     assertThat(web(Map.of("near", List.of("SRV1")))).startsWith("webC");
     assertThat(web(Map.of("near", List.of("n3")))).startsWith("webD", "webC");
-    assertThat(web(Map.of("near", List.of("nobody")))).startsWith("webA");
+    assertThat(web(Map.of("near", List.of("unknown")))).startsWith("webA");
   }
 
   private List<String> web(Map<String, List<String>> parameters) {

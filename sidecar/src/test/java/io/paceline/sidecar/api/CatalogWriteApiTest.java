@@ -59,7 +59,7 @@ class CatalogWriteApiTest {
   }
 
   @Test
-  void results_of_checks_that_others_run_decide_over_its_health() {
+  void external_check_results_determine_health() {
     String failing = "'Check': {'CheckID': 'ping', 'Name': 'ping', 'Status': 'critical'}";
     String passing =
         "'Checks': [{'Name': 'sql', 'ServiceID': 'db', 'Status': 'passing', 'Output': 'ok'}]";

@@ -69,7 +69,7 @@ class ChangeFeedTest implements ChangeFeed.Source {
   }
 
   @Test
-  void what_came_and_went_while_the_client_read_slowly_is_not_sent() {
+  void changes_are_coalesced_for_a_slow_client() {
     ChangeFeed feed = new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "", stream);
     changes(feed);
     while (stream.offer(Bytes.utf8("x".repeat(1_000)))) {} // the client does not read

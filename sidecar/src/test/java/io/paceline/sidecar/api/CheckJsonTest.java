@@ -121,7 +121,7 @@ class CheckJsonTest {
   }
 
   @Test
-  void url_that_is_none_is_refused() {
+  void invalid_url_is_rejected() {
     assertThatThrownBy(() -> read("{'Name':'a','HTTP':'file:///etc/passwd','Interval':'1s'}"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("not an absolute http or https URL");

@@ -61,8 +61,8 @@ class ChoiceApiTest {
   }
 
   @Test
-  void a_service_that_nobody_offers_has_no_choice_and_a_mistake_is_told() {
-    assertThat(chosen("nobody")).isEmpty();
+  void an_unknown_service_has_no_instances_and_invalid_parameters_are_rejected() {
+    assertThat(chosen("unknown")).isEmpty();
     assertThat(ask("").status()).isEqualTo(400);
     assertThat(ask("web?max=0").body().utf8()).contains("?max").contains("\"0\"");
     assertThat(ask("web?near=_agent&zone=eu-1").status()).isEqualTo(400);

@@ -69,7 +69,7 @@ class RegistrationJsonTest {
   }
 
   @Test
-  void what_asks_for_nothing_is_let_through() {
+  void empty_unsupported_fields_are_accepted() {
     assertThat(read("{'Name':'web','Check':{},'Checks':[],'Kind':'','Connect':{}}").service())
         .isEqualTo("web");
   }
@@ -83,7 +83,7 @@ class RegistrationJsonTest {
         "{'Name':'web','Kind':'connect-proxy'}",
         "{'Name':'web','Connect':{'Native':true}}"
       })
-  void what_is_not_served_is_refused_rather_than_ignored(String json) {
+  void unsupported_fields_are_rejected_not_ignored(String json) {
     assertProblem(json, 501, "is not supported: ");
   }
 
@@ -125,7 +125,7 @@ class RegistrationJsonTest {
   }
 
   @Test
-  void deep_nesting_is_refused_before_it_hurts() {
+  void deep_nesting_is_rejected() {
     assertProblem("{'Meta':" + "[".repeat(100_000), 400, "malformed JSON");
   }
 
@@ -140,7 +140,7 @@ class RegistrationJsonTest {
   }
 
   @Test
-  void random_damage_is_never_more_than_a_refusal() {
+  void corrupted_input_is_parsed_or_rejected() {
     long seed = System.nanoTime();
     Random random = new Random(seed);
     String good = "{'Name':'web','Tags':['a'],'Meta':{'k':'v'},'Port':80,'Weights':{'Passing':1}}";
@@ -153,7 +153,7 @@ class RegistrationJsonTest {
       try {
         RegistrationJson.read(Bytes.utf8(json.toString()), CheckTargets.THIS_HOST);
       } catch (HttpProblem | IllegalArgumentException expected) {
-        // a refusal is a good answer
+        // rejection is a valid outcome
       } catch (RuntimeException e) {
         throw new AssertionError("seed " + seed + ", body " + json, e);
       }

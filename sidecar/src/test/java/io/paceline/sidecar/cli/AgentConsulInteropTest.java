@@ -170,7 +170,7 @@ class AgentConsulInteropTest {
     assertThat(consul.get("/v1/catalog/node/paceline-shown")).isEqualToIgnoringWhitespace("null");
   }
 
-  /** What docs/consul.md tells to do on each host. */
+  /** The per-host migration steps of docs/consul.md. */
   @Test
   void host_moves_from_consuls_agent_to_paceline_and_its_service_is_never_missing(
       @TempDir Path definitions) throws Exception {

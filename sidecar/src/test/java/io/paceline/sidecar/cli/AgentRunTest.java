@@ -52,7 +52,7 @@ class AgentRunTest {
   }
 
   @Test
-  void every_option_arrives() throws IOException {
+  void every_option_is_applied() throws IOException {
     AgentConfig config =
         config(
             "--consul-lan --dns-near --node n --bind [::1]:1 --advertise 10.0.0.1:2 --join a,b:3 --join c --profile wan"
@@ -116,10 +116,10 @@ class AgentRunTest {
     assertThat(config.advertise().orElseThrow().getAddress()).isEqualTo(config.bind().getAddress());
   }
 
-  /** Such a mistake may mend itself, when an interface comes up for instance. */
+  /** This error can be temporary, for example until an interface comes up. */
   @ParameterizedTest
   @ValueSource(strings = {"--bind 240.0.0.0/4", "--http none9.invalid:1", "--dns none9.invalid"})
-  void an_address_that_is_missing_is_no_wrong_command_line(String line) {
+  void a_missing_address_is_not_a_usage_error(String line) {
     assertThatThrownBy(() -> config(line))
         .isInstanceOf(BindException.class)
         .hasMessageContainingAll(line.split(" ")[0] + ": ", "no address, interface or name");

@@ -37,7 +37,7 @@ class ConsulArgumentsTest {
   }
 
   @Test
-  void consul_is_left_alone_unless_servers_are_named() {
+  void consul_is_not_used_unless_servers_are_named() {
     assertThat(settings("--node n", Map.of("CONSUL_HTTP_TOKEN", SECRET))).isEmpty();
   }
 
@@ -57,7 +57,7 @@ class ConsulArgumentsTest {
   }
 
   @Test
-  void every_option_arrives() {
+  void every_option_is_applied() {
     ConsulSettings settings =
         settings(
             "--consul c --consul-dns consul --consul-consistency consistent"
@@ -71,7 +71,7 @@ class ConsulArgumentsTest {
   }
 
   @Test
-  void token_comes_from_a_file_or_from_the_environment_and_is_in_no_text() throws IOException {
+  void token_comes_from_a_file_or_the_environment_and_is_never_printed() throws IOException {
     Path file = Files.writeString(directory.resolve("token"), SECRET + "\n");
     for (ConsulSettings settings :
         List.of(
@@ -90,7 +90,7 @@ class ConsulArgumentsTest {
   }
 
   @Test
-  void token_is_no_option() {
+  void token_cannot_be_given_on_the_command_line() {
     assertThat(AgentArguments.readPlain(List.of("--consul-token", SECRET))).isEmpty();
   }
 

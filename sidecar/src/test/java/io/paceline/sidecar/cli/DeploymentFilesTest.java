@@ -67,7 +67,7 @@ class DeploymentFilesTest {
     return options;
   }
 
-  /** Of a pod, Kubernetes tells one IP address without brackets. */
+  /** Kubernetes provides a pod's IP address without brackets. */
   @ParameterizedTest
   @CsvSource({
     "kubernetes/daemonset.yaml, 10.1.2.3, 10.1.2.3:7946",
@@ -119,7 +119,7 @@ class DeploymentFilesTest {
   }
 
   @Test
-  void the_unit_is_one_and_its_example_is_a_configuration() throws Exception {
+  void the_unit_and_its_example_configuration_are_valid() throws Exception {
     String analyze = RealProgram.SYSTEMD_ANALYZE.path().toString();
     // It wants the program to be there.
     String unit =
@@ -131,7 +131,7 @@ class DeploymentFilesTest {
         .containsKeys(AgentOption.BIND, AgentOption.JOIN, AgentOption.KEY_FILE);
   }
 
-  /** A new exit code belongs to one side or the other. */
+  /** Every new exit code must be classified as restartable or not. */
   @Test
   void the_unit_restarts_an_agent_only_if_that_can_help() throws IOException {
     EnumSet<ExitCode> restarted =

@@ -44,7 +44,7 @@ class DnsArgumentsTest {
   }
 
   @Test
-  void every_option_arrives() throws IOException {
+  void every_option_is_applied() throws IOException {
     DnsSettings settings =
         settings(
             "--dns-domain corp --dns-alt-domain consul --dns-only-passing --dns-node-ttl 1m"
@@ -146,7 +146,7 @@ class DnsArgumentsTest {
   }
 
   @Test
-  void other_names_are_asked_of_the_recursors() throws Exception {
+  void other_names_are_forwarded_to_the_recursors() throws Exception {
     try (Agent other = agent("--dns-domain corp");
         Agent agent = agent("--dns-recursor 127.0.0.1:" + other.dnsAddress().getPort())) {
       register(other, "{'Name':'web','Address':'10.0.0.1','Port':80}");

@@ -43,7 +43,7 @@ final class NearAnswersTest {
   }
 
   @Test
-  void each_member_that_asks_is_told_what_is_near_it() throws Exception {
+  void each_querying_member_gets_the_instances_near_it() throws Exception {
     SlowRoad road = opened(new SlowRoad(Duration.ofMillis(40)));
     Agent agent = opened(Agent.start(config()));
     String seed = "127.0.0.1:" + agent.gossipAddress().getPort();
@@ -72,7 +72,7 @@ final class NearAnswersTest {
     return AgentRun.config(AgentArguments.readPlain(List.of(line.split(" "))).orElseThrow());
   }
 
-  /** Pings often, so that its coordinate says something soon. */
+  /** Probes often, so that its coordinate converges quickly. */
   private void start(GossipConfig.Builder config, String seed, int port) throws IOException {
     SwimConfig eager =
         SwimConfig.local()
@@ -82,7 +82,7 @@ final class NearAnswersTest {
     node.services().register(ServiceInstance.builder("web").port(port).build()).join();
   }
 
-  /** What somebody at that address is answered. */
+  /** The ports in the response to a client at that address. */
   private static List<Integer> ports(Agent agent, String client) throws IOException {
     SimpleResolver resolver = new SimpleResolver(agent.dnsAddress());
     resolver.setEDNS(

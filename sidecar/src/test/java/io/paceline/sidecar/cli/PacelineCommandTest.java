@@ -114,7 +114,7 @@ class PacelineCommandTest {
   }
 
   @Test
-  void validate_shows_what_holds_and_finds_what_does_not() {
+  void validate_prints_the_effective_configuration_and_reports_errors() {
     assertThat(run("validate", "--node", "n1", "--tag", "a=b")).isZero();
     assertThat(out.toString())
         .isEqualTo("# node: \"n1\"\nnode: \"n1\"  # flag\ntag: [\"a=b\"]  # flag\n");
@@ -151,7 +151,7 @@ class PacelineCommandTest {
 
   @Test
   void no_agent_is_code_5_and_says_where_it_looked() {
-    // port 1 of loopback: nobody listens on tcpmux
+    // port 1 (tcpmux) is closed on loopback
     assertThat(run("members", "--http-addr", "127.0.0.1:1")).isEqualTo(5);
     assertThat(err.toString())
         .contains("http://127.0.0.1:1")

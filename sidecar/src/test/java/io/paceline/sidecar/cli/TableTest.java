@@ -17,14 +17,14 @@ class TableTest {
   }
 
   @Test
-  void what_peers_say_cannot_steer_the_terminal() {
+  void text_from_peers_cannot_control_the_terminal() {
     Table table = new Table("NAME");
     table.row("a\u001b[2Jb\nc\u202ed");
     assertThat(table.toString()).isEqualTo("NAME\na?[2Jb?c?d\n");
   }
 
   @Test
-  void only_a_status_that_needs_somebody_has_a_colour_and_only_on_a_terminal() {
+  void only_a_status_that_needs_attention_has_a_colour_and_only_on_a_terminal() {
     Table table = new Table("NAME", "STATUS", "TAGS");
     table.row("failed", "failed", "");
     table.row("b", "alive", "x");

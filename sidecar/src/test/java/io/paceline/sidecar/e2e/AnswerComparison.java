@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Collects in which fields our answers differ from Consul's, and which of these are listed. */
+/**
+ * Collects the fields in which responses differ from Consul's, and which differences are listed.
+ */
 final class AnswerComparison {
   private static final JsonElement ABSENT = new JsonPrimitive("(absent)");
   private static final JsonElement SELF = new JsonPrimitive("srv1");
@@ -106,7 +108,7 @@ final class AnswerComparison {
     }
   }
 
-  /** What is known to differ of the agent's own node must not hide anything of the others. */
+  /** Known differences of the local node must not hide differences of other nodes. */
   private static String place(JsonElement element) {
     boolean own = element instanceof JsonObject object && SELF.equals(object.get("Node"));
     return own ? "[srv1]" : "[]";

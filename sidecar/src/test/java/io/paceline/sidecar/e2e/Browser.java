@@ -111,7 +111,7 @@ final class Browser implements AutoCloseable {
     chromium.executeCdpCommand("Emulation.setEmulatedMedia", Map.of("features", features));
   }
 
-  /** What axe finds that keeps some people from using what is shown: rule and element. */
+  /** The accessibility violations that axe finds, as rule and element. */
   @Nullable Object barriers() {
     run(AxeCore.SOURCE);
     return chromium.executeAsyncScript(
@@ -122,7 +122,7 @@ final class Browser implements AutoCloseable {
         """);
   }
 
-  /** What the browser complained of since the last time, such as a broken security policy. */
+  /** The browser's errors since the last call, such as security policy violations. */
   List<String> complaints() {
     return chromium.manage().logs().get(LogType.BROWSER).getAll().stream()
         .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())

@@ -16,7 +16,7 @@ import java.net.http.HttpResponse;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a service asks of its agent, by HTTP. */
+/** The HTTP calls that a service makes to its agent. */
 final class CatalogApi {
   private static final String SERVICE = "web";
 

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes, of which one is killed and started again without its memory, while services come
- * and go at all of them. {@code -Dpaceline.rounds=50} does it as often as the requirements say.
+ * Kills one of three processes and restarts it without state, while all three register and
+ * deregister services. {@code -Dpaceline.rounds=50} runs the number of rounds in the requirements.
  */
 final class CatalogRestartsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -30,7 +30,7 @@ final class CatalogRestartsIT {
   private final CatalogApi api = new CatalogApi();
   private final List<RunningAgent> agents = new ArrayList<>();
 
-  /** What each process registered in its present life and did not deregister: port by id. */
+  /** The registrations of each process since its last start: port by ID. */
   private final List<TreeMap<String, Integer>> wanted =
       List.of(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 

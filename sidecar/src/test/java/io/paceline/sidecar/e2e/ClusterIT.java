@@ -122,7 +122,7 @@ class ClusterIT {
   }
 
   @Test
-  void services_are_shown_to_people_and_to_programs() {
+  void services_are_shown_as_text_and_json() {
     try (RunningAgent b = third("shown")) {
       b.cli(
           "register", "--name", "api", "--id", "x", "--port", "1", "--tag", "v1", "--attr", "k=v");
@@ -158,7 +158,7 @@ class ClusterIT {
   }
 
   @Test
-  void members_are_shown_to_people_and_to_programs() {
+  void members_are_shown_as_text_and_json() {
     try (RunningAgent b = third("tagged", "--tag", "role=db")) {
       assertThat(a.cli("members").out())
           .containsPattern("NAME +ADDRESS +STATUS +TAGS\n")

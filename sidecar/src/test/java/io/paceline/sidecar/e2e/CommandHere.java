@@ -11,9 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A command of the tool, run in this process against an agent in another: where a test runs dozens,
- * starting a JVM for each is most of its time. Takes over the process's standard output meanwhile,
- * so one runs at a time.
+ * Runs a CLI command in this process, because starting a JVM for each would dominate the test time.
+ * It redirects standard output, so only one command runs at a time.
  */
 final class CommandHere {
   private CommandHere() {}

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Asks the packaged agent what was asked of a real Consul agent, in order, and compares the answers
- * field by field: status, content type, which of Consul's headers are there, and all of the JSON.
- * What is meant to differ is listed in {@link ConsulDifferences}, each with its reason.
+ * Replays requests recorded from a real Consul agent against the packaged agent. It compares
+ * status, content type, the presence of Consul's headers and every JSON field. {@link
+ * ConsulDifferences} lists the intended differences with their reasons.
  */
 class ConsulContractIT {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -89,7 +89,7 @@ class ConsulContractIT {
     }
   }
 
-  /** What an agent of Consul's knows is in its server's catalog a moment later. */
+  /** A Consul agent syncs its state to the catalog with a short delay. */
   private static void compare(
       AnswerComparison comparison, HttpExchange exchange, String consul, String agent)
       throws IOException {

@@ -3,7 +3,7 @@ package io.paceline.sidecar.e2e;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What is meant to differ from Consul's HTTP API, or is not served. */
+/** The intended differences from Consul's HTTP API, including unsupported endpoints. */
 final class ConsulDifferences {
   private ConsulDifferences() {}
 
@@ -112,10 +112,7 @@ final class ConsulDifferences {
 
   private static final String NEWER = "a field of newer versions";
 
-  /**
-   * In what Consul 1.14.11, which runs beside the test, differs from the recorded 1.22.7, whose
-   * answers the agent gives.
-   */
+  /** How the live Consul 1.14.11 differs from the recorded 1.22.7, which the agent follows. */
   static final List<Difference> OF_1_14 =
       List.of(
           difference("PUT /v1/agent/.*", "header Content-Type", "none without a body"),

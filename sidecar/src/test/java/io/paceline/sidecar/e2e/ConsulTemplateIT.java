@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real consul-template keeps a file as an agent's catalog is; no Consul runs. */
+/** The real consul-template renders a file from an agent's catalog; no Consul runs. */
 class ConsulTemplateIT {
   /** Lines of a load balancer's configuration. */
   private static final String TEMPLATE =
@@ -22,7 +22,7 @@ class ConsulTemplateIT {
   @TempDir Path directory;
 
   @Test
-  void consul_template_writes_down_who_comes_and_goes() throws IOException {
+  void consul_template_renders_added_and_removed_instances() throws IOException {
     Path template = Files.writeString(directory.resolve("servers.ctmpl"), TEMPLATE);
     Path servers = directory.resolve("servers");
     try (RunningAgent agent = RunningAgent.start(directory, "a")) {

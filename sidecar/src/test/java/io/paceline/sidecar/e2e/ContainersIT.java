@@ -29,10 +29,10 @@ class ContainersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final Path ROOT = Path.of("..");
 
-  /** A container this small has to do, and nothing is said to the JVM about it. */
+  /** The agent must run within this limit without JVM options. */
   private static final long MEMORY_BYTES = 96 << 20;
 
-  /** It shall be 70 MB. The archive of classes varies with what an agent meets while it is made. */
+  /** The target is 70 MB. The class archive's size varies with the classes loaded to build it. */
   private static final long UNPACKED_BYTES_MAX = 71_000_000;
 
   private static final long SHIPPED_BYTES_MAX = 26_000_000;
@@ -53,7 +53,7 @@ class ContainersIT {
         GenericContainer<?> c = sidecar(image, network, "c");
         GenericContainer<?> serf = serf(network)) {
       assertSmall(a, image);
-      // When b starts, the name of its seed leads nowhere yet.
+      // When b starts, its seed's name does not resolve yet.
       List.of(b, a, c, serf).forEach(GenericContainer::start);
       assertUsesEpoll(a);
       tool(b, "register", "--name", "web", "--port", "8001");
@@ -68,7 +68,7 @@ class ContainersIT {
     }
   }
 
-  /** Nothing can be pulled, so what the Dockerfile names first is made of the machine's own JDK. */
+  /** Images cannot be pulled, so the base image is built from the local JDK. */
   private static void makeBaseImage() {
     new ImageFromDockerfile("eclipse-temurin:17-jdk", false)
         .withFileFromPath("root.tar", RealProgram.JDK_ROOT.path())
@@ -143,7 +143,7 @@ class ContainersIT {
         .count();
   }
 
-  /** What the image takes of a disk, and what its layers take of a network. */
+  /** Checks the image's size on disk and its download size. */
   private static void assertSmall(GenericContainer<?> container, String image) throws IOException {
     long unpacked = container.getDockerClient().inspectImageCmd(image).exec().getSize();
     Path shipped = Files.createTempFile(Path.of("target"), "image", ".tar.zst");

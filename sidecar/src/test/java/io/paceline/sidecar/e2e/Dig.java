@@ -15,7 +15,7 @@ final class Dig {
     return ask(agent.dns(), question);
   }
 
-  /** As above, of whoever answers at this host and port. */
+  /** The same for the DNS server at this host and port. */
   String ask(String[] server, String... question) {
     List<String> words = new ArrayList<>();
     words.add(dig.toString());

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Measures and prints how quick and how small an agent is, with plain {@code java -jar}. Nothing is
- * asserted of the metrics: they are the machine's as much as ours.
+ * Prints an agent's startup time and memory use under plain {@code java -jar}. The values depend on
+ * the machine, so they are not asserted.
  */
 class FootprintIT {
   private static final int RUNS = 5;

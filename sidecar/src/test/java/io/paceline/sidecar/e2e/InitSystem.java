@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A real systemd as the first process of namespaces of its own, with the unit of {@code deploy/}.
- * Everything in them ends with it. Needs root.
+ * A real systemd as PID 1 of new namespaces, with the unit from {@code deploy/}. All their
+ * processes stop with it. Needs root.
  */
 final class InitSystem implements AutoCloseable {
   private static final Duration UP_MAX = Duration.ofSeconds(60);

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The agent by its launcher, whose Java has only the modules that were thought of. Here it is asked
- * for what needs the rarer ones.
+ * The launcher's Java runtime has only selected modules. These tests use the rarely needed ones.
  */
 @EnabledOnOs(OS.LINUX)
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the launcher brings a Java of its own")

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What goes wrong ends with one line that says what, and with the documented exit code. */
+/** Each failure prints one explanatory line and exits with the documented code. */
 class MistakesIT {
   private static final String[] FREE_PORTS = {
     "--bind", "127.0.0.1:0", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0"
@@ -92,7 +92,7 @@ class MistakesIT {
   }
 
   @Test
-  void who_listens_beyond_loopback_without_protection_is_told_once() {
+  void unprotected_listening_beyond_loopback_warns_once() {
     try (RunningAgent agent =
         RunningAgent.start(
             directory,

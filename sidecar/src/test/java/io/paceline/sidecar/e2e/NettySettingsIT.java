@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The jar is without what nothing calls, but Netty finds some of its parts by name: most of them
- * with its own settings, in whose place the agent has others.
+ * Unused code is removed from the jar, but Netty loads some classes by name. It loads most of them
+ * with its default settings, which the agent overrides.
  */
 class NettySettingsIT {
   @TempDir Path directory;
 
   @Test
-  void agent_runs_on_those_that_are_nettys_own() {
+  void agent_runs_with_nettys_default_settings() {
     List<String> program = new ArrayList<>(PacelineJar.byJava(PacelineJar.path()));
     program.addAll(
         1,

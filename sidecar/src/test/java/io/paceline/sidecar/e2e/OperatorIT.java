@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What operators do with two encrypted agents of the packaged jar: commands, and others' tools. */
+/** Operator commands and third-party tools against two packaged agents with encrypted gossip. */
 class OperatorIT {
   private static final String KEY = "cg8StVXbQJ0gPvMd9o7yrg==";
   private static final String NEXT = "AAECAwQFBgcICQoLDA0ODw==";
@@ -91,7 +91,7 @@ class OperatorIT {
   }
 
   @Test
-  void log_is_followed_from_a_level_of_ones_own() throws Exception {
+  void monitor_uses_its_own_log_level() throws Exception {
     try (FollowingCommand people = follow("monitor", "--log-level", "trace");
         FollowingCommand programs = follow("monitor", "--json")) {
       AtomicInteger times = new AtomicInteger();
@@ -134,7 +134,7 @@ class OperatorIT {
   }
 
   @Test
-  void query_is_acknowledged_by_those_it_is_for() {
+  void query_is_acknowledged_by_the_targeted_members() {
     String all = succeed(CommandHere.run(a, "query", "uptime", "--timeout", "1s"));
     assertThat(all).contains("acknowledged by 2 members");
     String one = succeed(CommandHere.run(a, "query", "uptime", "--node", "b", "--timeout", "1s"));
@@ -183,7 +183,7 @@ class OperatorIT {
   }
 
   @Test
-  void death_is_explained_and_made_final() {
+  void why_explains_a_failure_and_force_leave_marks_the_member_left() {
     try (RunningAgent c =
         RunningAgent.start(
             directory,

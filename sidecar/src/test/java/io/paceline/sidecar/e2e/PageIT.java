@@ -142,7 +142,7 @@ class PageIT {
   }
 
   @Test
-  void what_peers_say_is_text() {
+  void text_from_peers_is_never_markup() {
     String markup = "<img src=x onerror=alert(1)>";
     CommandHere.run(
         agent, "register", "--name", "evil", "--port", "1", "--tag", markup, "--tag", "a\u202eb");

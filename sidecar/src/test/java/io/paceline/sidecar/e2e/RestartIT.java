@@ -42,7 +42,7 @@ class RestartIT {
   }
 
   @Test
-  void services_are_as_the_files_of_a_directory_say() throws IOException {
+  void services_follow_the_files_of_the_service_directory() throws IOException {
     String data = directory.resolve("data").toString();
     Path files = Files.createDirectory(directory.resolve("services"));
     Path web = Files.writeString(files.resolve("web.yaml"), "service: {name: web, port: 80}\n");

@@ -36,7 +36,7 @@ final class RollingUpgradeIT {
   }
 
   @Test
-  void processes_are_upgraded_and_taken_back_one_by_one_and_no_record_is_lost() {
+  void rolling_upgrade_and_rollback_lose_no_record() {
     Path earlier = earlierJar();
     Set<String> all = startAll(earlier);
     for (Path jar : List.of(PacelineJar.path(), earlier)) {
@@ -67,7 +67,7 @@ final class RollingUpgradeIT {
   }
 
   @Test
-  void processes_are_restarted_one_by_one_twice_and_nobody_else_fails_or_loses_a_record() {
+  void two_rolling_restarts_cause_no_false_failure_and_lose_no_record() {
     Set<String> all = startAll(PacelineJar.path());
     for (int round = 0; round < 2; round++) {
       for (int i = 0; i < MEMBERS; i++) {
@@ -78,7 +78,7 @@ final class RollingUpgradeIT {
     }
   }
 
-  /** How often anybody logged that another than this one had failed. */
+  /** The number of logged failures of members other than this one. */
   private long failuresOfOthers(int index) {
     return agents.stream()
         .flatMap(agent -> agent.log().lines())

@@ -16,8 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An agent in a process of its own, on free ports of loopback unless the options say otherwise. It
- * ends by its own handle, at the latest when it is closed.
+ * An agent in a separate process, by default on free loopback ports. Closing it stops the process.
  */
 final class RunningAgent implements AutoCloseable {
   private static final Duration UP_MAX = Duration.ofSeconds(60);
@@ -41,12 +40,12 @@ final class RunningAgent implements AutoCloseable {
     return start(PacelineJar.path(), directory, name, options);
   }
 
-  /** The same of another jar than the one of this build. */
+  /** Starts an agent from another jar. */
   static RunningAgent start(Path jar, Path directory, String name, String... options) {
     return start(PacelineJar.byJava(jar), directory, name, options);
   }
 
-  /** The same of whatever a command line begins with. */
+  /** Starts an agent with any launch command. */
   static RunningAgent start(List<String> program, Path directory, String name, String... options) {
     List<String> words = new ArrayList<>(program);
     words.addAll(List.of("agent", "--node", name));
@@ -123,7 +122,7 @@ final class RunningAgent implements AutoCloseable {
     return PacelineJar.run(all);
   }
 
-  /** SIGKILL: no chance to say goodbye. */
+  /** Sends SIGKILL, so the agent cannot leave. */
   void kill() {
     process.destroyForcibly();
     awaitEnd();

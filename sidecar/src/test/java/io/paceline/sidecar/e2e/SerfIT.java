@@ -60,7 +60,7 @@ class SerfIT {
     assertThat(serfLog()).as("what Serf has to complain of").isEmpty();
   }
 
-  /** Warnings about our nodes while they were up; that b failed is its to say. */
+  /** Serf's warnings about our nodes while they were alive. The failure of b is expected. */
   private List<String> serfLog() throws IOException {
     return Files.readAllLines(directory.resolve("serf.log")).stream()
         .filter(line -> line.contains("[WARN]") || line.contains("[ERR]"))

@@ -91,7 +91,7 @@ class SystemdIT {
   }
 
   @Test
-  void a_mistake_that_another_attempt_does_not_change_is_not_tried_again() throws IOException {
+  void a_permanent_error_causes_no_restart() throws IOException {
     try (InitSystem system = InitSystem.start(directory)) {
       configure(system, "bind: 0.0.0.0:7946"); // without a key
       system.run("systemctl", "start", "paceline");

@@ -127,7 +127,7 @@ class FilterSchemaTest {
           Service.Name == "\\z"       | unknown escape
           not                         | 4: expected a name or a value, found the end
           """)
-  void mistake_is_named_with_its_place(String expression, String reason) {
+  void error_names_its_position(String expression, String reason) {
     assertThatThrownBy(() -> ENTRY.compile(expression))
         .isInstanceOf(FilterException.class)
         .hasMessageContaining(reason);
@@ -143,13 +143,13 @@ class FilterSchemaTest {
   }
 
   @Test
-  void many_alternatives_in_a_row_are_no_depth() throws FilterException {
+  void many_alternatives_do_not_count_as_nesting() throws FilterException {
     String many = "Service.Port == 1 or ".repeat(300) + "Service.Port == 8080";
     assertThat(ENTRY.compile(many).test(WEB)).isTrue();
   }
 
   @Test
-  void random_damage_is_never_more_than_a_refusal() {
+  void corrupted_input_is_parsed_or_rejected() {
     long seed = System.nanoTime();
     Random random = new Random(seed);
     String good = "not (Service.Meta[\"a\"] == \"2\" or v2 in Service.Tags) and Checks is empty";
@@ -162,7 +162,7 @@ class FilterSchemaTest {
       try {
         boolean unused = ENTRY.compile(text.toString()).test(WEB);
       } catch (FilterException expected) {
-        // a refusal is a good answer
+        // rejection is a valid outcome
       } catch (RuntimeException e) {
         throw new AssertionError("seed " + seed + ", expression " + text, e);
       }

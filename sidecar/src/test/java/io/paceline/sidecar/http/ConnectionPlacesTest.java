@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ConnectionPlacesTest {
   private final ConnectionPlaces places = new ConnectionPlaces(1_000);
 
-  /** Returns how many places an address gets that wants all. */
+  /** Returns how many slots one address can acquire. */
   private int takeAll(String address) throws UnknownHostException {
     InetAddress source = InetAddress.getByName(address);
     int taken = 0;

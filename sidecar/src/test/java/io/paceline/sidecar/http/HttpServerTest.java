@@ -149,7 +149,7 @@ class HttpServerTest {
   }
 
   @Test
-  void request_without_the_token_is_refused_and_by_any_name_with_it() throws IOException {
+  void token_is_required_and_permits_any_host_name() throws IOException {
     server.close();
     server = HttpServer.start(LOOPBACK, this::answer, withToken(), faults);
     assertThat(exchange(GET_AND_CLOSE)).startsWith("HTTP/1.1 403 ").endsWith("Permission denied");
@@ -176,7 +176,7 @@ class HttpServerTest {
   }
 
   @Test
-  void token_that_could_be_guessed_is_none_and_no_token_is_ever_printed() {
+  void guessable_token_is_rejected_and_no_token_is_printed() {
     assertThatThrownBy(() -> HttpToken.of("short"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("a token needs at least 16 characters, has 5");
@@ -234,14 +234,14 @@ class HttpServerTest {
   }
 
   @Test
-  void resting_connection_is_closed_after_its_answer() throws IOException {
+  void idle_connection_is_closed_after_its_response() throws IOException {
     server.close();
     server = start(LONG, SHORT);
     assertThat(exchange(GET)).startsWith("HTTP/1.1 200 "); // without "Connection: close"
   }
 
   @Test
-  void address_in_use_is_said_so() {
+  void address_in_use_is_reported() {
     assertThatThrownBy(
             () -> HttpServer.start(server.address(), this::answer, HttpSecurity.NONE, faults))
         .isInstanceOf(BindException.class)
@@ -250,7 +250,7 @@ class HttpServerTest {
   }
 
   @Test
-  void closing_lets_an_answer_that_is_due_go_out() throws IOException {
+  void closing_sends_the_pending_response() throws IOException {
     CompletableFuture<HttpCall> asked = new CompletableFuture<>();
     CompletableFuture<HttpReply> due = new CompletableFuture<>();
     HttpServer draining =

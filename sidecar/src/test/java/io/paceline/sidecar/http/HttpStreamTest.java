@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Answers that go on, over real loopback sockets. */
+/** Streaming responses over real loopback sockets. */
 class HttpStreamTest {
   private static final int WAIT_MILLIS_MAX = 20_000;
   private static final String GET = "GET /x HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -42,7 +42,7 @@ class HttpStreamTest {
   }
 
   @Test
-  void parts_go_out_one_by_one_and_the_end_is_told_from_a_lost_connection() throws IOException {
+  void parts_are_sent_one_by_one_and_end_with_the_last_chunk() throws IOException {
     assertThat(stream.offer(Bytes.utf8("before\n"))).isTrue();
     try (Socket client = connect()) {
       BufferedReader in = reader(client);
@@ -62,8 +62,7 @@ class HttpStreamTest {
   }
 
   @Test
-  void reader_that_is_slow_makes_nothing_grow_and_misses_nothing_that_was_taken()
-      throws IOException {
+  void slow_reader_has_a_bounded_buffer_and_gets_every_accepted_part() throws IOException {
     try (Socket client = connect()) {
       BufferedReader in = reader(client);
       readUntil(in, ""); // the head is here, so the connection takes parts
@@ -92,7 +91,7 @@ class HttpStreamTest {
       readUntil(reader(client), "");
     }
     await(closed);
-    assertThat(stream.offer(Bytes.utf8("nobody reads"))).isFalse();
+    assertThat(stream.offer(Bytes.utf8("never read"))).isFalse();
   }
 
   @Test

@@ -56,7 +56,7 @@ class RouterTest {
   }
 
   @Test
-  void handler_that_throws_is_500_and_says_nothing_about_the_inside() {
+  void handler_that_throws_is_500_without_internal_details() {
     HttpReply reply = reply("GET", "/v1/throws");
     assertThat(reply.status()).isEqualTo(500);
     assertThat(reply.body().utf8()).doesNotContain("secret");

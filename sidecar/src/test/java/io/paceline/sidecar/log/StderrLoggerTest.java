@@ -56,7 +56,7 @@ class StderrLoggerTest {
   }
 
   @Test
-  void programs_are_given_one_object_a_line() {
+  void json_format_has_one_object_per_line() {
     StderrLogging.setFormat("json");
     try {
       logger(Level.INFO).error("member {}", "x\ny", new IllegalStateException("why"));

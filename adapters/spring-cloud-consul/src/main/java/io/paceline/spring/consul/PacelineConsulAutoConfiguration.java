@@ -16,9 +16,8 @@ import org.springframework.web.client.support.RestClientAdapter;
 
 /**
  * Replaces Spring Cloud Consul's {@link ConsulClient} with one that the application's node answers.
- * The client is thread-safe. Its key/value methods throw {@link
- * UnsupportedOperationException}; a rejected request throws Spring's {@link
- * org.springframework.web.client.HttpStatusCodeException}.
+ * The client is thread-safe. Its key/value methods throw {@link UnsupportedOperationException}; a
+ * rejected request throws Spring's {@link org.springframework.web.client.HttpStatusCodeException}.
  */
 @AutoConfiguration(after = PacelineAutoConfiguration.class, before = ConsulAutoConfiguration.class)
 @ConditionalOnConsulEnabled
