@@ -15,9 +15,9 @@ import java.nio.file.Path;
 /**
  * Many clients in one thread, each with a connection and a blocking query for the same service;
  * then the service changes. Prints what they added to the server's memory (MB), its threads, and
- * the milliseconds from the change until the last has an answer.
+ * the milliseconds from the change until the last response.
  *
- * <p>Arguments: HOST:PORT, how many, the server's process id.
+ * <p>Arguments: HOST:PORT, the number of clients, the server's process id.
  */
 final class Blocked {
   private static final String SERVICE = "/v1/health/service/web?passing";
@@ -36,7 +36,7 @@ final class Blocked {
     try (Selector selector = Selector.open()) {
       connect(selector, clients, SERVICE + "&wait=10m&index=" + index);
       if (selector.select(3_000) > 0) { // time enough to take all of them in
-        throw new IllegalStateException("answered before there was a change");
+        throw new IllegalStateException("a blocking query returned before the change");
       }
       double held = residentMegabytes(pid);
       long threads = threads(pid);
@@ -67,13 +67,13 @@ final class Blocked {
     ByteBuffer answer = ByteBuffer.allocate(64 << 10);
     for (int answered = 0; answered < clients; ) {
       if (selector.select(60_000) == 0) {
-        throw new IllegalStateException("only " + answered + " were told");
+        throw new IllegalStateException("only " + answered + " queries returned");
       }
       for (SelectionKey key : selector.selectedKeys()) {
         int read = ((SocketChannel) key.channel()).read(answer.clear());
         String head = new String(answer.array(), 0, Math.max(0, read), StandardCharsets.US_ASCII);
         if (!head.startsWith("HTTP/1.1 200")) {
-          throw new IllegalStateException("not an answer: " + head);
+          throw new IllegalStateException("unexpected response: " + head);
         }
         key.cancel();
         answered++;

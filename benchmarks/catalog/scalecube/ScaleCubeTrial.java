@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * ScaleCube: a change is new metadata of a member, seen when another member is told of it and holds
- * the new; a victim is gone when a member is told that it was removed.
+ * ScaleCube: a change is a metadata update, seen when a peer has the event and the new value. A
+ * failure is seen when a peer gets the removal event.
  */
 public final class ScaleCubeTrial implements Contestant {
   private record Wanted(String change, String victim, Sightings seen) {}

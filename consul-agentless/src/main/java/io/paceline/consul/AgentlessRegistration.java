@@ -15,25 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers this process's services straight with Consul's servers, on a node of their own whose
- * liveness a session keeps. What is registered here is wanted until it is deregistered: it is
- * written again whenever the catalog has lost it, and servers that are away delay this but lose
- * nothing.
+ * Registers this process's services directly with the Consul servers, on a dedicated node whose
+ * liveness is tracked by a session. An instance is written again whenever the catalog loses it,
+ * until it is deregistered (Consul: anti-entropy). Unreachable servers only delay registrations.
  *
- * <p>Safe for use by many threads. Nothing blocks but {@link #leave} and {@link #onInterrupt}; one
- * thread of its own does the work.
+ * <p>Thread-safe. Only {@link #leave} and {@link #onInterrupt} block; a dedicated thread does the
+ * work.
  */
 public final class AgentlessRegistration implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AgentlessRegistration.class);
 
-  /**
-   * All of {@link #leave}. In it, two servers that hang can be given up before one that answers.
-   */
+  /** The time limit of {@link #leave}. It allows failover past two unresponsive servers. */
   private static final Duration LEAVE_MAX = Duration.ofSeconds(5);
 
   private static final Duration LEAVE_REQUEST_MAX = Duration.ofMillis(1_300);
 
-  /** What is being written may end: cut off, it could reach the catalog after the removal. */
+  /** Time for a write in progress to finish. If aborted, it could be applied after the removal. */
   private static final Duration WRITE_MAX = Duration.ofSeconds(1);
 
   private final ConsulServers servers;
@@ -49,15 +46,15 @@ public final class AgentlessRegistration implements AutoCloseable {
   private State state = new State(false, Optional.empty(), 0);
 
   /**
-   * How the registration stands.
+   * The state of the registration.
    *
-   * @param registered whether all that is wanted is in the catalog, as far as this side knows
-   * @param problem why it is not, if a server or the network is the reason
-   * @param incarnation how often this node has been claimed or claimed back
+   * @param registered whether all instances are in the catalog, as far as this process knows
+   * @param problem the server or network error that prevents it, if any
+   * @param incarnation how often this node has been claimed or reclaimed
    */
   public record State(boolean registered, Optional<String> problem, long incarnation) {}
 
-  /** A caller that waits for an instance to be there, or to be gone if it is empty. */
+  /** A caller waiting for a registration, or for a deregistration if the instance is empty. */
   private record Waiter(
       String id, Optional<ServiceInstance> instance, CompletableFuture<Boolean> done) {}
 
@@ -68,7 +65,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     this.thread = Threads.daemon("paceline-consul-registration", this::run);
   }
 
-  /** Begins; the node is registered even while it has no service. The servers stay the caller's. */
+  /** Starts registering the node, even without services. The caller closes the servers. */
   public static AgentlessRegistration start(ConsulServers servers, RegistrationConfig config) {
     AgentlessRegistration registration = new AgentlessRegistration(servers, config);
     registration.thread.start();
@@ -81,11 +78,10 @@ public final class AgentlessRegistration implements AutoCloseable {
   }
 
   /**
-   * Wants this instance in the catalog, in place of one of the same id. Its node is this one,
-   * whatever it says.
+   * Registers an instance, replacing any with the same ID. The instance's own node name is ignored.
    *
    * @return completed when the catalog has it; exceptionally with a {@link ConsulException} if the
-   *     servers refuse it as it is, or when this is closed
+   *     servers reject it, or when this is closed
    * @throws IllegalArgumentException if Consul's rules forbid it
    */
   public CompletableFuture<Void> register(ServiceInstance instance) {
@@ -108,7 +104,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     ServiceMeta.write(instance);
   }
 
-  /** Wants the instance of this id gone; completed with whether it was wanted before. */
+  /** Deregisters the instance with this ID. The result is whether it was registered. */
   public CompletableFuture<Boolean> deregister(String id) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     synchronized (this) {
@@ -128,12 +124,12 @@ public final class AgentlessRegistration implements AutoCloseable {
     notifyAll();
   }
 
-  /** What is wanted at the moment. */
+  /** The locally registered instances, including those not yet written to Consul. */
   public synchronized List<ServiceInstance> registrations() {
     return List.copyOf(wanted.values());
   }
 
-  /** How far the registration is at the moment. */
+  /** The current state of the registration. */
   public synchronized State state() {
     return state;
   }
@@ -147,7 +143,7 @@ public final class AgentlessRegistration implements AutoCloseable {
         pauseUntil(next);
       }
     } catch (RuntimeException | Error e) {
-      log.error("the registration of node {} ended: a bug", node(), e);
+      log.error("stopped registering node {}: internal error", node(), e);
       throw e;
     }
   }
@@ -191,7 +187,7 @@ public final class AgentlessRegistration implements AutoCloseable {
         if (nanos <= 0) {
           return;
         }
-        TimeUnit.NANOSECONDS.timedWait(this, nanos + 1_000_000); // not a hair too early
+        TimeUnit.NANOSECONDS.timedWait(this, nanos + 1_000_000); // never wake early
       }
     } catch (InterruptedException e) {
       closed = true;
@@ -199,8 +195,8 @@ public final class AgentlessRegistration implements AutoCloseable {
   }
 
   /**
-   * Leaves as an interrupt asks for: not at all with {@code skipLeaveOnInterrupt}, else as {@link
-   * #leave} without draining. A JVM's shutdown hook is the place to call it from.
+   * Calls {@link #leave} without draining, unless {@code skipLeaveOnInterrupt} is set. Intended for
+   * a JVM shutdown hook.
    */
   public void onInterrupt() {
     if (config.skipLeaveOnInterrupt()) {
@@ -211,12 +207,12 @@ public final class AgentlessRegistration implements AutoCloseable {
   }
 
   /**
-   * Takes the node and all its services out of the catalog, with one raft entry, and closes. Blocks
-   * for at most 5 s; a catalog that could not be reached by then is left to the detectors.
+   * Removes the node and its services from the catalog in one Raft entry, and closes. Blocks for at
+   * most 5 s. If no server is reachable by then, the node is left to failure detection.
    *
-   * @param drain how long to wait before it returns, so that requests under way can end, and those
-   *     of clients that have not heard yet; at most 4 s
-   * @return whether the node is out of the catalog
+   * @param drain how long to wait before returning, so that requests in progress and requests from
+   *     clients with a stale view can finish; at most 4 s
+   * @return whether the node was removed
    */
   public boolean leave(Duration drain) {
     if (drain.isNegative() || drain.compareTo(LEAVE_MAX.minusSeconds(1)) > 0) {
@@ -242,14 +238,14 @@ public final class AgentlessRegistration implements AutoCloseable {
       loop.leave(LEAVE_REQUEST_MAX);
       return true;
     } catch (ConsulException e) {
-      log.warn("node {} stays in the catalog until its session ends: {}", node(), e.getMessage());
+      log.warn("could not deregister node {}; it stays in the catalog: {}", node(), e.getMessage());
       return false;
     } catch (InterruptedException e) {
       return false;
     }
   }
 
-  /** Stops and writes nothing: what is in the catalog stays until the detectors find out. */
+  /** Stops without deregistering. The catalog is unchanged until the failure is detected. */
   @Override
   public void close() {
     stop();

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Exponential backoff with full jitter: after the n-th failure in a row, any time from nothing to
- * {@code min(longest, first · 2ⁿ)}. So callers that failed together do not come back together. Not
- * safe for use by many threads.
+ * Exponential backoff with full jitter: after the n-th failure in a row, a random delay from 0 to
+ * {@code min(longest, first · 2ⁿ)}. So callers that failed together do not retry together. Not
+ * thread-safe.
  */
 final class Backoff {
   private static final int DOUBLINGS_MAX = 30;

@@ -9,8 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state and the rules of one blocking query, without I/O. Time is a parameter; safe for use by
- * many threads.
+ * The state and the rules of one blocking query, without I/O. Time is a parameter; thread-safe.
  *
  * <p>The rules, and where they come from:
  *
@@ -20,16 +19,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>A response need not mean a change: servers wake up for changes nearby and at the end of the
  *       wait. So contents are compared, and never the index of a check, which stays as it is when a
  *       session ends (seen on a live 1.22.7).
- *   <li>However quickly a server answers, it is asked at the pace of a token bucket: 1/s with a
- *       burst of 2, and 1 per 15 s once more than 10 answers within a minute had neither a new
- *       index nor new content.
- *   <li>What was known stays when an answer fails. A list that becomes empty at once is believed
- *       when the next request, a consistent read, says the same; and one that ACLs have emptied is
- *       no answer.
+ *   <li>A token bucket limits requests: 1/s with a burst of 2, and 1 per 15 s once more than 10
+ *       responses within a minute had neither a new index nor new content.
+ *   <li>The last result is kept when a request fails. A list that becomes empty at once is accepted
+ *       only if the next request, a consistent read, confirms it. A list that ACLs have emptied is
+ *       an error.
  *   <li>Different content with a lower index than the known one is confirmed in the same way: the
  *       server may be behind.
- *   <li>A connection that breaks twice in a row after a similar time was cut by a time-out on the
- *       way: the wait shrinks to 0.8 of that, but not below 10 s.
+ *   <li>A connection that breaks twice in a row after a similar time was cut by a timeout in the
+ *       network path: the wait shrinks to 0.8 of that, but not below 10 s.
  * </ol>
  */
 final class BlockingQuery {
@@ -114,10 +112,10 @@ final class BlockingQuery {
   }
 
   /**
-   * Takes an answer.
+   * Processes a response.
    *
-   * @return whether the entries differ from those known before, and are to be believed
-   * @throws ConsulException if the answer is none because ACLs have emptied it
+   * @return whether the entries changed and need no further confirmation
+   * @throws ConsulException if ACLs filtered out all results
    */
   synchronized boolean onAnswer(
       long nowNanos, ConsulResponse.Headers headers, List<ServiceEntry> found)
@@ -131,7 +129,7 @@ final class BlockingQuery {
     long foundIndex = headers.index().orElse(entriesIndex);
     doubtful =
         !confirmed && changed && entries != null && (found.isEmpty() || foundIndex < entriesIndex);
-    if (!confirmed) { // that one is the leader's: this server may not be as far
+    if (!confirmed) { // this server may lag behind the leader's index
       index = index.next(headers.index());
     }
     if (doubtful) {
@@ -150,10 +148,10 @@ final class BlockingQuery {
   }
 
   /**
-   * Takes a failure: nothing that is known is lost.
+   * Records a failure and keeps the last result.
    *
-   * @param tookNanos how long the request was under way
-   * @return how long to wait
+   * @param tookNanos the duration of the request
+   * @return the delay before the retry
    */
   synchronized long onFailure(long tookNanos, ConsulException e) {
     problem = String.valueOf(e.getMessage());
@@ -180,7 +178,7 @@ final class BlockingQuery {
     }
   }
 
-  /** Whether the server that answers is too far behind to stay with. */
+  /** Whether the server is so stale that the query should switch to another. */
   synchronized boolean shouldMove() {
     return !leaderKnown || lastContactNanos > maxStale.toNanos();
   }

@@ -2,11 +2,11 @@ package io.paceline.consul;
 
 import java.io.IOException;
 
-/** An answer that is longer than we are willing to read. */
+/** A response exceeded the size limit. */
 final class BodyTooLargeException extends IOException {
   private static final long serialVersionUID = 1L;
 
   BodyTooLargeException(long bytesMax) {
-    super("the answer has more than " + bytesMax + " bytes");
+    super("the response has more than " + bytesMax + " bytes");
   }
 }

@@ -1,14 +1,13 @@
 package io.paceline.consul;
 
 /**
- * Ends a blocking call from another thread: interrupting does nothing to a thread that waits for a
- * socket. Safe for use by many threads.
+ * Aborts a blocking call from another thread, because socket I/O ignores interrupts. Thread-safe.
  */
 final class Cancellation {
   private boolean cancelled;
   private Runnable action = () -> {};
 
-  /** The way to end the call that begins now; runs at once if it is too late already. */
+  /** Sets the action that aborts the next call. It runs immediately if already cancelled. */
   void onCancel(Runnable abort) {
     boolean late;
     synchronized (this) {

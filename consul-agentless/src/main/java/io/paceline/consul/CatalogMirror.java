@@ -18,17 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps Consul's catalog as the gossip catalog is: the services that this member registered in
- * gossip are registered in Consul too. On demand it also carries what neither side could see
- * otherwise, see {@link MirrorConfig}: so a team can move from one to the other without a flag day.
+ * Registers the local member's gossip services in Consul. Optionally it also syncs shared services
+ * both ways (see {@link MirrorConfig}), which allows a gradual migration.
  *
- * <p>What is carried is marked with its origin and never carried back. It runs on a thread of its
- * own; methods may be called by any.
+ * <p>A mirrored instance is marked with its origin and is never mirrored back. Thread-safe; a
+ * dedicated thread does the work.
  */
 public final class CatalogMirror implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(CatalogMirror.class);
 
-  /** Catalogs tell when they change; this is for members that come, go or change their tags. */
+  /** The polling interval for membership and tag changes. Catalogs report their own changes. */
   private static final long TICK_MILLIS = 1_000;
 
   private final Cluster cluster;
@@ -39,7 +38,7 @@ public final class CatalogMirror implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(Threads.daemons("paceline-consul-mirror"));
   private final List<Subscription> watches = new ArrayList<>();
 
-  // of the loop
+  // owned by the loop
   private final Map<String, ServiceInstance> exported = new LinkedHashMap<>();
   private final Map<String, ServiceInstance> imported = new LinkedHashMap<>();
 
@@ -55,7 +54,7 @@ public final class CatalogMirror implements AutoCloseable {
   }
 
   /**
-   * Begins. Registration and catalog stay the caller's to close, after this.
+   * Starts mirroring. The caller closes the registration and the catalog, after the mirror.
    *
    * @param source where imports come from: a catalog that follows all services
    */
@@ -68,11 +67,11 @@ public final class CatalogMirror implements AutoCloseable {
     return start(new CatalogMirror(cluster, registration, imports ? source : null, config));
   }
 
-  /** Begins to register this member's own services. */
+  /** Starts mirroring the local member's own services. */
   public static CatalogMirror start(
       Cluster cluster, AgentlessRegistration registration, MirrorConfig config) {
     if (!config.shared().isEmpty()) {
-      throw new IllegalArgumentException("imports need a catalog to come from");
+      throw new IllegalArgumentException("importing services requires a source catalog");
     }
     return start(new CatalogMirror(cluster, registration, null, config));
   }
@@ -89,7 +88,7 @@ public final class CatalogMirror implements AutoCloseable {
     return mirror;
   }
 
-  /** What an earlier run of this member imported, and its data directory kept. */
+  /** Recovers the imports of an earlier run that were restored from the data directory. */
   private void recover() {
     for (ServiceInstance instance : cluster.registry().registrations()) {
       if (Origin.isFromConsul(instance)) {
@@ -102,7 +101,7 @@ public final class CatalogMirror implements AutoCloseable {
     try {
       reconcile();
     } catch (RuntimeException e) {
-      log.error("mirroring failed; it is tried again", e); // an exception would end the schedule
+      log.error("mirroring failed; retrying", e); // an exception would end the schedule
     }
   }
 
@@ -119,7 +118,7 @@ public final class CatalogMirror implements AutoCloseable {
       return;
     }
     CatalogSnapshot known = source.snapshot();
-    // A datacenter has its own service at least: before that is seen, nothing is known to be gone.
+    // Every datacenter has the "consul" service, so an empty catalog has not been loaded yet.
     if (!known.services().isEmpty()) {
       become(imported, plan.toGossip(known), gossip::register, gossip::deregister);
     }
@@ -143,7 +142,7 @@ public final class CatalogMirror implements AutoCloseable {
     }
   }
 
-  /** What one side refuses is told once, and again when it has changed. */
+  /** A rejected instance is logged once, and again after it changes. */
   private void carry(
       ServiceInstance instance, Function<ServiceInstance, CompletableFuture<Void>> register) {
     try {
@@ -156,11 +155,11 @@ public final class CatalogMirror implements AutoCloseable {
 
   private void complain(ServiceInstance instance, @Nullable Throwable failure) {
     if (failure != null && !loop.isShutdown()) {
-      log.warn("service {} is not carried over: {}", instance.id(), failure.toString());
+      log.warn("could not mirror service {}: {}", instance.id(), failure.toString());
     }
   }
 
-  /** Stops carrying; what is registered stays as it is. */
+  /** Stops mirroring. Existing registrations are kept. */
   @Override
   public void close() {
     watches.forEach(Subscription::close);

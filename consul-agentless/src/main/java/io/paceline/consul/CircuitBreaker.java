@@ -3,8 +3,8 @@ package io.paceline.consul;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Remembers that a server failed: it is left alone for 5 s, then for twice as long each time that
- * the one request which tests it fails, up to a minute. Not safe for use by many threads.
+ * Excludes a failed server for 5 s. The time doubles with each failed trial request, up to a
+ * minute. Not thread-safe.
  */
 final class CircuitBreaker {
   private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -29,7 +29,7 @@ final class CircuitBreaker {
 
   void onFailure(long nowNanos) {
     if (!allows(nowNanos)) {
-      return; // requests that were under way when it opened tell nothing new
+      return; // ignore requests that were in progress when it opened
     }
     openNanos = openNanos == 0 ? FIRST_NANOS : Math.min(openNanos * 2, LONGEST_NANOS);
     openUntil = nowNanos + openNanos;

@@ -26,10 +26,9 @@ import org.apache.http.ssl.SSLContexts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool of connections for each kind of request, so that no kind starves another. None repeats a
- * request, follows a redirect, keeps a cookie, or obeys the JVM's proxy settings. Their connections
- * are not those that httpclient makes by itself: where a log shows debug messages, these write
- * every header into it, the token's too.
+ * A pool of connections for each kind of request, so that no kind starves another. None retries a
+ * request, follows a redirect, keeps a cookie, or obeys the JVM's proxy settings. They avoid
+ * httpclient's default connections, which log all headers at debug level, including the token.
  */
 final class ConnectionPools implements AutoCloseable {
   /** Together they stay below Consul's default {@code http_max_conns_per_client} of 200. */
@@ -94,9 +93,8 @@ final class ConnectionPools implements AutoCloseable {
   }
 
   /**
-   * A blocking query hears nothing for a minute, which is how long a host that has lost its power
-   * or its network would go unnoticed. The kernel asks for us: after 10 s, and gives up after 15 s
-   * more.
+   * Enables TCP keepalive: probes start after 10 s and fail after another 15 s. A blocking query is
+   * silent for a minute, so a dead host would otherwise go unnoticed that long.
    */
   private static Socket watched(Socket socket) throws IOException {
     if (socket.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
@@ -108,7 +106,7 @@ final class ConnectionPools implements AutoCloseable {
   }
 
   /**
-   * The JDK verifies the name in the server's certificate while it shakes hands (RFC 2818): that of
+   * The JDK verifies the name in the server's certificate during the handshake (RFC 2818): that of
    * its address, unless another is set. httpclient would do it after that, by rules of its own.
    */
   private static SSLConnectionSocketFactory tls(ConsulConfig config) {

@@ -3,9 +3,9 @@ package io.paceline.consul;
 import io.paceline.service.HostAndPort;
 
 /**
- * Where one Consul server answers HTTP.
+ * The HTTP address of a Consul server.
  *
- * @param tls whether to speak HTTPS
+ * @param tls whether to use HTTPS
  * @param host a name or an IP address, without brackets
  * @param port 1 to 65535
  */
@@ -29,7 +29,7 @@ public record ConsulAddress(boolean tls, String host, int port) {
   }
 
   /**
-   * Reads {@code [http[s]://]HOST[:PORT]}, the part behind the scheme in any form of {@link
+   * Parses {@code [http[s]://]HOST[:PORT]}. The part after the scheme may have any form of {@link
    * HostAndPort}.
    *
    * @throws IllegalArgumentException naming the text and what is wrong with it
@@ -38,7 +38,7 @@ public record ConsulAddress(boolean tls, String host, int port) {
     return parse(text, HTTP_PORT, HTTPS_PORT);
   }
 
-  /** The same with other ports where none is written. */
+  /** Parses an address with other default ports. */
   public static ConsulAddress parse(String text, int httpPort, int httpsPort) {
     boolean tls = text.regionMatches(true, 0, HTTPS, 0, HTTPS.length());
     boolean plain = text.regionMatches(true, 0, HTTP, 0, HTTP.length());
@@ -49,7 +49,7 @@ public record ConsulAddress(boolean tls, String host, int port) {
     return new ConsulAddress(tls, server.host(), server.port());
   }
 
-  /** As a URL begins: an IPv6 address stands in brackets. */
+  /** The address as a URL prefix, with an IPv6 address in brackets. */
   @Override
   public String toString() {
     return (tls ? HTTPS : HTTP) + new HostAndPort(host, port);

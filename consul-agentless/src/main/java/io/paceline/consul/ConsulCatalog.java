@@ -26,18 +26,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consul's catalog as a {@link ServiceCatalog}. It follows services by blocking queries and answers
- * from memory, so what was known is served on while no server can be reached; {@link #freshness}
- * tells how far behind that may be.
+ * Consul's catalog as a {@link ServiceCatalog}. It follows services with blocking queries and
+ * answers from memory. While no server is reachable, it serves the last known state; see {@link
+ * #freshness}.
  *
- * <p>It shows the services that it follows: those of its configuration, those that are watched, and
- * for a while those that were looked up. The first lookup of another one finds nothing and starts
- * to follow it; use {@link #fetch} where that will not do, or {@code followAll}.
+ * <p>It follows the services that are configured, watched or recently looked up. The first lookup
+ * of any other service returns nothing and starts following it. To avoid that, use {@link #fetch}
+ * or {@code followAll}.
  *
  * <p>Up to 32 services have a query and a thread each. With more, or with {@code followAll}, one
  * query follows the whole datacenter until the catalog is closed.
  *
- * <p>Safe for use by many threads; no method blocks.
+ * <p>Thread-safe; no method blocks.
  */
 public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConsulCatalog.class);
@@ -84,15 +84,15 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
         new QueryFollower(servers, config, new AllServices(servers, publisher, names), jitter);
   }
 
-  /** Begins to follow. The servers stay the caller's to close, after this. */
+  /** Starts following services. The caller closes the servers, after the catalog. */
   public static ConsulCatalog start(ConsulServers servers, CatalogConfig config) {
     return start(servers, config, ServiceNameStore.NONE);
   }
 
   /**
-   * The same for a process that is restarted.
+   * Starts following services, and persists their names across restarts.
    *
-   * @param store where the names of all services are kept, if they are all followed
+   * @param store stores the service names if all services are followed
    */
   public static ConsulCatalog start(
       ConsulServers servers, CatalogConfig config, ServiceNameStore store) {
@@ -116,14 +116,14 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     return snapshot().service(service);
   }
 
-  /** The view of a service as soon as there has been an answer; at once if it is followed. */
+  /** The view of a service. Completes as soon as the first response for it is available. */
   public CompletableFuture<ServiceView> fetch(String service) {
     return closed
         ? CompletableFuture.failedFuture(new IllegalStateException("the catalog is closed"))
         : follower(service).first().thenApply(done -> snapshot().service(service));
   }
 
-  /** How far behind a service's view may be; one that is not followed is not known. */
+  /** The freshness of a service's view; unknown if the service is not followed. */
   public Freshness freshness(String service) {
     Pinned entry = pinned.get(key(service));
     QueryFollower follower = entry != null ? entry.follower() : lookedUp.asMap().get(key(service));
@@ -135,7 +135,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
         : new Freshness(false, Duration.ZERO, true, Optional.of("not followed"));
   }
 
-  /** That of the followed service which is furthest behind. */
+  /** The staleness of the followed service that is furthest behind. */
   @Override
   public Duration staleness() {
     return Stream.concat(singles(), followingAll.get() ? Stream.of(all) : Stream.empty())
@@ -151,7 +151,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     return config.followAll();
   }
 
-  /** Which names are Consul's; nothing is known of it unless all services are followed. */
+  /** The service names that belong to Consul; known only if all services are followed. */
   ConsulNames names() {
     return names;
   }
@@ -203,9 +203,9 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Follows the whole catalog: the listener is first given the current snapshot, then the newest
-   * one whenever there is a newer one and its turn comes; those between are skipped. It widens
-   * nothing: what is not followed is not in the snapshots.
+   * Watches the whole catalog. The listener receives the current snapshot, then the latest one
+   * after changes; intermediate snapshots may be skipped. Snapshots contain only the services that
+   * are followed anyway.
    */
   @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
@@ -262,7 +262,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     }
   }
 
-  /** Names are the same to Consul whatever their letter case. */
+  /** Consul compares names case-insensitively. */
   private static String key(String service) {
     return service.toLowerCase(Locale.ROOT);
   }

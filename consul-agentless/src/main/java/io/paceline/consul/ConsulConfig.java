@@ -93,12 +93,13 @@ public final class ConsulConfig {
   }
 
   /**
-   * How long to wait for what.
+   * The timeouts of requests.
    *
-   * @param connect for a connection, and for one from the pool
-   * @param request for a whole exchange that does not block on purpose. A server holds a write back
-   *     for 7 s while it waits for a leader: shorter gives up on what would have worked
-   * @param hold how long a server holds a blocking query. Proxies like to cut at 60 s
+   * @param connect for opening a connection or leasing one from the pool
+   * @param request for a complete non-blocking request. A server holds a write for up to 7 s while
+   *     it waits for a leader, so a shorter timeout can abort writes that would succeed
+   * @param hold how long a server holds a blocking query (Consul: {@code wait}). Proxies often time
+   *     out at 60 s
    */
   public record Timeouts(Duration connect, Duration request, Duration hold) {
     /** 2 s, 10 s, 55 s. */
@@ -110,17 +111,17 @@ public final class ConsulConfig {
       requirePositive("request", request);
       requirePositive("hold", hold);
       if (hold.compareTo(Duration.ofMinutes(10)) > 0) {
-        throw new IllegalArgumentException("hold (" + hold + ") must be <= 10 min, Consul's bound");
+        throw new IllegalArgumentException("hold (" + hold + ") must be <= 10 min, Consul's limit");
       }
     }
 
     private static void requirePositive(String name, Duration value) {
       if (value.isNegative() || value.isZero()) {
-        throw new IllegalArgumentException(name + " time-out (" + value + ") must be > 0");
+        throw new IllegalArgumentException(name + " timeout (" + value + ") must be > 0");
       }
     }
 
-    /** The server adds up to a sixteenth to the wait, so that its clients do not come in step. */
+    /** The server adds up to a sixteenth of the wait as jitter. */
     Duration blocking(Duration waited) {
       return waited.plus(waited.dividedBy(16)).plus(request);
     }

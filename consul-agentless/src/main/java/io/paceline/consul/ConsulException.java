@@ -1,36 +1,36 @@
 package io.paceline.consul;
 
 /**
- * A request that Consul did not fulfil. Whether the server changed anything is unknown for {@link
+ * A failed request to Consul. Whether the server changed anything is unknown for {@link
  * Kind#UNREACHABLE} and {@link Kind#SERVER_ERROR}; for the other kinds it did not.
  */
 public final class ConsulException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** Why, and so what to do next. */
+  /** The cause of a failure, which determines whether to retry. */
   public enum Kind {
-    /** No connection, no answer in time, or the connection broke: another server may answer. */
+    /** The connection failed or the request timed out. Another server may succeed. */
     UNREACHABLE,
     /**
-     * An answer that no Consul gives: not HTTP, not JSON, too large, a redirect, which is never
-     * followed, or a status of some proxy. Another server may do better.
+     * An invalid response: not HTTP, not JSON, too large, a redirect (never followed), or a proxy's
+     * status code. Another server may succeed.
      */
     BAD_ANSWER,
     /** 500: no leader, or the server could not reach it. */
     SERVER_ERROR,
     /** 429: too many connections or requests for this server. */
     RATE_LIMITED,
-    /** 503: the leader has too much to do; other servers would only pass it on to the same one. */
+    /** 503: the leader is overloaded. Other servers would forward to the same leader. */
     OVERLOADED,
-    /** 403, or an answer from which ACLs took everything. */
+    /** 403, or a response whose results were all filtered by ACLs. */
     DENIED,
     /** 404. */
     NOT_FOUND,
-    /** 409: a compare-and-set met another index. */
+    /** 409: the index of a compare-and-set did not match. */
     CONFLICT,
-    /** 400, 405 or 413: the request will not get better. */
+    /** 400, 405 or 413: the request is invalid, so retrying does not help. */
     REJECTED,
-    /** Closed on this side. */
+    /** Cancelled or closed locally. */
     CANCELLED;
 
     boolean mayWorkElsewhere() {
@@ -70,7 +70,7 @@ public final class ConsulException extends Exception {
     this.kind = kind;
   }
 
-  /** What went wrong, for programs; the message is for people. */
+  /** The machine-readable cause. */
   public Kind kind() {
     return kind;
   }

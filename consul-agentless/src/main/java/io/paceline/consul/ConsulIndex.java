@@ -3,16 +3,16 @@ package io.paceline.consul;
 import java.util.OptionalLong;
 
 /**
- * Where a blocking query of one server goes on. The rules are Consul's own ("Blocking Queries" in
- * its API documentation): an index that went backwards starts over, and 0, which would not block,
- * becomes 1.
+ * The index for the next blocking query to one server. The rules are Consul's own ("Blocking
+ * Queries" in its API documentation): an index that went backwards starts over, and 0, which would
+ * not block, becomes 1.
  *
- * @param value 0 to start over: such a query answers at once
+ * @param value 0 to start over: such a query returns immediately
  */
 record ConsulIndex(long value) {
   static final ConsulIndex START = new ConsulIndex(0);
 
-  /** After an answer; one without a usable index starts over, which the caller must slow down. */
+  /** The index after a response. An unusable index resets it; the caller must then rate-limit. */
   ConsulIndex next(OptionalLong answered) {
     if (answered.isEmpty() || answered.getAsLong() < value) {
       return START;

@@ -6,26 +6,26 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which names of services are Consul's: those that it has had since the start. A name stays when
+ * The service names that belong to Consul: those that it has had since the start. A name stays when
  * its last instance is deregistered. Otherwise any member of the gossip cluster could take the name
  * over at that moment.
  *
  * <p>Until the list of services was read once, every name counts as Consul's. The list that an
- * earlier run stored stands in for it, so that an outage of Consul at the start hides nothing that
- * only gossip has. Safe for use by many threads.
+ * earlier run stored is used in the meantime, so that an outage of Consul at the start hides
+ * nothing that only gossip has. Thread-safe.
  */
 final class ConsulNames {
-  /** More names without an instance are forgotten: some clusters make up one for each job. */
+  /** The limit on names without instances. Some clusters generate a name for each job. */
   static final int PAST_MAX = 10_000;
 
   private final ServiceNameStore store;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
-  // Guarded by this. In lower case: names are the same to Consul whatever their letter case.
+  // Guarded by this. In lower case, because Consul compares names case-insensitively.
   private final Set<String> names = new HashSet<>();
   private boolean complete;
 
-  /** Of the thread that reads the list. */
+  /** Owned by the thread that reads the list. */
   private Set<String> stored;
 
   ConsulNames(ServiceNameStore store) {
@@ -39,7 +39,7 @@ final class ConsulNames {
     return !complete || names.contains(service.toLowerCase(Locale.ROOT));
   }
 
-  /** Whether a name that is not among these is none of Consul's. */
+  /** Whether all of Consul's service names are known. */
   synchronized boolean isComplete() {
     return complete;
   }
@@ -74,7 +74,7 @@ final class ConsulNames {
     }
   }
 
-  /** Calls this whenever other names are Consul's than before, on the thread that noticed. */
+  /** Calls the listener when the set of names changes, on the thread that changed it. */
   void listen(Runnable listener) {
     listeners.add(listener);
   }

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole answer of a Consul server.
+ * A complete response of a Consul server.
  *
  * @param status of HTTP
  * @param body bounded by the transport
@@ -21,13 +21,13 @@ record ConsulResponse(int status, String body, Headers headers) {
   private static final Gson GSON = new Gson();
 
   /**
-   * What Consul says beside the body. A header that is missing or makes no sense is absent.
+   * Consul's response headers. A header that is missing or invalid is absent.
    *
-   * @param index the state of the server that this answer shows; of this server only
-   * @param knownLeader whether the server knew a leader; trust it for stale answers only
+   * @param index the index of the response, valid for this server only
+   * @param knownLeader whether the server knew a leader; trust it for stale reads only
    * @param lastContactMillis how long ago the server heard from the leader
-   * @param filteredByAcls whether ACLs took something out of the answer
-   * @param retryAfterSeconds when to come back
+   * @param filteredByAcls whether ACLs filtered the results
+   * @param retryAfterSeconds when to retry
    */
   record Headers(
       OptionalLong index,
@@ -80,11 +80,11 @@ record ConsulResponse(int status, String body, Headers headers) {
       JsonElement json = GSON.fromJson(body, JsonElement.class);
       return json == null ? JsonNull.INSTANCE : json;
     } catch (JsonParseException e) {
-      throw new ConsulException(ConsulException.Kind.BAD_ANSWER, "the answer is not JSON", e);
+      throw new ConsulException(ConsulException.Kind.BAD_ANSWER, "the response is not JSON", e);
     }
   }
 
-  /** The text of an error, cut: it comes from outside and goes to a log. */
+  /** The error text, truncated because it is remote input that is logged. */
   String reason() {
     String line = body.strip().replaceAll("[\\p{Cntrl}]+", " ");
     return line.length() <= 300 ? line : line.substring(0, 300) + "…";

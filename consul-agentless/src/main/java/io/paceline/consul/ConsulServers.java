@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Consul servers of one datacenter, as one. A request goes to a random one that has not failed
- * lately, and on to the next if that may help. It does not wait between rounds: repeating later is
- * the caller's decision. Safe for use by many threads; requests block.
+ * A client for the Consul servers of one datacenter. A request goes to a random server that has not
+ * failed recently, and fails over to the next if that may help. Retrying after all have failed is
+ * up to the caller. Thread-safe; requests block.
  */
 public final class ConsulServers implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConsulServers.class);
 
-  /** Learnt addresses come from outside, so there is a bound. */
+  /** Limits discovered addresses, which are remote input. */
   private static final int SERVERS_MAX = 64;
 
   private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
@@ -55,7 +55,7 @@ public final class ConsulServers implements AutoCloseable {
     config.servers().forEach(server -> breakers.put(server, new CircuitBreaker()));
   }
 
-  /** Ready to talk; nothing is sent yet. */
+  /** Creates the client without connecting. */
   public static ConsulServers of(ConsulConfig config) {
     return new ConsulServers(config, new HttpTransport(config), System::nanoTime, new Random());
   }
@@ -64,20 +64,20 @@ public final class ConsulServers implements AutoCloseable {
     return config;
   }
 
-  /** The servers known at the moment: those of the configuration and those learnt. */
+  /** The configured and the currently discovered servers. */
   public synchronized List<ConsulAddress> addresses() {
     return List.copyOf(breakers.keySet());
   }
 
-  /** How many requests were sent to any of them, whatever became of it. */
+  /** The number of requests sent to all servers, including failed ones. */
   public long requests() {
     return requests.sum();
   }
 
   /**
-   * Sends to one server after the other until one answers well or none is left.
+   * Tries the servers in turn until one succeeds.
    *
-   * @throws ConsulException what the last one said
+   * @throws ConsulException the last server's error, if none succeeds
    */
   ConsulResponse call(ConsulRequest request) throws ConsulException {
     return call(request, new Cancellation());
@@ -97,11 +97,11 @@ public final class ConsulServers implements AutoCloseable {
       }
     }
     throw failure == null
-        ? new ConsulException(Kind.UNREACHABLE, "there is no Consul server to ask")
+        ? new ConsulException(Kind.UNREACHABLE, "no Consul server is available")
         : failure;
   }
 
-  /** Sends to this server only; an answer other than 200 is an exception. */
+  /** Sends to this server only. Throws if the status is not 200. */
   ConsulResponse at(ConsulAddress server, ConsulRequest request, Cancellation cancellation)
       throws ConsulException {
     requests.increment();
@@ -155,12 +155,12 @@ public final class ConsulServers implements AutoCloseable {
     return new ConsulException(kind, text + ": " + response.reason());
   }
 
-  /** A server for a long conversation, another one than the given if there is a choice. */
+  /** Picks a server for long-running use, avoiding the given one if possible. */
   ConsulAddress pick(@Nullable ConsulAddress other) {
     return order(other).get(0);
   }
 
-  /** Those that may be asked, in random order; if that is none, the one whose turn is next. */
+  /** The available servers in random order; if there is none, the next to become available. */
   synchronized List<ConsulAddress> order(@Nullable ConsulAddress last) {
     long now = nanoTime.getAsLong();
     List<ConsulAddress> usable = new ArrayList<>();
@@ -215,7 +215,7 @@ public final class ConsulServers implements AutoCloseable {
     }
   }
 
-  /** Adds servers that were learnt, forgets learnt ones that are gone, keeps the configured. */
+  /** Replaces the discovered servers and keeps the configured ones. */
   synchronized void learn(List<ConsulAddress> found) {
     List<ConsulAddress> wanted = new ArrayList<>(config.servers());
     found.stream().limit(SERVERS_MAX).filter(s -> !wanted.contains(s)).forEach(wanted::add);
@@ -224,10 +224,10 @@ public final class ConsulServers implements AutoCloseable {
   }
 
   /**
-   * Consul refuses a body with a field that is newer than itself, and names it. Notes the field, so
-   * that it is left out from now on.
+   * Consul rejects a body with an unknown field and names the field. This records it, so that later
+   * requests omit it.
    *
-   * @return whether it is worth trying again without it
+   * @return whether to retry without the field
    */
   boolean dropsUnknownField(ConsulException e, Set<String> droppable) {
     var named = UNKNOWN_FIELD.matcher(String.valueOf(e.getMessage()));
@@ -241,7 +241,7 @@ public final class ConsulServers implements AutoCloseable {
   /** Leaves a field out from now on. */
   synchronized void dropField(String field) {
     if (unknownFields.add(field)) {
-      log.warn("the Consul servers do not know the field {}: going on without it", field);
+      log.warn("the Consul servers do not support the field {}; omitting it", field);
     }
   }
 
@@ -249,7 +249,7 @@ public final class ConsulServers implements AutoCloseable {
     return !unknownFields.contains(field);
   }
 
-  /** The deadline of a request that does not block on purpose. */
+  /** The timeout of a non-blocking request. */
   Duration requestDeadline() {
     return config.timeouts().request();
   }
@@ -262,7 +262,7 @@ public final class ConsulServers implements AutoCloseable {
     return random;
   }
 
-  /** Ends what is under way; waiting callers get a {@link ConsulException}. */
+  /** Aborts requests in progress; waiting callers get a {@link ConsulException}. */
   @Override
   public void close() {
     transport.close();

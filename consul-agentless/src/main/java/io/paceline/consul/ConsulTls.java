@@ -20,21 +20,21 @@ import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Keys and trust from the PEM files that {@code consul tls} writes, for {@link
- * ConsulConfig.Builder#tls}. Host names are verified whatever is in them. The files are read once.
+ * ConsulConfig.Builder#tls}. Host names are always verified. The files are read once.
  *
  * @param ca the authorities to trust, one or more certificates; the JVM's own authorities if absent
- * @param client what to show to servers that ask ({@code verify_incoming}); nothing if absent
+ * @param client the certificate for servers with {@code verify_incoming}, if any
  */
 public record ConsulTls(Optional<Path> ca, Optional<ClientCertificate> client) {
   private static final char[] IN_MEMORY = new char[0];
 
-  /** A certificate, possibly with those that issued it, and its key. */
+  /** A certificate, optionally with its chain, and its private key. */
   public record ClientCertificate(Path certificates, Path key) {}
 
   /**
    * Reads the files.
    *
-   * @throws IOException if one cannot be read, or is not what it should be; it names the file
+   * @throws IOException naming the file that is unreadable or invalid
    */
   public SSLContext context() throws IOException {
     try {
@@ -42,7 +42,7 @@ public record ConsulTls(Optional<Path> ca, Optional<ClientCertificate> client) {
       context.init(keys(), trust(), null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IOException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new IOException("could not set up TLS: " + e.getMessage(), e);
     }
   }
 

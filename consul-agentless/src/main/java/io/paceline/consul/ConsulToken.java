@@ -1,8 +1,8 @@
 package io.paceline.consul;
 
 /**
- * An ACL token. It leaves this process in the header {@code X-Consul-Token} and nowhere else: not
- * in a URL, which proxies and servers log, and not in a text of ours.
+ * An ACL token. It is sent only in the {@code X-Consul-Token} header. It never appears in messages
+ * or in URLs, which proxies and servers log.
  */
 public final class ConsulToken {
   /** Consul's anonymous token. Without any token, a server would apply its own default token. */
@@ -18,9 +18,10 @@ public final class ConsulToken {
   }
 
   /**
-   * A token by its secret id.
+   * The token with this secret ID.
    *
-   * @throws IllegalArgumentException if it cannot stand in a header; the text does not repeat it
+   * @throws IllegalArgumentException if it is not a valid header value; the message omits the
+   *     secret
    */
   public static ConsulToken of(String secret) {
     if (secret.isEmpty() || secret.chars().anyMatch(c -> c <= ' ' || c > '~')) {

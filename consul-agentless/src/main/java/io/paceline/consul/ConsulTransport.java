@@ -1,16 +1,15 @@
 package io.paceline.consul;
 
 /**
- * Carries one request to one server and its answer back. It does not choose the server, does not
- * repeat anything, follows no redirect, and makes no sense of the body. Safe for use by many
- * threads; each call blocks its own.
+ * Sends one request to one server and returns the response. It does not select servers, retry,
+ * follow redirects or parse the body. Thread-safe; calls block.
  */
 interface ConsulTransport extends AutoCloseable {
   /**
-   * The answer, whatever its status.
+   * The response, whatever its status.
    *
    * @throws ConsulException {@code UNREACHABLE}, {@code BAD_ANSWER} or {@code CANCELLED} if there
-   *     is no whole answer
+   *     is no complete response
    */
   ConsulResponse execute(ConsulAddress server, ConsulRequest request, Cancellation cancellation)
       throws ConsulException;
@@ -23,7 +22,7 @@ interface ConsulTransport extends AutoCloseable {
       ResponseReader<T> reader)
       throws ConsulException;
 
-  /** Ends what is under way and gives all connections back. */
+  /** Aborts requests in progress and releases all connections. */
   @Override
   void close();
 }

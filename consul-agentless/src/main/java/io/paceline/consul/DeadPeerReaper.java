@@ -10,15 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the gossip cluster's failure detector stand in for the health check of a Consul agent: when
- * a peer is declared dead, the survivors with access to Consul turn its services critical, long
- * before its session ends, and remove its node later. It never makes a member healthy: only the
- * member itself does that.
+ * Replaces a Consul agent's {@code serfHealth} check with the gossip cluster's failure detector.
+ * When a peer is declared dead, members with access to Consul mark its services critical, long
+ * before its session expires. They remove its node later. Only the member itself can mark its
+ * services healthy again.
  *
- * <p>Safe for use by many threads; one thread of its own does the work.
+ * <p>Thread-safe; a dedicated thread does the work.
  */
 public final class DeadPeerReaper implements AutoCloseable {
-  /** Tag by which a member says which Consul datacenter it can write to. */
+  /** The tag that names the Consul datacenter a member can write to. */
   public static final String ACCESS_TAG = "pl_c";
 
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
@@ -37,10 +37,10 @@ public final class DeadPeerReaper implements AutoCloseable {
   private Counts counts = new Counts(0, 0);
 
   /**
-   * What it has done so far.
+   * The counters of a reaper.
    *
-   * @param turnedCritical dead members whose services this one turned critical
-   * @param removed dead members whose nodes this one removed
+   * @param turnedCritical dead members whose services this reaper marked critical
+   * @param removed dead members whose nodes this reaper removed
    */
   public record Counts(int turnedCritical, int removed) {}
 
@@ -64,7 +64,7 @@ public final class DeadPeerReaper implements AutoCloseable {
     }
   }
 
-  /** What was done since the start. */
+  /** The counters since the start. */
   public synchronized Counts counts() {
     return counts;
   }
@@ -76,12 +76,12 @@ public final class DeadPeerReaper implements AutoCloseable {
         next = loop.tick(servers.nanoTime());
       }
     } catch (RuntimeException | Error e) {
-      log.error("the reaper ended: a bug", e);
+      log.error("the reaper stopped: internal error", e);
       throw e;
     }
   }
 
-  /** Waits for events or for the time; returns whether to go on. */
+  /** Waits for events or the next deadline; returns whether to continue. */
   private synchronized boolean takeEvents(long until) {
     counts = new Counts(loop.marked(), loop.removed());
     try {
@@ -97,7 +97,7 @@ public final class DeadPeerReaper implements AutoCloseable {
     return !closed;
   }
 
-  /** Ends; dead peers are left to their sessions and to the other reapers. */
+  /** Stops the reaper. Session expiry and other reapers still handle dead peers. */
   @Override
   public void close() {
     membership.close();

@@ -12,11 +12,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the catalog differs from what this process wants there. Contents are compared, never indexes:
+ * How the catalog differs from this process's desired state. Contents are compared, never indexes:
  * the index of a check stays as it is when the end of its session turns it critical.
  *
- * @param nodeLost whether the node is missing, or is not ours as we left it
- * @param livenessLost whether the liveness is missing or not passing, where it is ours to keep
+ * @param nodeLost whether the node is missing, or was changed externally
+ * @param livenessLost whether the liveness check is missing or not passing, if this process
+ *     maintains it
  * @param services ids of services to write again
  * @param foreignServices ids of services on our node that are not registered here
  * @param foreignChecks ids of checks on our node that are not registered here

@@ -20,8 +20,8 @@ import org.apache.http.impl.client.CloseableHttpClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request on its way, with its token and time-outs, and its answer. One thread runs it; any may
- * end it, before it begins too.
+ * One HTTP request and its response, with token and timeouts. One thread runs it; any thread may
+ * abort it, even before it starts.
  */
 final class Exchange {
   private static final String TOKEN = "X-Consul-Token";

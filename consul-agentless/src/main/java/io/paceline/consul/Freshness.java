@@ -4,14 +4,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How far a view of a service may be behind.
+ * How stale the view of a service may be.
  *
- * @param known whether there was an answer at all; before that a view is empty for want of one
- * @param age at worst: since the last answer, and how far the server was behind when it answered.
- *     While nothing changes this grows to about a minute, as a server that has nothing new to say
- *     is silent that long
- * @param stale whether {@code maxStale} is exceeded: servers are out of reach, or the one that
- *     answers has not heard from a leader
- * @param problem why the last attempt failed; absent if it did not
+ * @param known whether any response has arrived; until then the view is empty
+ * @param age the time since the last response plus the server's lag at that time. Without changes
+ *     it grows to about a minute, the duration of a blocking query
+ * @param stale whether {@code maxStale} is exceeded, because the servers are unreachable or have no
+ *     contact with a leader
+ * @param problem the error of the last attempt, if it failed
  */
 public record Freshness(boolean known, Duration age, boolean stale, Optional<String> problem) {}

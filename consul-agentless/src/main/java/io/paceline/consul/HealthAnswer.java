@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The instances in an answer of {@code /v1/health/service/:name}. Of a check, only what matters to
+ * The instances in a response of {@code /v1/health/service/:name}. Of a check, only what matters to
  * a caller is kept: not the output, which would make an entry differ at every run of the check, and
  * not the indexes.
  */
@@ -40,7 +40,7 @@ final class HealthAnswer {
         entries.add(entry(Json.object(element)));
       } catch (IllegalArgumentException e) {
         // Consul validates little. One invalid instance must not hide the others.
-        log.debug("an instance in Consul's catalog is left out: {}", e.getMessage());
+        log.debug("ignoring an instance in Consul's catalog: {}", e.getMessage());
       }
     }
     return entries;
@@ -88,7 +88,7 @@ final class HealthAnswer {
     return addresses;
   }
 
-  /** Consul takes any number for a weight; what does not fit an SRV record is cut to what does. */
+  /** Consul accepts any weight, so weights are clamped to the range of an SRV record. */
   private static Weights weights(JsonObject weights) {
     return new Weights(weight(weights, "Passing"), weight(weights, "Warning"));
   }

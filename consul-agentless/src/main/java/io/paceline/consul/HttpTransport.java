@@ -13,7 +13,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.apache.http.conn.ConnectTimeoutException;
 import org.apache.http.conn.ConnectionPoolTimeoutException;
 
-/** Talks through Apache's HTTP client: an {@link Exchange} for each request. */
+/** A transport based on Apache HttpClient, with one {@link Exchange} per request. */
 final class HttpTransport implements ConsulTransport {
   private final ConnectionPools pools;
   private final ConsulConfig config;
@@ -48,7 +48,7 @@ final class HttpTransport implements ConsulTransport {
     }
 
     Exchange exchange = new Exchange(server, request, config);
-    // A socket's time-out starts again with each byte: only this one ends a server that drips.
+    // The socket timeout restarts with each byte, so a slow response needs an overall deadline.
     Future<?> deadline =
         deadlines.schedule(exchange::expire, request.deadline().toMillis(), TimeUnit.MILLISECONDS);
     cancellation.onCancel(exchange::abort);
@@ -67,7 +67,7 @@ final class HttpTransport implements ConsulTransport {
       if (closed) {
         throw new ConsulException(Kind.CANCELLED, "closed", e);
       }
-      // httpclient answers some kinds of nonsense this way
+      // httpclient throws this for some malformed responses
       throw new ConsulException(Kind.BAD_ANSWER, server + " sent an invalid response: " + e, e);
     } finally {
       deadline.cancel(false);
@@ -88,10 +88,10 @@ final class HttpTransport implements ConsulTransport {
       return new ConsulException(Kind.BAD_ANSWER, server + ": " + e.getMessage(), e);
     }
     if (e instanceof ConnectionPoolTimeoutException) {
-      return new ConsulException(Kind.OVERLOADED, "too much is under way to " + server, e);
+      return new ConsulException(Kind.OVERLOADED, "too many concurrent requests to " + server, e);
     }
     boolean late = exchange.hasExpired() || e instanceof SocketTimeoutException;
-    String what = late ? "no answer within " + request.deadline() : text(e);
+    String what = late ? "no response within " + request.deadline() : text(e);
     return new ConsulException(Kind.UNREACHABLE, server + ": " + what, e);
   }
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Reads Consul's JSON without trusting it: what is missing, null or of another type counts as
- * empty, as Consul itself writes {@code null} for an empty list.
+ * Reads Consul's JSON defensively. A missing, null or wrongly typed value counts as empty; Consul
+ * itself writes {@code null} for an empty list.
  */
 final class Json {
   private Json() {}

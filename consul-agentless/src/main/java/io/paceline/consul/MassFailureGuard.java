@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
- * Suspends reaping when many members fail at once: then it is more likely that this member is cut
- * off than that the others are dead. Not safe for use by many threads.
+ * Suspends reaping when many members fail at once (Eureka: self-preservation). It is then more
+ * likely that this member is partitioned than that its peers are dead. Not thread-safe.
  */
 final class MassFailureGuard {
   private static final long WINDOW_NANOS = Duration.ofSeconds(60).toNanos();
@@ -23,9 +23,9 @@ final class MassFailureGuard {
   }
 
   /**
-   * Whether to do nothing for now.
+   * Whether reaping is suspended.
    *
-   * @param alive how many members are; those that died before the last minute tell nothing of now
+   * @param alive the number of alive members; failures older than a minute do not count
    */
   boolean isTripped(long nowNanos, int alive) {
     while (!deaths.isEmpty() && nowNanos - deaths.getFirst() > WINDOW_NANOS) {

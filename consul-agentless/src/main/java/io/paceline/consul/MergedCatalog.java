@@ -28,22 +28,22 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The gossip catalog and Consul's as one. Each service is shown by one of three rules:
+ * A merged view of the gossip catalog and Consul's catalog. One of three rules applies to each
+ * service:
  *
  * <ol>
- *   <li>One that they share ({@link SharedServices}): the instances of both. An instance that both
- *       show is shown once, as gossip says. What Consul still says of a member that gossip knows to
- *       be dead or gone is not shown: gossip detects a failure sooner.
- *   <li>Any other one that Consul has, or has had since the start: as Consul says, and nothing of
- *       gossip. Consul's ACLs protect it, and gossip has none.
- *   <li>One that Consul does not know: as gossip says.
+ *   <li>A shared service ({@link SharedServices}) has the instances of both. For an instance in
+ *       both, gossip wins. Consul's instances of dead or left members are hidden, because gossip
+ *       detects failures sooner.
+ *   <li>Any other service that Consul has had since the start comes from Consul only. Consul's ACLs
+ *       protect it, and gossip has none.
+ *   <li>A service unknown to Consul comes from gossip.
  * </ol>
  *
- * <p>A node on which Consul has an instance is shown as Consul says, whatever member has taken its
- * name.
+ * <p>A node with an instance in Consul comes from Consul, even if a member has the same name.
  *
- * <p>While Consul is out of reach, what it said last stays, as in {@link ConsulCatalog}. Safe for
- * use by many threads; no method blocks. One thread of its own merges.
+ * <p>While Consul is unreachable, its last known state is served, as in {@link ConsulCatalog}.
+ * Thread-safe; no method blocks. A dedicated thread merges.
  */
 public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private final ServiceCatalog gossip;
@@ -59,7 +59,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private final List<Subscription> sources = new ArrayList<>();
   private final AtomicBoolean due = new AtomicBoolean();
 
-  // of the merging thread
+  // owned by the merging thread
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private long mergedGossipVersion;
   private Set<String> nodes = Set.of();
@@ -75,11 +75,11 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Begins to merge. Both catalogs stay the caller's to close, after this.
+   * Starts merging. The caller closes both catalogs, after this one.
    *
-   * @param consul one that follows all services: another one does not know which names are Consul's
+   * @param consul must follow all services, to know which names belong to Consul
    * @param shared the services that have instances in both
-   * @param cluster as in {@link RegistrationConfig}: whose records in Consul are this cluster's own
+   * @param cluster as in {@link RegistrationConfig}; identifies this cluster's records in Consul
    * @throws IllegalArgumentException if the catalog does not follow all services
    */
   public static MergedCatalog start(
@@ -124,7 +124,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     }
   }
 
-  /** That of Consul's part; gossip is its own source. */
+  /** The staleness of Consul's catalog. The gossip catalog has no remote source. */
   @Override
   public Duration staleness() {
     return consul.staleness();
@@ -140,7 +140,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return watches.watchAll(listener, executor);
   }
 
-  /** Merges once for all names that become Consul's until then. */
+  /** Schedules one merge for all names that Consul claims in the meantime. */
   private void mergeSoon() {
     if (due.getAndSet(true)) {
       return;
@@ -157,8 +157,8 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   /**
-   * Looks at everything: a failed member may matter to any service. A service that comes out as it
-   * was keeps its view, and changes that come while this runs are one more run.
+   * Merges all services, because a failed member may affect any of them. An unchanged service keeps
+   * its view. Changes during a merge trigger one more merge.
    */
   private void merge() {
     CatalogSnapshot ours = gossip.snapshot();
@@ -188,7 +188,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return both;
   }
 
-  /** What Consul has of a shared service and gossip has not, without the dead. */
+  /** The instances of a shared service that only Consul has, except those of dead members. */
   private List<ServiceEntry> added(ServiceView theirs, ServiceView ours) {
     Set<String> known = new HashSet<>();
     ours.entries().forEach(entry -> known.add(Origin.ofGossip(entry).identity()));
@@ -202,7 +202,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return added;
   }
 
-  /** Those that are there, and those that were. */
+  /** The current and the previous service names. */
   private Set<String> names(CatalogSnapshot ours, CatalogSnapshot theirs) {
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     ours.services().forEach(view -> names.add(view.service()));

@@ -13,15 +13,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one member should have registered where, as a pure function of what is to be seen. Of the
- * members with access to Consul, the first by rendezvous hash carries: another one's services by
- * the owner's name, Consul's services by the service's name. So each is carried once, and a member
- * that comes or goes moves only its share.
+ * The instances that one member should mirror, as a pure function of the current state. Rendezvous
+ * hashing assigns them among the members with access to Consul: gossip services by owner name,
+ * Consul's by service name. Each is mirrored once, and a join or leave moves only that member's
+ * share.
  */
 final class MirrorPlan {
-  /**
-   * More are not carried by one member: writes to Consul must not make gossip grow without limit.
-   */
+  /** The import limit per member, so that writes to Consul cannot grow gossip without bound. */
   static final int IMPORTS_MAX = 1_000;
 
   private final MirrorConfig config;
@@ -48,7 +46,7 @@ final class MirrorPlan {
     return RendezvousRank.of(self, subject, withAccess) == 0;
   }
 
-  /** By id, what this member's node in Consul should have on it. */
+  /** The instances that this member should register in Consul, by ID. */
   Map<String, ServiceInstance> toConsul(List<ServiceInstance> own, CatalogSnapshot gossip) {
     Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
     for (ServiceInstance instance : own) {
@@ -87,7 +85,7 @@ final class MirrorPlan {
         && carries(owner.name());
   }
 
-  /** By id, what this member should have registered in gossip of Consul's own. */
+  /** Consul's instances that this member should register in gossip, by ID. */
   Map<String, ServiceInstance> toGossip(CatalogSnapshot consul) {
     Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
     for (ServiceView view : consul.services()) {

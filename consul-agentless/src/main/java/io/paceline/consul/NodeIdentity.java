@@ -9,19 +9,19 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * The node of Consul's catalog that stands for one process. Both parts follow from the member's
- * name, so a process that comes back claims its node again, and peers know it without being told.
- * Consul itself protects neither: another node of the same name would be overwritten silently.
+ * The node of Consul's catalog that represents one process. Name and ID are derived from the
+ * member's name, so a restarted process reclaims its node and peers can compute it. Consul itself
+ * protects neither: another node of the same name would be overwritten silently.
  *
  * @param name a DNS label, so that {@code NAME.node.consul} works
- * @param id a UUID, of version 5 (RFC 9562) of the name where it is ours to choose
+ * @param id a UUID, of version 5 (RFC 9562) of the name unless it is given
  */
 record NodeIdentity(String name, String id) {
   private static final UUID NAMESPACE = UUID.fromString("8c0b9f62-3f0e-5d0b-9a35-6f1d2a54c7de");
   private static final int LABEL_MAX = 63;
   private static final int HASH_DIGITS = 8;
 
-  /** The node of a member; names that would differ only in what a label cannot say get a hash. */
+  /** The node of a member. A hash distinguishes names that would map to the same DNS label. */
   static NodeIdentity of(String prefix, String member) {
     if (!prefix.matches("[a-z0-9]([a-z0-9-]{0,20})")) {
       throw new IllegalArgumentException(

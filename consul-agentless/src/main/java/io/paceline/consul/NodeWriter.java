@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Writes this process's node: as few raft entries as possible, which is one per request. Requests
- * block; not safe for use by many threads.
+ * block; not thread-safe.
  */
 final class NodeWriter {
   /** Consul takes 128 operations; older servers 64. */
@@ -97,7 +97,7 @@ final class NodeWriter {
     servers.call(ConsulRequest.put(deadline, operations.toString(), "txn"), cancellation);
   }
 
-  /** Without a field that the servers do not know, if they say so. */
+  /** Retries without a field if the servers reject it as unknown. */
   private void register(Supplier<JsonObject> body) throws ConsulException {
     while (true) {
       try {

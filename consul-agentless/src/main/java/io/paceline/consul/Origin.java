@@ -88,7 +88,7 @@ record Origin(Optional<String> member, String identity) {
     return marked(entry, GOSSIP + entry.instance().node()).id(ofGossip(entry).identity()).build();
   }
 
-  /** The carrier's address is not the instance's. */
+  /** The mirroring member's address is not the instance's. */
   private static ServiceInstance.Builder marked(ServiceEntry entry, String source) {
     Map<String, String> meta = new LinkedHashMap<>(entry.instance().meta());
     meta.put(KEY, source);

@@ -43,7 +43,7 @@ final class OwnNode {
     return identity.id();
   }
 
-  /** Whether the servers keep it, after a member of their LAN pool: only services are ours then. */
+  /** Whether the servers manage the node, for a LAN pool member. We then write only services. */
   boolean isServers() {
     return config.lanPoolNode().isPresent();
   }
@@ -112,8 +112,8 @@ final class OwnNode {
   }
 
   /**
-   * With a session, the check is critical until the session is there: the server turns it passing.
-   * Without, it is our word.
+   * With a session, the check is critical until the server sees the session. Without one, this
+   * process sets the status.
    */
   JsonObject liveness() {
     JsonObject check = new JsonObject();

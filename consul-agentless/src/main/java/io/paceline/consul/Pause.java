@@ -3,11 +3,11 @@ package io.paceline.consul;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Waits that end early when their owner is closed. Safe for use by many threads. */
+/** Waits that end early when their owner is closed. Thread-safe. */
 final class Pause {
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** Waits; returns whether to go on. An interrupt closes. */
+  /** Waits and returns whether to continue. An interrupt closes this. */
   boolean forNanos(long nanos) {
     try {
       return nanos <= 0 ? !isClosed() : !closed.await(nanos, TimeUnit.NANOSECONDS);

@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Consul's catalog says of another member's node, and the fenced writes that follow from it.
- * Only the member itself ever writes "passing"; peers turn critical and remove, and both only while
- * the record is the one that they have read.
+ * A peer's node in Consul's catalog, and the fenced writes to it. Only the member itself ever
+ * writes "passing". Peers mark it critical or remove it, only if the record is unchanged since they
+ * read it.
  *
  * @param node as in {@code /v1/catalog/node}
  * @param liveness as in {@code /v1/health/node}; absent if the node has none
@@ -26,7 +26,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
       List.of(
           "Node", "CheckID", "Name", "Notes", "ServiceID", "ServiceName", "Type", "ModifyIndex");
 
-  /** Of each request: a server that died with the member must not delay what another can do. */
+  /** The timeout per request. A server that failed with the member must not delay failover. */
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /** The record, or null if there is none that peers of this cluster may touch. */

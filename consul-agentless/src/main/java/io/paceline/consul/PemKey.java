@@ -46,7 +46,7 @@ final class PemKey {
   static PrivateKey read(Path file) throws IOException {
     Matcher block = BLOCK.matcher(Files.readString(file, StandardCharsets.US_ASCII));
     if (!block.find()) {
-      throw new IOException(file + " has no private key in it, or one with a password");
+      throw new IOException(file + " has no private key, or the key is protected by a password");
     }
     try {
       byte[] der = Base64.getMimeDecoder().decode(block.group(2));

@@ -77,7 +77,7 @@ final class QueryFollower implements Runnable {
     }
   }
 
-  /** One request; returns how long to wait at least. */
+  /** Sends one request and returns the minimum delay before the next. */
   private long ask() {
     long asked = servers.nanoTime();
     try {

@@ -1,6 +1,6 @@
 package io.paceline.consul;
 
-/** How fresh an answer has to be, in Consul's words. */
+/** Consul's consistency modes for reads. */
 public enum ReadConsistency {
   /** Answered by the leader, from its lease: an error while there is no leader. */
   DEFAULT(""),

@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a reaper does and when. Time is a parameter, requests block, one thread owns it.
+ * The state machine of a reaper. Time is a parameter, requests block, one thread owns it.
  *
  * <p>Each death is a case with three steps. The record is read at once, to remember the incarnation
- * of the registration that is to be turned critical: a member that comes back registers under a
- * higher one, and that is left alone. After {@code 1 s + 3 s · rank} the record is read again, from
- * the leader, and turned critical by compare-and-set; the next member in rank finds it done. After
+ * of the registration that is to be turned critical: a member that returns registers with a higher
+ * one, which is not touched. After {@code 1 s + 3 s · rank} the record is read again, from the
+ * leader, and turned critical by compare-and-set; the next member in rank finds it done. After
  * {@code reapAfter} the node is removed, by compare-and-set again.
  *
  * <p>A member that was declared dead and came back twice within 5 minutes has a bad connection to
- * its peers, or crashes again and again: for 10 minutes its session alone decides.
+ * its peers, or crashes repeatedly: for 10 minutes its session alone decides.
  */
 final class ReaperLoop {
   private static final Logger log = LoggerFactory.getLogger(ReaperLoop.class);
@@ -35,7 +35,7 @@ final class ReaperLoop {
   private static final int CASES_MAX = 10_000;
   private static final int RETURNS_MAX = 2;
 
-  /** Soon: the leader may have died with the member, and the next one is there after seconds. */
+  /** Short, because the leader may have failed with the member and an election takes seconds. */
   private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
 
   private static final Duration RETRY_LONGEST = Duration.ofSeconds(10);
@@ -156,7 +156,7 @@ final class ReaperLoop {
     return candidates;
   }
 
-  /** Does what is due; returns when to come back. */
+  /** Runs the due tasks and returns the next deadline. */
   long tick(long now) {
     for (Case open : List.copyOf(cases.values())) {
       if (now - open.at >= 0) {
@@ -182,7 +182,9 @@ final class ReaperLoop {
       if (e.kind() == Kind.DENIED) { // the next in rank may have a better token
         cases.remove(open.member);
         log.warn(
-            "{} is left to its session and to the other peers: {}", open.member, e.getMessage());
+            "could not update the node of failed member {}; giving up: {}",
+            open.member,
+            e.getMessage());
       }
     }
   }
@@ -191,7 +193,7 @@ final class ReaperLoop {
   private boolean isHeld(long now, Case open) {
     int alive = (int) members.values().stream().filter(m -> m.status() == Status.ALIVE).count();
     if (guard.isTripped(now, alive)) {
-      log.info("too many members died at once: {} is left to its session for now", open.member);
+      log.info("too many members failed at once; not marking {} critical yet", open.member);
       open.at = now + 10 * SECOND;
       return true;
     }
@@ -229,7 +231,7 @@ final class ReaperLoop {
     if (!record.isCritical()) {
       record.turnCritical(servers);
       marked++;
-      log.info("{} was declared dead: its services are critical now", open.member);
+      log.info("{} was declared dead; marked its services critical", open.member);
     }
     open.step = Step.REMOVE;
     long after = config.reapAfter().toNanos();

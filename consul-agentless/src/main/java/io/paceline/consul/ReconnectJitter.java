@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Notices that many watches broke at the same moment, as they do when a server restarts, and
- * spreads their return over 5 s. Safe for use by many threads.
+ * Spreads reconnects over 5 s when many watches fail at once, as after a server restart.
+ * Thread-safe.
  */
 final class ReconnectJitter {
   private static final int MANY = 10;

@@ -14,17 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the catalog as this process wants it. Three duties, each with a time of its own, so that
- * none waits for another's failures: renew the session, write what has changed, and compare the
- * catalog with what is wanted. Time is a parameter, requests block, one thread owns it.
+ * Syncs this process's desired state to the catalog (Consul: anti-entropy). Three tasks are
+ * scheduled independently: renewing the session, writing changes, and comparing the catalog with
+ * the desired state. Time is a parameter, requests block, one thread owns it.
  *
- * <p>What was written is remembered and not written again; only the comparison (30 s ± 20 %) shows
- * whether it is still there. It reads stale first, and asks the leader before it believes that
- * something is missing: a follower may not have our last write yet.
+ * <p>Unchanged entries are not rewritten; only the comparison (30 s ± 20 %) detects their loss. It
+ * uses a stale read and confirms differences with the leader, because a follower may lack the last
+ * write.
  *
- * <p>Nothing is ever given up: while no server answers, the duties go on at the pace of their
- * backoff. When a loss is found, it is written again after a random part of the time that {@code
- * expectedProcesses} need at 100 writes per second, as the others have lost theirs too.
+ * <p>Failed tasks are retried indefinitely, with backoff. Other processes may have lost their
+ * entries too, so a repair waits for a random part of the time that {@code expectedProcesses} need
+ * at 100 writes per second.
  */
 final class RegistrationLoop {
   private static final Logger log = LoggerFactory.getLogger(RegistrationLoop.class);
@@ -48,7 +48,7 @@ final class RegistrationLoop {
   private Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
   private final Map<String, ServiceInstance> written = new LinkedHashMap<>();
 
-  /** Of a service that the servers refuse as it is: not tried again until it changes. */
+  /** Instances that the servers rejected. They are not retried until they change. */
   private final Map<String, Refused> refused = new LinkedHashMap<>();
 
   private boolean claimed;
@@ -58,7 +58,7 @@ final class RegistrationLoop {
   private long verifyAt;
   private @Nullable String problem;
 
-  /** An instance as it was refused, and what the server said. */
+  /** A rejected instance and the server's error. */
   record Refused(ServiceInstance instance, ConsulException reason) {}
 
   RegistrationLoop(ConsulServers servers, RegistrationConfig config, long nowNanos) {
@@ -73,12 +73,12 @@ final class RegistrationLoop {
     this.verifyAt = nowNanos + verifyInterval();
   }
 
-  /** What should be in the catalog from now on, by instance id. */
+  /** Sets the desired instances, by ID. */
   void want(Map<String, ServiceInstance> instances) {
     wanted = new LinkedHashMap<>(instances);
   }
 
-  /** Does what is due; returns when to come back. */
+  /** Runs the due tasks and returns the next deadline. */
   long tick(long nowNanos) {
     renew(nowNanos);
     if (nodeWritten && nowNanos - verifyAt >= 0) {
@@ -202,7 +202,7 @@ final class RegistrationLoop {
         retry = e;
         if (e.kind() == Kind.REJECTED) {
           refused.put(instance.id(), new Refused(instance, e));
-          log.warn("service {} cannot be registered: {}", instance.id(), e.getMessage());
+          log.warn("could not register service {}: {}", instance.id(), e.getMessage());
         }
       }
     }
@@ -211,7 +211,9 @@ final class RegistrationLoop {
     }
   }
 
-  /** Looks who has the node: an earlier run of ours, which this one replaces, or a stranger. */
+  /**
+   * Checks whether the node belongs to an earlier run, which is replaced, or to another process.
+   */
   private void claim() throws ConsulException {
     JsonObject found =
         Json.object(Json.object(writer.readNode(ReadConsistency.CONSISTENT)), "Node");
@@ -291,7 +293,7 @@ final class RegistrationLoop {
     if (drift.isNone()) {
       return;
     }
-    log.info("the catalog is not as node {} left it: {}", node.name(), drift);
+    log.info("node {} is out of sync with the catalog; repairing it: {}", node.name(), drift);
     if (drift.nodeLost() || drift.livenessLost()) {
       loseNode(now);
     }
@@ -304,7 +306,7 @@ final class RegistrationLoop {
     }
   }
 
-  /** To be written again in full, under a higher incarnation: that is how a member refutes. */
+  /** Schedules a full rewrite with a higher incarnation, which refutes the failure. */
   private void loseNode(long now) {
     claimed = false;
     nodeWritten = false;
@@ -322,7 +324,7 @@ final class RegistrationLoop {
     return VERIFY_NANOS * 4 / 5 + servers.random().nextLong(VERIFY_NANOS * 2 / 5);
   }
 
-  /** What time alone will not cure is asked at the slowest pace. */
+  /** Permanent errors are retried at the longest interval. */
   private long retryAfter(ConsulException e, Backoff pace) {
     long wait = pace.nextNanos();
     boolean hopeless = e.kind() == Kind.DENIED || e.kind() == Kind.REJECTED;
@@ -335,7 +337,7 @@ final class RegistrationLoop {
     }
     String text = String.valueOf(e.getMessage());
     if (problem == null) {
-      log.warn("the registration of node {} waits: {}", node.name(), text);
+      log.warn("could not register node {}; retrying: {}", node.name(), text);
     }
     problem = text;
   }
@@ -360,7 +362,7 @@ final class RegistrationLoop {
     written.clear();
   }
 
-  /** Ends the request that is under way, and each later one but {@link #leave}; by any thread. */
+  /** Aborts the current request and all later ones except {@link #leave}. Thread-safe. */
   void cancel() {
     cancellation.cancel();
   }

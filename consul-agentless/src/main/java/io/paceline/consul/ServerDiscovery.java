@@ -11,14 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the servers that are not in the configuration: all addresses of a configured host name, and
- * those of Consul's own service {@code consul}, looked up every 60 s ± 20 %. The catalog does not
- * know where a server answers HTTP, and many do so on loopback only: so one is taken up when it
- * answers at the port of the first configured server. Configured servers are never given up.
+ * Discovers servers every 60 s ± 20 %, from the addresses of configured host names and from the
+ * {@code consul} service. The catalog does not list HTTP ports, and many servers serve HTTP on
+ * loopback only. A server is therefore added only if it responds on the port of the first
+ * configured server. Configured servers are never removed.
  *
- * <p>With TLS the certificates have to be for one name ({@link ConsulConfig#tlsServerName}), or
- * nothing is looked up: they say nothing of an address that only the network names. One daemon
- * thread of its own.
+ * <p>With TLS, discovery requires {@link ConsulConfig#tlsServerName}, because a discovered address
+ * cannot be verified otherwise. Runs on a dedicated daemon thread.
  */
 public final class ServerDiscovery implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerDiscovery.class);
@@ -35,7 +34,7 @@ public final class ServerDiscovery implements AutoCloseable {
     this.servers = servers;
   }
 
-  /** Begins. The servers stay the caller's to close, after this. */
+  /** Starts discovery. The caller closes the servers, after the discovery. */
   public static ServerDiscovery start(ConsulServers servers) {
     ServerDiscovery discovery = new ServerDiscovery(servers);
     Threads.daemon("paceline-consul-discovery", discovery::run).start();
@@ -48,13 +47,14 @@ public final class ServerDiscovery implements AutoCloseable {
       try {
         refresh();
       } catch (ConsulException e) {
-        log.debug("the list of Consul servers stays as it is: {}", e.getMessage());
+        log.debug(
+            "could not discover Consul servers; keeping the current list: {}", e.getMessage());
       }
       wait = INTERVAL_NANOS * 4 / 5 + servers.random().nextLong(INTERVAL_NANOS * 2 / 5);
     }
   }
 
-  /** One look; what cannot be looked up now leaves things as they are. */
+  /** Runs one round of discovery. A failed lookup changes nothing. */
   void refresh() throws ConsulException {
     ConsulAddress model = servers.config().servers().get(0);
     if (model.tls() && servers.config().tlsServerName().isEmpty()) {
@@ -92,7 +92,7 @@ public final class ServerDiscovery implements AutoCloseable {
         addresses.add(address.getHostAddress());
       }
     } catch (UnknownHostException e) {
-      log.debug("host {} is unknown at the moment", host);
+      log.debug("could not resolve host {}", host);
     }
     return addresses;
   }
@@ -106,7 +106,8 @@ public final class ServerDiscovery implements AutoCloseable {
       ConsulResponse unused = servers.at(server, request, cancellation);
       return true;
     } catch (ConsulException e) {
-      log.debug("Consul server {} does not answer HTTP there: {}", server, e.getMessage());
+      log.debug(
+          "could not reach Consul server {} over HTTP; ignoring it: {}", server, e.getMessage());
       return false;
     }
   }

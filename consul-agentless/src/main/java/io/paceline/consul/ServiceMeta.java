@@ -89,9 +89,7 @@ final class ServiceMeta {
     }
   }
 
-  /**
-   * Reads back what {@link #write} wrote; what others wrote there and makes no sense is ignored.
-   */
+  /** Parses what {@link #write} wrote. Invalid values are ignored. */
   static void read(Map<String, String> meta, ServiceInstance.Builder into) {
     Map<String, String> plain = new LinkedHashMap<>();
     Map<Integer, String> strings = new TreeMap<>();

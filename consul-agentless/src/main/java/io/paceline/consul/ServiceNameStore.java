@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Keeps the names of Consul's services over a restart, so that a process that starts while no
- * server answers knows which services are Consul's. Used by one thread at a time.
+ * Persists the names of Consul's services across restarts. A process that starts while no server is
+ * reachable then knows which services belong to Consul. Used by one thread at a time.
  */
 public interface ServiceNameStore {
   /** Keeps nothing. */
@@ -20,9 +20,11 @@ public interface ServiceNameStore {
         public void write(Set<String> names) {}
       };
 
-  /** What was written last; empty if nothing was, or if it cannot be read. */
+  /** The stored names; empty if none were written or they cannot be read. */
   Optional<Set<String>> read();
 
-  /** Replaces what is kept. A failure is logged: the names are written again when they change. */
+  /**
+   * Replaces the stored names. A failure is logged: the names are written again when they change.
+   */
   void write(Set<String> names);
 }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The session behind this process's liveness. Renewals stay in the leader's memory and cost no raft
- * entry. Requests block; time is a parameter; not safe for use by many threads.
+ * entry. Requests block; time is a parameter; not thread-safe.
  */
 final class Session {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
@@ -42,14 +42,14 @@ final class Session {
     return renewAt;
   }
 
-  /** How long ago the servers were last known to keep it. */
+  /** The time since the servers last confirmed the session. */
   long renewalAge(long nowNanos) {
     return nowNanos - renewedAt;
   }
 
   /**
-   * Takes up the session that an earlier run of this process left, or makes one. Making two would
-   * be worse than it looks: when the forgotten one expires, the liveness turns critical.
+   * Reuses the session of an earlier run, or creates one. With two sessions, the expiry of the old
+   * one would turn the liveness check critical.
    */
   void open(long nowNanos) throws ConsulException {
     String found = find();
@@ -88,13 +88,13 @@ final class Session {
     JsonObject answer = Json.object(servers.call(create, cancellation).json());
     String created = Json.text(answer, "ID");
     if (created.isEmpty()) {
-      throw new ConsulException(Kind.BAD_ANSWER, "a session without an id");
+      throw new ConsulException(Kind.BAD_ANSWER, "the response has no session ID");
     }
     log.debug("session {} keeps node {} alive", created, node.name());
     return created;
   }
 
-  /** Renews it if it is time; notices when it is gone. */
+  /** Renews the session if due, and detects its invalidation. */
   void renewIfDue(long nowNanos) {
     String held = id;
     if (held == null || nowNanos - renewAt < 0) {
@@ -104,7 +104,7 @@ final class Session {
       if (renew(held)) {
         onRenewed(nowNanos);
       } else {
-        log.info("the session of node {} is gone", node.name());
+        log.info("the session of node {} was invalidated", node.name());
         id = null;
       }
     } catch (ConsulException e) {
@@ -136,11 +136,11 @@ final class Session {
   }
 
   /**
-   * Servers that are away for a while keep the session: timers start again with the next leader. So
-   * it is held until a server says that it is gone; quickly at first, then as the others do.
+   * A session survives a server outage, because a new leader restarts its TTL. Renewal is retried,
+   * quickly at first, until a server reports the session invalid.
    */
   private void onFailure(long nowNanos, ConsulException e) {
-    log.debug("renewing the session of node {}: {}", node.name(), e.getMessage());
+    log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
     boolean patient = renewalAge(nowNanos) > ttlNanos;
     long quick = Math.min(RETRY_FIRST.toNanos() << Math.min(failures, 8), RETRY_LONGEST.toNanos());
     long retry = Math.min(quick, ttlNanos / 6);

@@ -10,7 +10,7 @@ import java.util.Locale;
  * cluster can add, change or hide one.
  *
  * <p>A name is exact, or a prefix that ends in {@code *}; {@code *} alone means every service.
- * Letter case does not count, as in Consul and in DNS. The service {@code consul} is never shared:
+ * Names are case-insensitive, as in Consul and in DNS. The service {@code consul} is never shared:
  * clients find Consul's servers by it.
  */
 public final class SharedServices {

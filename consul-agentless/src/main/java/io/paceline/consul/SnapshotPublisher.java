@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Makes one catalog of what several followers find. A node is visible as long as one of its
- * instances is. Safe for use by many threads.
+ * Combines the results of several followers into one catalog. A node is visible as long as one of
+ * its instances is. Thread-safe.
  */
 final class SnapshotPublisher {
   private final CatalogWatches watches = new CatalogWatches();

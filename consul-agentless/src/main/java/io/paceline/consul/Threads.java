@@ -2,7 +2,7 @@ package io.paceline.consul;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Threads of this module: named, and no reason for a JVM to stay up. */
+/** Creates the named daemon threads of this module. */
 final class Threads {
   private Threads() {}
 

@@ -64,7 +64,7 @@ final class HealthAnswerTest {
   }
 
   @Test
-  void status_that_nobody_knows_is_critical() throws ConsulException {
+  void unknown_status_is_critical() throws ConsulException {
     ServiceEntry entry =
         parse(
                 "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\"},"

@@ -166,7 +166,7 @@ final class HttpTransportTest {
     server.script((request, out) -> true);
     ConsulException e = failure(ConsulRequest.get(Duration.ofMillis(150), "status", "leader"));
     assertThat(e.kind()).isEqualTo(Kind.UNREACHABLE);
-    assertThat(e).hasMessageContaining("no answer within PT0.15S");
+    assertThat(e).hasMessageContaining("no response within PT0.15S");
   }
 
   @Test
@@ -182,7 +182,7 @@ final class HttpTransportTest {
         });
     ConsulException e = failure(ConsulRequest.get(Duration.ofMillis(300), "status", "leader"));
     assertThat(e.kind()).isEqualTo(Kind.UNREACHABLE);
-    assertThat(e).hasMessageContaining("no answer within");
+    assertThat(e).hasMessageContaining("no response within");
   }
 
   @Test

@@ -202,7 +202,7 @@ final class ReaperLoopTest {
   }
 
   @Test
-  void member_that_left_is_nobodys_business() {
+  void member_that_left_is_ignored() {
     declareDead("m3");
     tell(member("m3", Status.LEFT));
     run(Duration.ofSeconds(30));

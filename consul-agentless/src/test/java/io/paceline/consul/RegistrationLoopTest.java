@@ -144,7 +144,7 @@ final class RegistrationLoopTest {
   }
 
   @Test
-  void service_that_somebody_removed_or_changed_is_repaired() throws ConsulException {
+  void externally_removed_or_changed_service_is_repaired() throws ConsulException {
     want(service("a"), service("b"));
     run(Duration.ofSeconds(2));
     consul.put("catalog/deregister", "{\"Node\":\"" + NODE + "\",\"ServiceID\":\"a\"}");
@@ -218,7 +218,7 @@ final class RegistrationLoopTest {
   }
 
   @Test
-  void node_of_somebody_else_is_left_alone() throws ConsulException {
+  void node_of_another_process_is_not_changed() throws ConsulException {
     consul.put(
         "catalog/register",
         "{\"Node\":\""

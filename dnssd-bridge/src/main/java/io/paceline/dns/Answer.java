@@ -6,20 +6,19 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 
 /**
- * The sections of an answer before they are cut to the space there is.
+ * The sections of a response before truncation.
  *
- * @param rcode how it went
+ * @param rcode the response code
  * @param authoritative whether the name lies in one of our zones
  * @param aliases the CNAME records that lead from the question's name to that of the answer
  * @param answer the records asked for
- * @param weights how often each of them should come first; empty where all are equals
+ * @param weights how often each of them should come first; empty if all are equal
  * @param limit how many of them one response may have
  * @param authority the zone's SOA in a negative answer, its NS beside the SOA
  * @param additional what the client would ask next, the most useful first: the end is dropped first
- * @param extendedError why, for clients with EDNS (RFC 8914); -1 for nothing to say
+ * @param extendedError the extended error for clients with EDNS (RFC 8914); -1 for none
  * @param originBytes length of the zone's name, whose letter case the records repeat
- * @param dependency as long as it is in the catalog, this is the answer; null if it must be made
- *     anew
+ * @param dependency the catalog state that the response is valid for; null if it must not be cached
  */
 record Answer(
     int rcode,

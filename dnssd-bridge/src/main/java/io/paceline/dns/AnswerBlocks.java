@@ -3,17 +3,17 @@ package io.paceline.dns;
 import java.util.List;
 
 /**
- * The records of an answer in wire form, one behind the other, with what has to be filled in when
- * their places in a message are known: they can still be given in any order and cut to any size.
- * {@link AnswerEncoder} makes them and {@link AnswerWriter} puts them behind a question. Immutable.
+ * The records of a response in wire format, with the fields to patch once their offsets are known.
+ * They can still be reordered and truncated. {@link AnswerEncoder} creates them and {@link
+ * AnswerWriter} appends them to the question. Immutable.
  *
  * <p>A block is one record of the answer or authority section, or one whole RRset of the additional
  * section. Names are compressed against the question only, whose place is the same in each message,
- * so a block is right wherever it stands. One exception is worth it: the owner of an additional
- * RRset is mostly the target of a record before it, and points there. Such pointers are left open.
+ * so a block is valid at any offset. There is one exception: the owner of an additional RRset is
+ * mostly the target of a record before it, and points there. Such pointers are patched later.
  *
- * <p>What is known of the blocks lies side by side in one array. An object for each would be one
- * more wait for memory each, and that is most of what an answer costs where there are thousands.
+ * <p>The metadata of all blocks is in one array. An object per block would add a CPU cache miss
+ * each, which is the main cost with thousands of cached responses.
  */
 final class AnswerBlocks {
   /**
@@ -53,13 +53,13 @@ final class AnswerBlocks {
   /** All blocks. */
   final byte[] bytes;
 
-  /** How many of the blocks, from the first, are aliases: they come first in any order. */
+  /** The number of leading alias blocks, which come first in every order. */
   final int aliases;
 
-  /** How many behind them are answers. */
+  /** The number of answer blocks, which follow the aliases. */
   final int answers;
 
-  /** How many behind them are for the authority section. */
+  /** The number of authority blocks, which follow the answers. */
   final int authorities;
 
   /**
@@ -71,7 +71,7 @@ final class AnswerBlocks {
   /** The other additional blocks, which come last. */
   final int[] loose;
 
-  /** Where among the bytes the SOA's serial stands, the catalog's version; -1 without a SOA. */
+  /** The offset of the SOA serial (the catalog's version); -1 without a SOA. */
   final int serialAt;
 
   /** The fields of each block, and of one behind the last; then the open pointers of all. */
@@ -123,7 +123,7 @@ final class AnswerBlocks {
     return index[FIRST_OPEN] / FIELDS - 1;
   }
 
-  /** Where among the bytes a block begins; the one before it ends there. */
+  /** The offset of a block, which is also the end of the previous one. */
   int start(int block) {
     return index[block * FIELDS + START];
   }
@@ -175,15 +175,12 @@ final class AnswerBlocks {
     return sum;
   }
 
-  /** How long the sections before the additional one are together. */
+  /** The total length of the answer and authority sections. */
   int answerBytes() {
     return start(aliases + answers + authorities);
   }
 
-  /**
-   * How long all sections are together: exactly, unless they are so long that pointers do not reach
-   * every owner; then it is a bound.
-   */
+  /** The total length of all sections; an upper bound if pointers cannot reach every owner. */
   int sectionBytes() {
     int bytes = answerBytes();
     int spelled = 0;
@@ -210,7 +207,7 @@ final class AnswerBlocks {
     return (firstOpen(block + 1) - firstOpen(block)) * (ownerLength(block) - 2);
   }
 
-  /** Roughly what they take in memory. */
+  /** The approximate heap size. */
   int memoryBytes() {
     return 100 + bytes.length + 4 * (index.length + answers * phases.length + loose.length);
   }

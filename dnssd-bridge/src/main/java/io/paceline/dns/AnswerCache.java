@@ -6,21 +6,19 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encoded answers by name and type, each valid while the catalog still shows what it was made from.
- * Only answers about something in the catalog come in here, never a name that a stranger made up,
- * and what they take in memory is bounded. Safe for use by many threads: entries are immutable, and
- * a reader takes no lock.
+ * A cache of encoded responses by name and type. An entry is valid while its catalog data is
+ * unchanged. Only names in the catalog are cached, so clients cannot fill it with invented ones.
+ * Its memory is bounded. Thread-safe: entries are immutable and reads take no lock.
  *
- * <p>A table of sets: the hash of name and type chooses eight places, and one of these holds the
- * entry. There is nothing to rehash or to link, and a full set loses one of its own. When the bytes
- * are used up, a hand goes round the table and removes what was not asked for since it last came by
- * (second chance).
+ * <p>The table is 8-way set-associative, so it needs no rehashing or chaining. A full set evicts
+ * one of its entries. At the memory limit, entries are evicted by the CLOCK (second chance)
+ * algorithm.
  */
 final class AnswerCache {
   private static final int WAYS = 8;
   private static final int PLACES = 1 << 16;
 
-  /** The answer itself, and not beside it: each object on the way is one more wait for memory. */
+  /** Extends the template instead of referring to it, which saves a CPU cache miss. */
   private static final class Entry extends AnswerTemplate {
     final int hash;
     final int type;
@@ -106,7 +104,7 @@ final class AnswerCache {
     return new AnswerCache(Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8));
   }
 
-  /** The answer to a question of class IN, if it is known and still true; allocates nothing. */
+  /** The cached response to a question of class IN, if still valid. Allocates nothing. */
   @Nullable AnswerTemplate find(DnsQuery query, CatalogSnapshot catalog, long nowEpochMillis) {
     int hash = hash(query);
     for (int way = 0; way < WAYS; way++) {
@@ -128,7 +126,7 @@ final class AnswerCache {
     return true;
   }
 
-  /** Makes an answer ready, and keeps it if it may be given again. */
+  /** Encodes a response and caches it if it is cacheable. */
   AnswerTemplate keep(DnsQuery query, Answer answer, AnswerBlocks blocks, CatalogSnapshot catalog) {
     CacheDependency dependency = answer.dependency();
     if (dependency == null || query.lastUpperAt >= query.nameBytes - answer.originBytes()) {
@@ -161,7 +159,7 @@ final class AnswerCache {
     places.setRelease(place, entry);
   }
 
-  /** That of the same question, else the first free one, else the first. */
+  /** The slot of the same question, else the first free slot, else the first slot. */
   private int placeOf(Entry entry) {
     int free = place(entry.hash, 0);
     for (int way = WAYS - 1; way >= 0; way--) {
@@ -180,7 +178,7 @@ final class AnswerCache {
     return bytes;
   }
 
-  /** The ways of a set lie side by side; with which one to begin is for the hash to say, too. */
+  /** The slots of a set are adjacent. The hash also selects the first one to try. */
   private static int place(int hash, int way) {
     return ((hash * WAYS) & (PLACES - 1)) | (((hash >>> 29) + way) % WAYS);
   }

@@ -84,7 +84,7 @@ final class AnswerEncoder {
         serialAt);
   }
 
-  /** Half of an RRset would be taken for all of it, so that sets are kept together. */
+  /** RRsets are kept together, because clients would treat a partial one as complete. */
   private static int endOfSet(List<Record> records, int from) {
     int to = from + 1;
     while (to < records.size() && records.get(from).sameRRset(records.get(to))) {

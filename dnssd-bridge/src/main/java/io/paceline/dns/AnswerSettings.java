@@ -4,22 +4,22 @@ import io.paceline.service.HealthStatus;
 import io.paceline.service.selection.SelectionPolicy;
 
 /**
- * What goes into an answer; the names in brackets are Consul's.
+ * The contents of responses. Consul's option names are in parentheses.
  *
- * @param onlyPassing whether instances with a warning are left out as well as critical ones ({@code
+ * @param onlyPassing whether instances with a warning are omitted as well as critical ones ({@code
  *     only_passing})
- * @param limits how many records of each type it has
- * @param udpAnswerLimit at most so many answers over UDP to a client without EDNS, 0 for as many as
- *     fit ({@code udp_answer_limit}; Consul's own default is 3)
- * @param truncation whether an answer that was cut to fit says so by its TC flag, as RFC 2181
- *     section 9 wants ({@code enable_truncate}); without it clients never learn of the rest
- * @param nodeMetaTxt whether the address of a node is followed by its meta, as TXT records in the
+ * @param limits the maximum number of records per type
+ * @param udpAnswerLimit the maximum number of answer records over UDP without EDNS, 0 for as many
+ *     as fit ({@code udp_answer_limit}; Consul's default is 3)
+ * @param truncation whether a truncated response has the TC flag, as in RFC 2181 section 9 ({@code
+ *     enable_truncate}); without it, clients cannot tell that records are missing
+ * @param nodeMetaTxt whether a node's meta accompanies its address, as TXT records in the
  *     additional section ({@code enable_additional_node_meta_txt})
  * @param serviceTxt whether {@code web.service.consul} has the TXT records of its instances; Consul
  *     has none
- * @param udpPayloadMax the largest response over UDP, in bytes, where a packet as large as the
- *     client accepts (RFC 6891) does not fit the outgoing interface; more than 1,232 risks IP
- *     fragments, which get lost and forged
+ * @param udpPayloadMax the largest UDP response in bytes, if the client's advertised size (RFC
+ *     6891) does not fit the outgoing interface; more than 1,232 risks IP fragments, which can be
+ *     lost or forged
  */
 public record AnswerSettings(
     boolean onlyPassing,
@@ -29,7 +29,7 @@ public record AnswerSettings(
     boolean nodeMetaTxt,
     boolean serviceTxt,
     int udpPayloadMax) {
-  /** The standards' way where it differs from Consul's. */
+  /** The defaults, which follow the RFCs where Consul does not. */
   public static final AnswerSettings DEFAULT =
       new AnswerSettings(false, RecordLimits.DEFAULT, 0, true, true, false, 1_232);
 
@@ -41,7 +41,7 @@ public record AnswerSettings(
     }
   }
 
-  /** The policy without instances that are not to be answered. */
+  /** Restricts the policy to the health states that responses may include. */
   SelectionPolicy narrowed(SelectionPolicy policy) {
     return onlyPassing ? policy.withWorstHealth(HealthStatus.PASSING) : policy;
   }

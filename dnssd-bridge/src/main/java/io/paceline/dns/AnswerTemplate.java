@@ -5,23 +5,23 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * An answer that is ready to be given: {@link AnswerWriter} copies it behind a question. Immutable,
- * so that all event loops share it.
+ * An encoded response that {@link AnswerWriter} appends to a question. Immutable and shared by all
+ * event loops.
  *
- * <p>Where there are thousands of answers, most of the cost of one is to wait for memory. So what
- * is needed each time is here and in one array, and everything else in {@link #blocks}.
+ * <p>With thousands of cached responses, CPU cache misses are the main cost. Data needed for every
+ * query is therefore here, in one array; the rest is in {@link #blocks}.
  */
 class AnswerTemplate {
-  /** One for all answers, and so always near. */
+  /** Shared by all responses, so it stays in the CPU cache. */
   private static final long[] EQUALS = {};
 
-  /** How it went. */
+  /** The response code. */
   final int rcode;
 
   /** Whether the name lies in one of our zones. */
   final boolean authoritative;
 
-  /** Why, for clients with EDNS (RFC 8914); -1 for nothing to say. */
+  /** The extended error for EDNS clients (RFC 8914); -1 for none. */
   final int extendedError;
 
   /** How many records each section has where there is room for all; aliases are not counted. */
@@ -33,7 +33,7 @@ class AnswerTemplate {
   /** How many answers a response may have. */
   final int limit;
 
-  /** How long the sections before the additional one are together. */
+  /** The total length of the answer and authority sections. */
   final int answerBytes;
 
   /** How long all sections are together, at most. */
@@ -42,15 +42,12 @@ class AnswerTemplate {
   final int authorities;
   final int additionals;
 
-  /**
-   * For each answer how often it or one before it should come first, out of the last number; empty
-   * where all are equals.
-   */
+  /** The cumulative weights of the answer records; empty if all weights are equal. */
   final long[] cumulativeWeights;
 
   /**
-   * The sections as a whole in each order, one behind the other, where that is little: {@link
-   * AnswerWriter}'s. They begin behind what a subclass has put there.
+   * For small responses, the complete sections in every order, precomputed by {@link AnswerWriter}.
+   * They follow a subclass's prefix.
    */
   final byte[] arrangements;
 
@@ -67,9 +64,9 @@ class AnswerTemplate {
   }
 
   /**
-   * Puts something before the arrangements.
+   * Stores a prefix before the arrangements.
    *
-   * @param before what is looked at whenever they are
+   * @param before data that is always read together with them
    */
   AnswerTemplate(Answer answer, AnswerBlocks blocks, byte[] before) {
     this.rcode = answer.rcode();
@@ -150,7 +147,7 @@ class AnswerTemplate {
     return (at((before + random.nextLong(end - before)) % total) - from + weighty) % weighty;
   }
 
-  /** Roughly what it takes in memory. */
+  /** The approximate heap size. */
   int memoryBytes() {
     return 100 + arrangements.length + 8 * cumulativeWeights.length + blocks.memoryBytes();
   }

@@ -4,23 +4,22 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Puts the sections of an {@link AnswerTemplate} behind a question, never past a limit: additional
- * records are left out first and silently, then the answer is cut (RFC 2181 section 9). Owned by
- * one event loop, and allocates nothing once it has seen the largest answer.
+ * Appends the sections of an {@link AnswerTemplate} to a question, within a size limit. Additional
+ * records are omitted first, without TC; then the answer section is truncated (RFC 2181 section 9).
+ * Owned by one event loop, and allocates nothing once it has seen the largest answer.
  *
- * <p>The order of the answers is another one each time: they are passed through in steps of a fixed
- * size from a first one that is drawn by weight, which takes two random numbers for any count. A
- * step that has no divisor in common with the count reaches each of them once.
+ * <p>Records are shuffled for each response. The first is drawn by weight, and the rest follow at a
+ * stride coprime to their count. This visits each once and needs only two random numbers.
  *
- * <p>Which answers there are does not change from time to time. Where one response cannot have all,
- * a client gets those that follow its {@link ClientPoint}, in any order. HAProxy, for instance,
- * removes a server that the next response does not name.
+ * <p>The set of records is stable. If a response cannot hold all, a client gets those that follow
+ * its {@link ClientPoint}, in any order. HAProxy, for instance, removes a server that the next
+ * response does not name.
  */
 final class AnswerWriter {
   private static final int POINTER = 0xc000;
   static final int POINTER_MAX = 0x3fff;
 
-  /** Primes beyond any count of records: their remainders have no divisor in common with it. */
+  /** Primes above any record count, so their remainders are coprime to it. */
   private static final int[] STEPS = {
     1_000_003, 1_000_033, 1_000_037, 1_000_039, 1_000_081, 1_000_099, 1_000_117, 1_000_121
   };
@@ -32,8 +31,8 @@ final class AnswerWriter {
   private int[] places = new int[64];
 
   /**
-   * All blocks of the answer that is being written. Copied from one end to the other they come at
-   * the pace of memory; in the order of the answers each would be waited for.
+   * A copy of the current response's blocks. A sequential copy runs at memory bandwidth; reading
+   * them in shuffled order would cause a CPU cache miss each.
    */
   private byte[] near = new byte[512];
 
@@ -52,15 +51,15 @@ final class AnswerWriter {
   }
 
   /**
-   * Writes behind what is there, if one response can have all answers; additional records are left
-   * out where there is no room for them.
+   * Appends the sections, if one response can have all answers; additional records are left out
+   * where there is no room for them.
    *
    * @param out holds a header and a question
    * @param start where the header begins: offsets in a message count from there
    * @param bytesMax how long header, question and sections may become
    * @param answersMax how many answers there may be
    * @param serial of the SOA, if there is one
-   * @return whether it could: if not, nothing is written
+   * @return whether the answers fit; if not, nothing is written
    */
   boolean write(
       AnswerTemplate template,
@@ -153,9 +152,9 @@ final class AnswerWriter {
   }
 
   /**
-   * The sections in every order that they can have, one behind the other: all are as long. Most
-   * answers are short and have few orders: these are put together beforehand, and copied as a
-   * whole. Empty where they would take much memory, or where a serial has to be filled in.
+   * Precomputes the sections in every possible order, concatenated and of equal length. Most
+   * responses are short and have few orders, so they can be copied whole. Empty if that would take
+   * too much memory or a serial must be patched.
    */
   static byte[] arrangements(AnswerBlocks blocks) {
     int count = blocks.answers;

@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event loop with what belongs to it.
+ * An event loop and its resources.
  *
- * @param recursor whom it asks for foreign names
+ * @param recursor resolves names outside the zones
  * @param hosts looks up the host names that services are registered at
  * @param batch what its UDP sockets receive into; null where Netty does that
  */
@@ -23,7 +23,7 @@ record AnsweringLoop(
     HostResolver hosts,
     @Nullable DatagramBatch batch) {
   /**
-   * Answers a question once a resolver has answered what it needs, or all have failed to.
+   * Answers a query after its upstream lookups have completed or failed.
    *
    * @param message the one that the answerer saw last; not released
    * @param reply takes the answer, which it owns

@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers datagrams in batches, with one system call for the queries and one for the answers. The
- * socket is still a channel's, which binds, configures and closes it but does not read: what comes
- * in is taken from a second descriptor of the same socket. Owned by the channel's event loop.
+ * Answers datagrams in batches, with one system call for the queries and one for the responses. A
+ * Netty channel binds, configures and closes the socket. Datagrams are read from a second
+ * descriptor of the same socket. Owned by the channel's event loop.
  */
 final class BatchedUdpHandler extends UdpHandler {
   /** After so many full batches the other sockets of the event loop have their turn. */
@@ -58,7 +58,7 @@ final class BatchedUdpHandler extends UdpHandler {
     }
   }
 
-  /** What the event loop tells that queries wait. */
+  /** Called by the event loop when the socket is readable. */
   private final class Reader implements EpollIoHandle {
     private final ChannelHandlerContext ctx;
     private final FileDescriptor fd;
@@ -94,7 +94,7 @@ final class BatchedUdpHandler extends UdpHandler {
       for (int i = 0; i < received; i++) {
         try {
           answer(i, now);
-        } catch (RuntimeException e) { // the others of the batch still want their answers
+        } catch (RuntimeException e) { // continue with the rest of the batch
           exceptionCaught(ctx, e);
         }
       }
@@ -102,7 +102,7 @@ final class BatchedUdpHandler extends UdpHandler {
 
     private void answer(int i, long now) {
       if (batch.senderPort(i) == 0) {
-        return; // nobody can listen there: the address is forged
+        return; // no client can listen there: the address is forged
       }
       QueryAnswerer answerer = loop.answerer();
       InetAddress sender = batch.sender(i);

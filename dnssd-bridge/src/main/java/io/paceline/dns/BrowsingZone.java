@@ -116,7 +116,7 @@ final class BrowsingZone implements Zone {
     };
   }
 
-  /** Those that deserve new work; the others are found by name only. */
+  /** Lists only the selected instances. The others resolve by name only. */
   private @Nullable NameRecords pointers(
       ServiceType type, Lookup lookup, Predicate<ServiceEntry> wanted) {
     ServiceView view = lookup.catalog().service(type.service());

@@ -5,9 +5,9 @@ import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceView;
 
 /**
- * What an answer was made from: it may be given again as long as the catalog still shows the very
- * same objects, and the time has not come. Catalogs replace the view of a service when, and only
- * when, that service changes, so two references are compared and nothing else.
+ * The catalog data that a cached response depends on. The response is valid until it expires or the
+ * catalog replaces these objects. Catalogs replace a service's view exactly when the service
+ * changes, so comparing references suffices.
  */
 @FunctionalInterface
 @SuppressWarnings("ReferenceEquality") // equality would be right, too, and far slower
@@ -27,7 +27,7 @@ interface CacheDependency {
     return of(of(view), validUntilEpochMillis);
   }
 
-  /** Nothing in the catalog, but the time. */
+  /** A dependency on time only. */
   static CacheDependency until(long epochMillis) {
     return of(catalog -> true, epochMillis);
   }

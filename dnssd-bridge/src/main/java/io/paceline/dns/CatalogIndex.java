@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one snapshot of the catalog says to questions that do not name a service or a node: who has
- * an address, which datacenters there are. Each part is derived when it is first asked for, and
- * lives as long as the snapshot. Safe for use by many threads: two may derive the same part.
+ * Indexes of one catalog snapshot for queries that name no service or node: the owners of
+ * addresses, and the datacenters. Each index is built lazily and lives as long as the snapshot.
+ * Thread-safe; two threads may build the same index.
  */
 final class CatalogIndex {
   /** A service at an address, as PTR records name it. */

@@ -7,9 +7,9 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the part of a client begins among the instances of a service that is too large for one
- * response: a number from 0 (inclusive) to 1. It depends on nothing but the client's address, so
- * that all servers give one client the same instances. Used by one event loop.
+ * The start of a client's subset among the instances of a service that is too large for one
+ * response: a number from 0 (inclusive) to 1. It depends only on the client's address, so that all
+ * servers give one client the same instances. Used by one event loop.
  *
  * <p>Addresses are multiplied by the golden ratio, and the fraction is taken. The points of N
  * neighbouring addresses then divide the instances into arcs of nearly equal length, whatever N is
@@ -22,7 +22,7 @@ final class ClientPoint {
   /** The golden ratio's fraction, times 2 to the power of 64. */
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
-  /** Of an address of the loopback interface what tells it from 127.0.0.1. */
+  /** Selects the bits that distinguish loopback addresses from each other. */
   private static final long LOOPBACK_MASK = 0xff_ffff;
 
   private final String node;

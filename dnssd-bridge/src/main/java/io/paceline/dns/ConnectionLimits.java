@@ -16,7 +16,7 @@ final class ConnectionLimits {
     this.perAddressMax = perAddressMax;
   }
 
-  /** Takes a place; false if there is none left. */
+  /** Acquires a connection slot; false if a limit is reached. */
   synchronized boolean acquire(InetAddress client) {
     if (total >= max || open.getOrDefault(client, 0) >= perAddressMax) {
       return false;
@@ -26,7 +26,7 @@ final class ConnectionLimits {
     return true;
   }
 
-  /** Gives a place back that was taken. */
+  /** Releases a connection slot. */
   synchronized void release(InetAddress client) {
     total--;
     // null removes the entry, so the map holds no more addresses than there are connections

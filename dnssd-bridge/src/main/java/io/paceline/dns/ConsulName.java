@@ -4,11 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name of Consul's grammar, taken apart: {@code LABELS.KIND[.DATACENTER[.dc]]}. The kind is the
- * rightmost label that names one. Knows the form only, not whether the thing exists.
+ * A parsed name in Consul's grammar: {@code LABELS.KIND[.DATACENTER[.dc]]}. The kind is the
+ * rightmost label that names one. Only the syntax is checked.
  *
  * @param kind what the name is about
- * @param labels what stands before the kind, leftmost first; none for the kind's own name
+ * @param labels the labels before the kind, leftmost first; none for the kind's own name
  * @param datacenter empty if the name has none
  */
 record ConsulName(Kind kind, List<String> labels, String datacenter) {
@@ -28,11 +28,10 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
   private static final String DATACENTER_LABEL = "dc";
 
   /**
-   * Takes the labels before the domain apart.
+   * Parses the labels before the domain.
    *
-   * @return null for what has no such form, and for the kinds that Paceline has nothing of: {@code
-   *     query}, {@code connect}, {@code ingress}, {@code virtual}, and every namespace, partition
-   *     and peer
+   * @return null for an invalid name and for unsupported kinds: {@code query}, {@code connect},
+   *     {@code ingress}, {@code virtual}, and every namespace, partition and peer
    */
   static @Nullable ConsulName parse(List<String> labels) {
     for (int i = labels.size() - 1; i >= 0; i--) {

@@ -99,7 +99,7 @@ final class ConsulZone implements Zone {
     if (found != null) {
       return found;
     }
-    // below b.web.service lies a.b.web.service, if a tag "a.b" is about
+    // below b.web.service lies a.b.web.service, if a tag "a.b" exists
     boolean above = select(name, lookup, service, entry -> hasTagBelow(entry, tag)) != null;
     return above ? NameRecords.NONE : null;
   }

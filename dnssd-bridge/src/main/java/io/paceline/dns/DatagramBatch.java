@@ -54,7 +54,7 @@ final class DatagramBatch {
   private int queries;
   private int answers;
 
-  /** Whom the last query came from, and its address as a number: many come from one client. */
+  /** The last sender and its numeric address, cached because one client sends many queries. */
   private InetAddress sender = new InetSocketAddress(0).getAddress();
 
   private long senderHigh;
@@ -112,7 +112,7 @@ final class DatagramBatch {
     return DATA + COUNT * QUERY_BYTES_MAX + i * answerBytesMax;
   }
 
-  /** Receives what waits at a socket, in the place of the queries before; how many there are. */
+  /** Receives pending queries, replacing the previous batch, and returns their number. */
   int receive(int fd) {
     for (int i = 0; i < queries; i++) { // the kernel has written the length of each address
       memory.putInt(QUERIES + i * HEADER_BYTES + NAME_LENGTH, NAME_BYTES);
@@ -153,7 +153,7 @@ final class DatagramBatch {
     }
   }
 
-  /** Whether an answer may be added: few are longer than what any network carries. */
+  /** Whether a response fits into the batch. Few are too long. */
   boolean hasRoomFor(WireBuffer answer) {
     return answer.size() <= answerBytesMax;
   }

@@ -9,24 +9,24 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
 /**
- * What a {@link DnsServer} is to do. Immutable; made by {@link #builder()}.
+ * The configuration of a {@link DnsServer}. Immutable; created by {@link #builder()}.
  *
  * @param bind where to listen, UDP and TCP; port 0 takes a free one, the same for both
- * @param eventLoops threads that answer
+ * @param eventLoops the number of threads that answer queries
  * @param domain the zone with Consul's names
  * @param alternativeDomain a second name of that zone (Consul's {@code alt_domain})
  * @param browsingDomains zones for DNS service discovery (RFC 6763)
  * @param reverseZones reverse zones that this server owns, for instance {@code 10.in-addr.arpa.}
- * @param datacenter the answering node's own; names without a datacenter mean it
- * @param node the answering node's name: its address is the name server's; may be empty
- * @param ttls how long answers may be kept
- * @param soa what secondary servers would be told
- * @param answers what goes into them
- * @param selection which instances they name, and how often each comes first
- * @param stale what is answered when the catalog has lost its source
- * @param recursors who is asked for names outside the zones
- * @param tcp what TCP clients may hold
- * @param rateLimit how much UDP clients may be sent that could be forged
+ * @param datacenter the local datacenter, the default for names without one
+ * @param node the local node, whose address is published for the name server; may be empty
+ * @param ttls how long responses may be cached
+ * @param soa the timers of the SOA record
+ * @param answers the contents of responses
+ * @param selection which instances are returned, and how often each comes first
+ * @param stale the behavior when the catalog has lost its source
+ * @param recursors the upstream resolvers for names outside the zones
+ * @param tcp the limits of TCP connections
+ * @param rateLimit response rate limiting for UDP
  */
 public record DnsConfig(
     InetSocketAddress bind,
@@ -140,7 +140,7 @@ public record DnsConfig(
       return this;
     }
 
-    /** Default: none; the addresses that the catalog knows are answered all the same. */
+    /** Default: none. Reverse queries for addresses in the catalog are still answered. */
     public Builder reverseZones(List<String> values) {
       reverseZones = values.stream().map(Builder::zone).toList();
       return this;
@@ -158,7 +158,7 @@ public record DnsConfig(
       return this;
     }
 
-    /** Default: 0 for everything, as Consul has it. */
+    /** Default: 0 for everything, as in Consul. */
     public Builder ttls(TtlSettings value) {
       ttls = value;
       return this;
@@ -176,7 +176,7 @@ public record DnsConfig(
       return this;
     }
 
-    /** Default: {@link SelectionSettings#DEFAULT}, which prefers no place. */
+    /** Default: {@link SelectionSettings#DEFAULT}, which has no locality preference. */
     public Builder selection(SelectionSettings value) {
       selection = value;
       return this;
@@ -188,7 +188,7 @@ public record DnsConfig(
       return this;
     }
 
-    /** Default: none, foreign names are refused. */
+    /** Default: none; queries for names outside the zones are refused. */
     public Builder recursors(RecursorSettings value) {
       recursors = value;
       return this;
@@ -236,7 +236,7 @@ public record DnsConfig(
       try {
         return Name.fromString(text, Name.root);
       } catch (TextParseException e) {
-        throw new IllegalArgumentException("\"" + text + "\" is no domain name", e);
+        throw new IllegalArgumentException("\"" + text + "\" is not a domain name", e);
       }
     }
   }

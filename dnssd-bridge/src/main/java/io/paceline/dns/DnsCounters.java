@@ -2,7 +2,7 @@ package io.paceline.dns;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a server counts, while it runs. Safe for use by many threads. */
+/** The counters of a running server. Thread-safe. */
 final class DnsCounters {
   final LongAdder udpQueries = new LongAdder();
   final LongAdder tcpQueries = new LongAdder();

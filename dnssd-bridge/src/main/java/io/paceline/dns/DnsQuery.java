@@ -7,9 +7,9 @@ import java.util.Arrays;
 import org.xbill.DNS.Name;
 
 /**
- * What one received message asks: its header, its question and its EDNS part, as {@link
- * QueryParser} found them. Offsets count from the first byte of the message. Reused from message to
- * message, so that the hot path allocates nothing; owned by one event loop.
+ * A parsed query: its header, its question and its EDNS part, as {@link QueryParser} found them.
+ * Offsets count from the first byte of the message. Reused from message to message, so that the hot
+ * path allocates nothing; owned by one event loop.
  */
 final class DnsQuery {
   static final int HEADER_BYTES = 12;
@@ -24,15 +24,15 @@ final class DnsQuery {
 
   private static final int BYTES_INITIAL = 512;
 
-  /** The message, at the beginning of an array that serves one message after the other. */
+  /** The message, at the start of a reused array. */
   byte[] bytes = new byte[BYTES_INITIAL];
 
   int size;
 
-  /** Who sent it: a cookie is made for this address. */
+  /** The client's address, which cookies are bound to. */
   InetAddress client = InetAddress.getLoopbackAddress();
 
-  /** Whether there is room for everything; the answer then begins with its length. */
+  /** Whether the query arrived over TCP. The response then has a length prefix. */
   boolean overTcp;
 
   int id;
@@ -79,7 +79,7 @@ final class DnsQuery {
     clearEdns();
   }
 
-  /** Forgets what a broken EDNS part said: nothing of it may shape the answer. */
+  /** Discards malformed EDNS data, so that it cannot affect the response. */
   void clearEdns() {
     edns = false;
     udpPayload = 0;

@@ -3,14 +3,14 @@ package io.paceline.dns;
 import org.xbill.DNS.Name;
 
 /**
- * A question of class IN that deserves an answer.
+ * A valid question of class IN.
  *
  * @param name in the letter case that it was asked in
  * @param type the QTYPE
- * @param overTcp whether there is room for everything
- * @param source who asks, where that matters
+ * @param overTcp whether the query arrived over TCP
+ * @param source the client, if responses depend on it
  * @param hosts what is known of host names outside our zones
- * @param nowEpochMillis when
+ * @param nowEpochMillis the time of the query
  */
 record DnsQuestion(
     Name name,

@@ -13,8 +13,8 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /**
- * Answers a question from a snapshot of the catalog: a function of the two. Knows no sockets and no
- * sizes. Safe for use by many threads.
+ * Computes the response to a question from a catalog snapshot, without I/O or size limits.
+ * Thread-safe.
  */
 final class DnsResponder {
   private final Zones zones;
@@ -129,7 +129,7 @@ final class DnsResponder {
         targets.dependency());
   }
 
-  /** One RRset over UDP, where its size would serve an attacker; all over TCP (RFC 8482). */
+  /** One RRset over UDP, to limit amplification; all RRsets over TCP (RFC 8482). */
   private List<Record> any(DnsQuestion question, NameRecords found) {
     List<Record> records = new ArrayList<>();
     for (int type : found.types()) {

@@ -22,11 +22,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A DNS server that answers from a {@link ServiceCatalog}, by UDP and TCP on one port: Consul's
- * names, DNS service discovery, and reverse names. It holds no records of its own. Resolvers are
- * asked about the host names that services are registered at, and about names outside its zones if
- * recursors are configured. It shares no state with other servers in the process.
+ * names, DNS service discovery, and reverse names. It holds no records of its own. It resolves the
+ * host names that services are registered at. If recursors are configured, it forwards queries for
+ * names outside its zones. It shares no state with other servers in the process.
  *
- * <p>All methods may be called by any thread. Its own threads are daemons.
+ * <p>Thread-safe. The server uses daemon threads.
  */
 public final class DnsServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DnsServer.class);
@@ -77,7 +77,7 @@ public final class DnsServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server: when this returns, it answers.
+   * Starts a server, which is ready for queries when this method returns.
    *
    * @throws java.net.BindException naming the address and the protocol, if it cannot listen there
    */
@@ -98,12 +98,12 @@ public final class DnsServer implements AutoCloseable {
     return server;
   }
 
-  /** Where it listens, by UDP and TCP; with the real port where 0 was asked for. */
+  /** The bound UDP and TCP address, with the actual port if port 0 was configured. */
   public InetSocketAddress address() {
     return (InetSocketAddress) sockets.get(0).localAddress();
   }
 
-  /** What was answered since the start. Safe for use by any thread, also after {@link #close}. */
+  /** The counters since the start. Thread-safe, and still available after {@link #close}. */
   public DnsStatistics statistics() {
     return counters.read();
   }
@@ -137,7 +137,7 @@ public final class DnsServer implements AutoCloseable {
   private ThreadFactory threadFactory() {
     AtomicInteger number = new AtomicInteger();
     return task -> {
-      // Netty uses buffers and other objects again on threads of this kind only
+      // Netty recycles buffers and other objects only on threads of this type
       Thread thread = new FastThreadLocalThread(task, "paceline-dns-" + number.incrementAndGet());
       thread.setDaemon(true);
       threads.add(thread);

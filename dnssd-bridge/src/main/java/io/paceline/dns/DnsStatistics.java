@@ -1,24 +1,23 @@
 package io.paceline.dns;
 
 /**
- * What a server has done since it started.
+ * The counters of a server since its start.
  *
- * @param udpQueries messages that came by UDP
- * @param tcpQueries messages that came by TCP
- * @param fromCache answers that were put together from records encoded before
- * @param dropped messages that got no answer: too short, or responses
- * @param malformed answered with FORMERR
- * @param refused answered with REFUSED: no zone of this server, or not IN
- * @param noSuchName answered with NXDOMAIN
- * @param truncated answers that were cut to fit
- * @param rateLimited answers that were dropped or emptied because their network had too many
- * @param forwarded questions that were passed on to recursors
- * @param stale answers, or SERVFAIL in their place, while the catalog was out of reach of its
- *     source
- * @param failures answered with SERVFAIL after an error of our own; anything but 0 is a bug
- * @param connections TCP connections that were accepted
- * @param connectionsRefused TCP connections beyond a limit
- * @param connectionsTimedOut TCP connections closed for idleness
+ * @param udpQueries messages received over UDP
+ * @param tcpQueries messages received over TCP
+ * @param fromCache responses built from cached records
+ * @param dropped messages ignored because they were too short or were responses
+ * @param malformed FORMERR responses
+ * @param refused REFUSED responses: the name is outside the zones, or the class is not IN
+ * @param noSuchName NXDOMAIN responses
+ * @param truncated responses that were truncated to fit
+ * @param rateLimited responses dropped or emptied by the rate limit
+ * @param forwarded queries forwarded to recursors
+ * @param stale responses, including SERVFAIL, sent while the catalog's source was unreachable
+ * @param failures SERVFAIL responses after an internal error; anything but 0 is a bug
+ * @param connections accepted TCP connections
+ * @param connectionsRefused TCP connections rejected by a limit
+ * @param connectionsTimedOut TCP connections closed by the idle timeout
  */
 public record DnsStatistics(
     long udpQueries,

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.xbill.DNS.Type;
 
 /**
- * Writes the OPT record of an answer (RFC 6891): one for each query that had one, and none else.
- * Stateless but for the cookies.
+ * Writes the OPT record of a response if the query had one (RFC 6891). Stateless except for the
+ * cookies.
  */
 final class EdnsWriter {
   private static final int FIXED_BYTES = 11;

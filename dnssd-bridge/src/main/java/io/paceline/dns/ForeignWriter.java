@@ -5,8 +5,8 @@ import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Section;
 
 /**
- * Writes what recursors are asked, and what they said. EDNS ends here on both sides (RFC 6891
- * section 6.1.1): cookies, sizes and client subnets are between two neighbours.
+ * Writes queries to recursors and relays their responses. EDNS is hop-by-hop (RFC 6891 section
+ * 6.1.1), so cookies, sizes and client subnets are not forwarded.
  */
 final class ForeignWriter {
   private final EdnsWriter edns;
@@ -15,7 +15,7 @@ final class ForeignWriter {
     this.edns = edns;
   }
 
-  /** The question of a client as one of our own; its id is still to be chosen. */
+  /** The upstream query for a client's question, without an ID yet. */
   byte[] question(DnsQuery query) {
     WireBuffer wire = new WireBuffer(DnsQuery.HEADER_BYTES + query.questionBytes());
     wire.u16(0).u16(DnsQuery.FLAG_RD | (query.flags & DnsQuery.FLAG_CD));
@@ -26,9 +26,9 @@ final class ForeignWriter {
   }
 
   /**
-   * Writes a recursor's answer as one to a client's question.
+   * Relays a recursor's response to the client.
    *
-   * @param bytesMax how long it may become; beyond it is cut, and says so
+   * @param bytesMax the size limit; a longer response is truncated and has the TC flag
    */
   void write(DnsQuery query, Message found, int bytesMax, long nowSeconds, WireBuffer out) {
     int rcode = found.getRcode();

@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What resolvers answered about the host names that services are registered at, for as long as the
- * TTLs allow. Bounded: what was not used for longest is removed first. Owned by one event loop.
+ * An LRU cache of the records of host names that services are registered at. Entries expire with
+ * their TTL. Owned by one event loop.
  */
 final class HostCache {
   private static final int ENTRIES_MAX = 4_096;
@@ -21,13 +21,13 @@ final class HostCache {
         }
       };
 
-  /** Null if it was not asked for, or has to be asked for again. */
+  /** Null if the entry is missing or has expired. */
   @Nullable HostRecords find(HostQuery query, long nowEpochMillis) {
     HostRecords known = entries.get(query);
     return known == null || nowEpochMillis >= known.validUntilEpochMillis() ? null : known;
   }
 
-  /** Replaces what was known, unless no resolver answered: then the last records count on. */
+  /** Replaces the entry. If no resolver responded, the previous records are served stale. */
   void put(HostQuery query, HostRecords found, long nowEpochMillis) {
     HostRecords known = entries.get(query);
     if (found.isFailure() && known != null && !known.isFailure()) {

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
 /**
- * The host names outside our zones that one query leads to: finds what is known of them, and notes
- * what is not. Used by one query.
+ * Looks up the external host names that one query needs in the cache, and records the misses. Used
+ * by one query.
  */
 final class HostLookups {
   private final HostCache cache;

@@ -102,7 +102,7 @@ final class HostNames {
     return lookup.index().hasNodeBelow(wanted) ? NameRecords.NONE : null;
   }
 
-  /** The records of a name of kind {@code addr}: no catalog is asked, the name says it all. */
+  /** The records of a name of kind {@code addr}, which encodes the address. */
   @Nullable NameRecords address(ConsulName name, Zone.Lookup lookup) {
     if (name.labels().isEmpty()) {
       return NameRecords.NONE;

@@ -14,14 +14,14 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * What a resolver answered to a {@link HostQuery}. Immutable.
+ * A resolver's response to a {@link HostQuery}. Immutable.
  *
  * @param rcode NOERROR or NXDOMAIN; SERVFAIL if no resolver answered
  * @param aliases the CNAME records that lead from the host name to the records, in their order
  * @param records those of the type that was asked for
  * @param authority the SOA that a negative response has
  * @param ttlSeconds the shortest TTL of them all
- * @param validUntilEpochMillis when it has to be asked for again
+ * @param validUntilEpochMillis when the records expire
  */
 record HostRecords(
     int rcode,
@@ -35,13 +35,13 @@ record HostRecords(
 
   private static final long TTL_SECONDS_MAX = 86_400;
 
-  /** RFC 2308 section 7: how long a failure, or a negative response without a SOA, counts. */
+  /** RFC 2308 section 7: how long a failure, or a negative response without a SOA, is cached. */
   private static final long FAILURE_SECONDS = 5;
 
-  /** RFC 8767 section 5: how long records count on that could not be asked for again. */
+  /** RFC 8767 section 5: how long stale records are served after a failed refresh. */
   private static final long STALE_SECONDS = 30;
 
-  /** Queries that wait for a response whose TTL is 0 still have it. */
+  /** Lets waiting queries use a response whose TTL is 0. */
   private static final long KEPT_MILLIS_MIN = 1_000;
 
   /**
@@ -107,7 +107,7 @@ record HostRecords(
     return ttl;
   }
 
-  /** The same for a while longer, because no resolver answers any more. */
+  /** The same records with extended validity, for when no resolver responds. */
   HostRecords stale(long nowEpochMillis) {
     return of(rcode, aliases, records, authority, STALE_SECONDS, nowEpochMillis);
   }
@@ -116,7 +116,7 @@ record HostRecords(
     return rcode == Rcode.SERVFAIL;
   }
 
-  /** Some of these records with the TTL that is left of theirs. */
+  /** Some of these records with their remaining TTL. */
   List<Record> withTtl(List<Record> some, long nowEpochMillis) {
     long ttl = Math.min(ttlSeconds, Math.max(0, validUntilEpochMillis - nowEpochMillis) / 1_000);
     return some.stream()

@@ -123,7 +123,7 @@ final class HostResolver {
         });
   }
 
-  /** A response that comes after its time is still kept for the next query. */
+  /** A late response is still cached for the next query. */
   private void onResponse(HostQuery query, @Nullable Message response) {
     if (response != null || lookups.containsKey(query)) {
       finish(query, HostRecords.of(query, response, epochMillis.getAsLong()));

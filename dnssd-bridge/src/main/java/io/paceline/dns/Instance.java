@@ -55,7 +55,7 @@ record Instance(
     return target == null ? List.of() : List.of(server(target));
   }
 
-  /** Alone at its name, so its weight is what its owner says and nothing is taken off. */
+  /** The only record at its name, so it has the configured weight unchanged. */
   private Record server(Name target) {
     int weight = SelectedInstances.configuredWeight(entry);
     return new SRVRecord(owner, DClass.IN, ttl, PRIORITY, weight, entry.instance().port(), target);

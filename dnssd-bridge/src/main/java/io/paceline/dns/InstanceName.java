@@ -14,8 +14,8 @@ import java.util.Map;
 
 /**
  * The Instance part of a service instance name (RFC 6763 section 4.1.1): one label of any text
- * without control characters. It is the attribute {@value #ATTRIBUTE} where that is legal and
- * nobody else's in the service, else {@code id@node}, which is unique in a cluster.
+ * without control characters. It is the attribute {@value #ATTRIBUTE} if that is valid and unique
+ * in the service. Otherwise it is {@code id@node}, which is unique in a cluster.
  */
 public final class InstanceName {
   static final String ATTRIBUTE = "dnssd.name";
@@ -53,7 +53,7 @@ public final class InstanceName {
     return instance.id() + "@" + instance.node();
   }
 
-  /** Cut at a code point where it is too long, and told apart by a digest of the whole. */
+  /** Truncates a long name at a code point and appends a digest to keep it unique. */
   private static String shortened(String name) {
     byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
     if (utf8.length <= Labels.BYTES_MAX) {

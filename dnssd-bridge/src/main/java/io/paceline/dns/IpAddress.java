@@ -20,7 +20,7 @@ record IpAddress(Bytes bytes) {
   private static final int IPV4_BYTES = 4;
   private static final int IPV6_BYTES = 16;
 
-  /** The address that a text spells; null if it is a host name. Never asks a resolver. */
+  /** Parses an address literal; null for a host name. Never queries a resolver. */
   static @Nullable IpAddress parse(String text) {
     byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
     return bytes == null ? null : new IpAddress(Bytes.wrap(bytes));

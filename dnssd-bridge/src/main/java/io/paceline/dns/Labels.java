@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
 /**
- * The way between the labels of a DNS name, which are bytes, and the names of services and nodes,
+ * Converts between the labels of a DNS name, which are bytes, and the names of services and nodes,
  * which are text. A label holds the UTF-8 form of its text (RFC 6763 section 4.1.1); dots inside a
  * label are text like any other. Stateless.
  */
@@ -65,7 +65,7 @@ final class Labels {
     return result;
   }
 
-  /** Whether two texts differ in the case of the letters A to Z at most (RFC 4343). */
+  /** Whether two texts are equal, ignoring ASCII case (RFC 4343). */
   static boolean same(String one, String other) {
     if (one.length() != other.length()) {
       return false;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * from 22 on. Pointers are numbers here, so that a call has primitive arguments only and compiles
  * on a JDK without that API; it is looked for by reflection, once. Stateless.
  */
-@SuppressWarnings("NullAway") // nobody calls what areAvailable() denies
+@SuppressWarnings("NullAway") // callers check areAvailable() first
 final class LinuxCalls {
   private static final Logger log = LoggerFactory.getLogger(LinuxCalls.class);
 
@@ -92,7 +92,7 @@ final class LinuxCalls {
       }
       return link(name, parameters);
     } catch (ReflectiveOperationException | RuntimeException e) {
-      log.debug("Cannot call {}", name, e);
+      log.debug("could not call {}", name, e);
       return null;
     }
   }

@@ -69,8 +69,8 @@ final class Listeners {
   }
 
   /**
-   * TCP comes first: it does not share its port, so it fails where a second server of ours is
-   * about, with which UDP would silently share the queries.
+   * Binds TCP first. Its port is exclusive, so a second server fails instead of silently sharing
+   * the UDP queries.
    */
   private void openAll(InetSocketAddress wanted, List<Channel> opened) throws IOException {
     Channel tcp = bind(tcp(), wanted, Transport.TCP);
@@ -123,7 +123,7 @@ final class Listeners {
         .option(ChannelOption.RECVBUF_ALLOCATOR, many);
   }
 
-  /** Netty tells the address that a datagram was sent to only where one call reads one. */
+  /** Netty reports a datagram's destination address only when it reads one datagram per call. */
   private Bootstrap wildcard(WildcardSockets sockets, InetAddress address) {
     Bootstrap bootstrap = datagrams(loops.get(0), address, sockets);
     return transport.isEpoll()

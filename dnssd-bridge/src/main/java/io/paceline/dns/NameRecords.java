@@ -3,7 +3,7 @@ package io.paceline.dns;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one name that exists. Those of a type are made when they are asked for. */
+/** The records of an existing name, created on demand for each type. */
 interface NameRecords {
   /** A name without records of its own: there are names below it (RFC 8020). */
   NameRecords NONE =
@@ -25,7 +25,7 @@ interface NameRecords {
   /** The types that may have records here, for ANY; the one that is worth most comes first. */
   List<Integer> types();
 
-  /** What the records were made from; null if they are not worth keeping, or depend on more. */
+  /** The catalog data behind the records; null if they should not be cached. */
   default @Nullable CacheDependency dependency() {
     return null;
   }

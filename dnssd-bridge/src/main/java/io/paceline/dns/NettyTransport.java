@@ -20,10 +20,10 @@ import java.util.function.Function;
 
 /**
  * The kind of sockets to use: Linux's epoll where its native library loads, the JDK's NIO
- * elsewhere. On a JDK that can call the system itself, datagrams pass Netty by.
+ * elsewhere. On a JDK that can make system calls directly, datagrams bypass Netty.
  *
  * @param io drives an event loop
- * @param datagram makes UDP sockets for an address. One of both families costs a conversion of each
+ * @param datagram makes UDP sockets for an address. A dual-stack socket costs a conversion of each
  *     IPv4 address, so it is made for the wildcard only, which needs it
  * @param client makes connecting TCP sockets
  * @param server makes listening TCP sockets
@@ -42,7 +42,7 @@ record NettyTransport(
     return available().get(0);
   }
 
-  /** What works here, the best first. */
+  /** The available transports, the best first. */
   static List<NettyTransport> available() {
     if (!Epoll.isAvailable()) {
       return List.of(nio());

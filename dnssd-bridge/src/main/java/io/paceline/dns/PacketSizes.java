@@ -11,9 +11,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How much one datagram can carry to a client without being split into IP fragments, as the kernel
- * knows it: the MTU of the interface that its route leads to, or less where the path has reported
- * less. Known on Linux only. Owned by one event loop.
+ * The largest datagram that reaches a client without IP fragmentation, from the kernel's path MTU.
+ * Available on Linux only. Owned by one event loop.
  */
 final class PacketSizes {
   /** The largest payload by IPv6 over Linux's loopback interface; by IPv4 it is 20 bytes more. */
@@ -21,7 +20,7 @@ final class PacketSizes {
 
   private static final int CLIENTS_MAX = 1_024;
 
-  /** A route that changes counts after so long at the latest. */
+  /** The maximum delay before a route change takes effect. */
   private static final long KEPT_SECONDS = 30;
 
   private static final int IPV4_HEADERS_BYTES = 28;

@@ -17,8 +17,8 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
 /**
- * Turns a received message into the bytes of its answer. Knows no sockets; one event loop owns it.
- * Whatever comes in, it throws nothing and writes no more than the client may be sent.
+ * Turns a received message into the bytes of its response, without I/O. It never throws or exceeds
+ * the client's size limit, whatever the input. Owned by one event loop.
  */
 final class QueryAnswerer {
   private static final Logger log = LoggerFactory.getLogger(QueryAnswerer.class);
@@ -26,7 +26,7 @@ final class QueryAnswerer {
   private static final int TCP_BYTES_MAX = 65_535;
   private static final int UDP_BYTES = 512;
 
-  /** Our own error is logged at most once in so many messages. */
+  /** Only every n-th internal error is logged. */
   private static final int FAILURES_PER_LOG_LINE = 1_000;
 
   static final int TCP_LENGTH_BYTES = 2;
@@ -100,11 +100,11 @@ final class QueryAnswerer {
    * Answers one message.
    *
    * @param message from its reader index to its writer index; not changed, not released
-   * @param client who asks
-   * @param overTcp whether there is room for everything; the answer then begins with its length
+   * @param client the client's address
+   * @param overTcp whether the query arrived over TCP; the response then has a length prefix
    * @param nowEpochMillis wall-clock time, which cookies carry and drains and warm-ups follow
-   * @return what may be read until the next message comes, or null where nothing may be sent, or
-   *     nothing yet: see {@link #isForeign}
+   * @return the response, valid until the next message; null if the query is dropped or deferred:
+   *     see {@link #isForeign}
    */
   @Nullable WireBuffer answer(
       ByteBuf message, InetAddress client, boolean overTcp, long nowEpochMillis) {
@@ -175,13 +175,13 @@ final class QueryAnswerer {
     return foreign ? null : out;
   }
 
-  /** What to ask a recursor in the place of the last message. */
+  /** The upstream query for the last message. */
   byte[] foreignQuestion() {
     return foreignWriter.question(query);
   }
 
   /**
-   * Answers a message with what a recursor said, cut to what this client may be sent.
+   * Relays a recursor's response, truncated to the client's size limit.
    *
    * @param message the same as before
    * @param found null if no recursor answered
@@ -228,10 +228,10 @@ final class QueryAnswerer {
     try {
       answerFrom(catalog.snapshot(), nowEpochMillis);
     } catch (RuntimeException e) {
-      // a bug of ours, or of the catalog: this client is told, the others go on being answered
+      // an internal error: fail this query and keep serving others
       counters.failures.increment();
       if (counters.failures.sum() % FAILURES_PER_LOG_LINE == 1) {
-        log.error("Could not answer a question of type {}", query.type, e);
+        log.error("could not answer a query of type {}", query.type, e);
       }
       writeError(Rcode.SERVFAIL, nowSeconds);
     }
@@ -299,7 +299,7 @@ final class QueryAnswerer {
     return responder.source(query, snapshot);
   }
 
-  /** REFUSED here is of what we never do; the refused name of a foreign zone has its own reason. */
+  /** REFUSED here means an unsupported request. Names outside the zones have their own reason. */
   private static int reason(int rcode) {
     return switch (rcode) {
       case Rcode.REFUSED, Rcode.NOTIMP -> Answer.NOT_SUPPORTED;
@@ -317,7 +317,7 @@ final class QueryAnswerer {
     }
   }
 
-  /** Puts the message together in the buffer that serves one answer after the other. */
+  /** Builds the response in the reused buffer. */
   private void write(AnswerTemplate answer, int extendedError, int serial, long nowSeconds) {
     count(answer.rcode);
     int start = query.overTcp ? TCP_LENGTH_BYTES : 0;
@@ -342,9 +342,9 @@ final class QueryAnswerer {
   }
 
   /**
-   * How long a response to this client may be.
+   * The size limit for a response to this client.
    *
-   * @param wanted how long it would be: the way to the client matters for long ones only
+   * @param wanted the untruncated size; the path MTU matters only for large responses
    */
   private int bytesMax(int wanted, long nowSeconds) {
     if (query.overTcp) {

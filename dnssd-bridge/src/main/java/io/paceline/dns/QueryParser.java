@@ -6,15 +6,15 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
 /**
- * Reads a query straight from the received bytes and says what becomes of it: nothing at all, an
- * error, or an answer. It never throws, allocates nothing and looks at each byte once. It does not
- * know zones. Stateless.
+ * Reads a query straight from the received bytes and decides whether to drop, reject or answer it.
+ * It never throws, allocates nothing and looks at each byte once. It does not know zones.
+ * Stateless.
  *
- * <p>A library's parser is no help here: a message that is broken further back must still be
- * answered with FORMERR under the right id and with the question that was readable.
+ * <p>A library's parser does not suffice: a message that is malformed in a later section must still
+ * be answered with FORMERR under the right id and with the question that was readable.
  */
 final class QueryParser {
-  /** No answer may be sent: answering a response is how two servers begin to talk for ever. */
+  /** Send no response: responding to a response could start an endless loop between servers. */
   static final int DROP = -1;
 
   private static final int NAME_BYTES_MAX = 255;
@@ -35,7 +35,7 @@ final class QueryParser {
   /**
    * Fills in the query.
    *
-   * @return {@link #DROP}, NOERROR where the question deserves an answer, or the rcode of the error
+   * @return {@link #DROP}, NOERROR for a valid query, or the rcode of the error
    */
   static int parse(DnsQuery query) {
     query.clear();

@@ -6,15 +6,14 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asks, as far as answers may depend on it: a member of the cluster by its address or by the
- * client subnet of the query (RFC 7871), else an address that is nobody's. Looked for only where
- * the settings make answers depend on it.
+ * The client of a query: a member, identified by its address or by the client subnet (RFC 7871), or
+ * else a plain address. It is looked up only if responses depend on the client.
  *
  * @param name the member's name, or the address or subnet as digits; empty for this host itself
  * @param isMember whether it is a name
  */
 record QuerySource(String name, boolean isMember) {
-  /** This host, or nobody in particular. */
+  /** This host, or an unspecified client. */
   static final QuerySource HERE = new QuerySource("", true);
 
   private static final int SUBNET_FIXED_BYTES = 4;

@@ -1,19 +1,18 @@
 package io.paceline.dns;
 
 /**
- * How many responses one network may be sent by UDP, so that a forger of source addresses cannot
- * use this server against it. Only where a response could be reflected to a victim: clients with a
- * private address, over TCP or with a valid cookie are not limited.
+ * Response rate limiting (RRL) for UDP, which mitigates reflection attacks with forged source
+ * addresses. Clients with a private address, over TCP or with a valid cookie are not limited.
  *
  * @param answersPerSecond to one network, a /24 of IPv4 or a /56 of IPv6; 0 for no limit. Each
- *     event loop counts for itself. Lowering it sends busy clients without cookies to TCP
- * @param truncateEvery beyond the limit, one response in so many is truncated and the others are
- *     dropped; 1 truncates all of them, 0 drops all
+ *     event loop counts separately. Lowering it sends busy clients without cookies to TCP
+ * @param truncateEvery beyond the limit, every n-th response is truncated and the others are
+ *     dropped (BIND: {@code slip}); 1 truncates all of them, 0 drops all
  */
 public record RateLimitSettings(int answersPerSecond, int truncateEvery) {
   /**
-   * A thousand responses a second; all beyond are truncated. So real clients lose no query, they
-   * repeat it over TCP, and a victim is sent no more bytes than the forger sends.
+   * 1,000 responses per second; all further ones are truncated. Real clients retry over TCP, and a
+   * victim receives no more bytes than the attacker sends.
    */
   public static final RateLimitSettings DEFAULT = new RateLimitSettings(1_000, 1);
 

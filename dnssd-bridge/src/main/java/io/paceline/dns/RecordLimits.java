@@ -3,8 +3,8 @@ package io.paceline.dns;
 import org.xbill.DNS.Type;
 
 /**
- * How many records of one type a response has at most, 0 for any number. A client gets the same
- * ones each time, and all clients together get each equally often.
+ * The maximum number of records per type in a response, 0 for no limit. Each client gets a stable
+ * subset, and the subsets are spread evenly across clients.
  *
  * <p>The default is what BIND accepts ({@code max-records-per-type}): it answers SERVFAIL where a
  * response has more.
@@ -18,7 +18,7 @@ public record RecordLimits(int addresses, int servers, int pointers, int texts) 
   /** 100 of each. */
   public static final RecordLimits DEFAULT = new RecordLimits(100, 100, 100, 100);
 
-  /** Any number. */
+  /** No limits. */
   public static final RecordLimits NONE = new RecordLimits(0, 0, 0, 0);
 
   public RecordLimits {
@@ -34,7 +34,7 @@ public record RecordLimits(int addresses, int servers, int pointers, int texts) 
     }
   }
 
-  /** The limit of a type; the greatest number where there is none. */
+  /** The limit for a record type; the largest {@code int} if there is none. */
   int of(int type) {
     return switch (type) {
       case Type.A, Type.AAAA -> orUnlimited(addresses);

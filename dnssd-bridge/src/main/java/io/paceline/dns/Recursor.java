@@ -31,10 +31,9 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 
 /**
- * Asks the configured resolvers, or those of this host, one after the other, until one answers. It
- * keeps nothing and follows nothing: that is the resolvers' work. Each question has a socket of its
- * own, so that who wants to forge an answer has to guess its port as well as its id (RFC 5452).
- * Owned by one event loop.
+ * Queries the configured or the system's resolvers in turn until one responds. It does not cache or
+ * follow referrals. Each query has its own socket, so an attacker must guess the port as well as
+ * the ID (RFC 5452). Owned by one event loop.
  */
 final class Recursor {
   /** Each one holds a socket. */
@@ -57,11 +56,11 @@ final class Recursor {
   }
 
   /**
-   * Asks.
+   * Sends a query.
    *
    * @param query a whole message, whose id is replaced
-   * @param overTcp how
-   * @param done gets the first usable answer; null if there is none
+   * @param overTcp whether to use TCP
+   * @param done gets the first usable response; null if there is none
    */
   void ask(byte[] query, boolean overTcp, Consumer<@Nullable Message> done) {
     int id = random.nextInt(1 << 16);
@@ -80,7 +79,7 @@ final class Recursor {
     new Question(query, overTcp, servers.iterator(), done).askNext();
   }
 
-  /** One question on its way from server to server. */
+  /** One query, tried on each server in turn. */
   private final class Question {
     private final byte[] query;
     private final boolean overTcp;
@@ -150,7 +149,7 @@ final class Recursor {
           overTcp ? Unpooled.wrappedBuffer(Unpooled.copyShort(query.length), message) : message);
     }
 
-    /** What is not an answer to this question is ignored: it may be forged. */
+    /** Ignores messages that do not match the query, because they may be forged. */
     private void onMessage(Channel from, byte[] received) {
       if (from != channel) {
         return;
@@ -206,7 +205,7 @@ final class Recursor {
     }
   }
 
-  /** Hands what comes in on one socket to its question. */
+  /** Passes the messages from one socket to its query. */
   private static final class Answers extends SimpleChannelInboundHandler<Object> {
     private final Question question;
 
@@ -225,7 +224,7 @@ final class Recursor {
       question.onFailure(ctx.channel());
     }
 
-    /** A port that is closed, mostly. */
+    /** Usually a closed port. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
       question.onFailure(ctx.channel());

@@ -5,25 +5,25 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Resolvers that questions for names outside our zones are passed on to. Without any, such names
- * are refused. Whoever may ask this server may then use them, too: beyond loopback, say who that is
- * by a firewall.
+ * The upstream resolvers for names outside the server's zones. Without any, such queries are
+ * refused. Every client of this server can use them, so restrict non-loopback access with a
+ * firewall.
  *
- * @param servers whom to ask (Consul's {@code recursors})
- * @param timeout how long to wait for each ({@code recursor_timeout}); raising it delays the answer
- *     of the next one while one is out of order
- * @param order whom first ({@code recursor_strategy})
+ * @param servers the resolvers (Consul's {@code recursors})
+ * @param timeout the timeout for each resolver ({@code recursor_timeout}); raising it delays
+ *     failover
+ * @param order the order in which they are tried ({@code recursor_strategy})
  */
 public record RecursorSettings(List<InetSocketAddress> servers, Duration timeout, Order order) {
-  /** Whom to ask first. */
+  /** The order in which recursors are tried. */
   public enum Order {
-    /** The first, and the others only if it does not answer. */
+    /** In the configured order. */
     SEQUENTIAL,
-    /** Any. */
+    /** In random order. */
     RANDOM
   }
 
-  /** Foreign names are refused. */
+  /** No recursors: queries for names outside the zones are refused. */
   public static final RecursorSettings NONE =
       new RecursorSettings(List.of(), Duration.ofSeconds(2), Order.SEQUENTIAL);
 

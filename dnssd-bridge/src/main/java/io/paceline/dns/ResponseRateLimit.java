@@ -7,15 +7,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Response rate limiting: bounds what a forger of source addresses can have sent to a victim by
- * UDP, so many responses a second to one network (a /24 of IPv4, a /56 of IPv6). Beyond that a
- * response is truncated to nothing but TC=1, so that a real client repeats its query over TCP,
- * which cannot be forged, or it is dropped. Does not know cookies and TCP: its user exempts these.
- * Owned by one event loop.
+ * Response rate limiting (RRL) against reflection attacks: limits the UDP responses per second to
+ * one network (a /24 of IPv4, a /56 of IPv6). Beyond that a response is truncated to nothing but
+ * TC=1, so that a real client repeats its query over TCP, which cannot be forged, or it is dropped.
+ * The caller exempts TCP and valid cookies. Owned by one event loop.
  *
- * <p>It remembers no addresses. A keyed hash of the network chooses one of a fixed number of
- * counters, so its memory does not grow, and a client without the key cannot choose two networks
- * that share a counter. Networks that share one by chance are limited a little early.
+ * <p>It stores no addresses. A keyed hash of the network chooses one of a fixed number of counters,
+ * so its memory does not grow, and a client without the key cannot choose two networks that share a
+ * counter. Networks that happen to share one are limited a little early.
  */
 final class ResponseRateLimit {
   enum Verdict {

@@ -6,7 +6,7 @@ import org.xbill.DNS.Name;
 
 /**
  * A name under {@code in-addr.arpa} or {@code ip6.arpa} (RFC 1035 section 3.5, RFC 3596 section
- * 2.5), turned around: the hexadecimal digits of an address, or of its beginning.
+ * 2.5), decoded: the hexadecimal digits of an address, or of a prefix.
  *
  * @param hex as many digits as the name has
  * @param digits as many as an address of this family has

@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The instances that an answer names, and the weight of each in SRV records (RFC 2782). Where
- * nothing but the configured weights counts, these are the weights, as in Consul. Where a warm-up
- * or another zone takes a part of one, all are raised so that the greatest is 65,535: a weight of 1
- * has no half, and HAProxy tells weights apart by the upper byte only.
+ * The instances that a response contains, and the weight of each in SRV records (RFC 2782).
+ * Configured weights are used unchanged, as in Consul. If warm-up or zone preference reduces one,
+ * all are scaled so that the greatest is 65,535: a weight of 1 cannot be halved, and HAProxy tells
+ * weights apart by the upper byte only.
  *
- * <p>Weight 0 is RFC 2782's last resort: such instances are answered beside the others, with that
+ * <p>Weight 0 is RFC 2782's last resort: such instances are returned with the others, with that
  * weight, so that clients decide; they are never the first. Immutable.
  *
  * <p>The order is by a hash of the instance: a client that gets a part of a large service gets
- * neighbours in this order, which should not be neighbours in one rack. An instance that comes or
- * goes moves the others by one place at most.
+ * neighbours in this order, which should not be neighbours in one rack. An instance that is added
+ * or removed moves the others by one place at most.
  *
  * @param entries those of weight 0 come last
  * @param weights one for each, 0 to 65,535

@@ -6,28 +6,31 @@ import io.paceline.service.selection.SelectionPolicy;
 import java.util.function.Function;
 
 /**
- * Which of the instances of a service are answered, and how often each comes first. The selector is
- * the one that the Java API uses, so that all ways into the catalog prefer the same instances; what
- * the policies say of health is narrowed by {@link AnswerSettings#onlyPassing}.
+ * Which instances of a service are returned, and how often each comes first. DNS uses the same
+ * selector as the Java API, so both prefer the same instances. The policies' health filter is
+ * restricted by {@link AnswerSettings#onlyPassing}.
  *
- * <p>A policy that prefers short round trips or chooses a subset depends on who asks: the member
+ * <p>A policy that prefers short round trips or chooses a subset depends on the client: the member
  * that has the sender's address, or one in the client subnet that the query carries (RFC 7871).
- * Such an answer is made anew for each query of others than this host itself.
+ * Such responses are cached only for queries from this host.
  *
- * @param consul for Consul's names. By default suspects stay in, as Consul knows none
+ * @param consul for Consul's names. By default instances of suspect members are included, as in
+ *     Consul
  * @param browsing for browsing domains, where it decides what is listed; an instance that a client
- *     has found before is answered by its name as long as it is healthy
- * @param zone the failure domain of this server and of those who ask it, for {@link
- *     Locality#SAME_ZONE}; empty if unknown
- * @param roundTrips how far nodes are from a member of that name, for {@link
- *     Locality#SHORTEST_ROUND_TRIP}. Must not block and be safe for use by many threads
+ *     has found before still resolves by name as long as it is healthy
+ * @param zone the failure domain of this server and its clients, for {@link Locality#SAME_ZONE};
+ *     empty if unknown
+ * @param roundTrips the round-trip times from the named member to other nodes, for {@link
+ *     Locality#SHORTEST_ROUND_TRIP}. Must be non-blocking and thread-safe
  */
 public record SelectionSettings(
     SelectionPolicy consul,
     SelectionPolicy browsing,
     String zone,
     Function<String, RoundTrips> roundTrips) {
-  /** Health, drain, weight and warm-up everywhere; suspicion in browsing domains only. */
+  /**
+   * Applies health, drain, weight and warm-up in all zones, and suspicion only in browsing domains.
+   */
   public static final SelectionSettings DEFAULT =
       new SelectionSettings(
           SelectionPolicy.DEFAULT.withSuspectsEjected(false),

@@ -3,10 +3,10 @@ package io.paceline.dns;
 import java.util.Arrays;
 
 /**
- * DNS server cookies: what a client that has heard us before can show, and a forger of source
- * addresses cannot (RFC 7873, in the interoperable form of RFC 9018). Holds the current secret and
- * the one before it. Does not decide what a missing or wrong cookie means. One per server, used by
- * all its event loops: the secrets are replaced as one immutable pair.
+ * DNS server cookies, which prove that a client's source address is not forged (RFC 7873, in the
+ * interoperable form of RFC 9018). Holds the current secret and the one before it. Does not decide
+ * what a missing or wrong cookie means. One per server, used by all its event loops: the secrets
+ * are replaced as one immutable pair.
  */
 final class ServerCookies {
   static final int CLIENT_BYTES = 8;

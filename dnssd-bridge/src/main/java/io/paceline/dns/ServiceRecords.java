@@ -86,7 +86,7 @@ final class ServiceRecords implements NameRecords {
 
   /**
    * A host name in the place of an address. An alias must be alone at its name (RFC 1034 section
-   * 3.6.2), so one instance with an address keeps it away, and there is one at most.
+   * 3.6.2), so one instance with an address suppresses it, and there is one at most.
    */
   private List<Record> alias() {
     Name target = null;
@@ -101,7 +101,7 @@ final class ServiceRecords implements NameRecords {
         : List.of(new CNAMERecord(lookup.name(), DClass.IN, ttl, target));
   }
 
-  /** Two instances of a node that listen at the same place are one record: it would be a double. */
+  /** Instances of a node with the same target and port share one record, to avoid duplicates. */
   private RecordSet servers() {
     Map<Record, Integer> servers = new LinkedHashMap<>();
     Set<Record> addresses = new LinkedHashSet<>();

@@ -3,12 +3,12 @@ package io.paceline.dns;
 import java.time.Duration;
 
 /**
- * What a zone's SOA tells secondary servers (RFC 1035 section 3.3.13), of which there are none:
- * Consul's {@code soa}. Its minimum, which every resolver heeds, is {@link TtlSettings#negative}.
+ * The SOA timers for secondary servers (RFC 1035 section 3.3.13; Consul: {@code soa}). This server
+ * has no secondaries. The SOA minimum, which resolvers do use, is {@link TtlSettings#negative}.
  *
- * @param refresh how often a secondary looks for a new serial
- * @param retry how soon again after it could not
- * @param expire after how long without it gives the zone up
+ * @param refresh how often a secondary checks the serial
+ * @param retry the delay after a failed refresh
+ * @param expire how long a secondary serves the zone without a refresh
  */
 public record SoaSettings(Duration refresh, Duration retry, Duration expire) {
   /** Consul's: an hour, ten minutes, a day. */

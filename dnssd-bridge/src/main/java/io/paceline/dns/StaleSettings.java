@@ -3,21 +3,21 @@ package io.paceline.dns;
 import java.time.Duration;
 
 /**
- * What is answered when the catalog has lost its source, for instance all Consul servers, and shows
- * what it knew last. Names in our zones get SERVFAIL beyond these limits, with the extended error
- * "No Reachable Authority" (RFC 8914); below them "Stale Answer" is said to clients with EDNS.
+ * Limits on serving stale data after the catalog has lost its source, for example all Consul
+ * servers. Within the limits, EDNS clients get the extended error "Stale Answer" (RFC 8914). Beyond
+ * them, queries in the server's zones get SERVFAIL with "No Reachable Authority".
  *
- * @param allowed whether such answers are given at all (Consul's {@code allow_stale})
- * @param max how long after the source was lost ({@code max_stale}). Lowering it turns an outage of
- *     the source into one of all who ask
+ * @param allowed whether stale data is served (Consul's {@code allow_stale})
+ * @param max how long it is served after the source was lost ({@code max_stale}). A longer outage
+ *     of the source becomes an outage for all clients
  */
 public record StaleSettings(boolean allowed, Duration max) {
-  /** Consul's: ten years, so practically always. */
+  /** Consul's default: ten years, which is effectively unlimited. */
   public static final StaleSettings DEFAULT = new StaleSettings(true, Duration.ofDays(3_650));
 
   public StaleSettings {
     if (max.isNegative()) {
-      throw new IllegalArgumentException("greatest staleness (" + max + ") must not be negative");
+      throw new IllegalArgumentException("maximum staleness (" + max + ") must not be negative");
     }
   }
 }

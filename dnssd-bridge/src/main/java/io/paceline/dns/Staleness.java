@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.xbill.DNS.Rcode;
 
 /**
- * What the state of the catalog's source does to an answer. Looks at it once a second. Owned by one
+ * Determines how a stale catalog affects responses. Checks the catalog once a second. Owned by one
  * event loop.
  */
 final class Staleness {

@@ -17,13 +17,13 @@ import org.xbill.DNS.config.ResolvConfResolverConfigProvider;
 import org.xbill.DNS.hosts.HostsFileParser;
 
 /**
- * How programs on this host find other hosts: by its hosts file, then by the name servers of {@code
- * /etc/resolv.conf}. This is what holds where no recursors are configured. Immutable.
+ * The system's host name resolution: the hosts file, then the name servers of {@code
+ * /etc/resolv.conf}. Used if no recursors are configured. Immutable.
  */
 final class SystemHosts {
   private static final Logger log = LoggerFactory.getLogger(SystemHosts.class);
 
-  /** A change of the hosts file counts after so long. */
+  /** The delay before a change of the hosts file takes effect. */
   private static final long TTL_SECONDS = 5;
 
   private final boolean isUsed;

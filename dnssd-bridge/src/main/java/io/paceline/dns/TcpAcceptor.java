@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Hands accepted connections to the event loops in turn, and closes those beyond a limit at once.
- * Owned by one event loop. It stands in for Netty's own acceptor, which only works with a group of
+ * Owned by one event loop. It replaces Netty's own acceptor, which only works with a group of
  * loops; such a group's shutdown starts a global thread that outlives the server.
  */
 @ChannelHandler.Sharable // each attempt to find a free port adds it to a new socket
@@ -80,6 +80,6 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     // out of file descriptors, for instance; the listening socket goes on
     Channel channel = ctx.channel();
-    log.warn("Could not accept a connection on {}: {}", channel.localAddress(), cause.toString());
+    log.warn("could not accept a connection on {}: {}", channel.localAddress(), cause.toString());
   }
 }

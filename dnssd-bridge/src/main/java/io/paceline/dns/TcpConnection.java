@@ -16,12 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's TCP connection: any number of queries, each behind its length (RFC 1035 section
+ * One client's TCP connection: any number of queries, each with a length prefix (RFC 1035 section
  * 4.2.2, RFC 7766), in pieces of any size, answered in their order. Owned by one event loop.
  *
- * <p>What it holds is bounded: while the client does not read its answers, none of its queries is
- * answered and nothing more is read, so that a full write buffer, one answer and the input of one
- * read stay here at most.
+ * <p>Memory is bounded by backpressure: while the client does not read responses, no queries are
+ * read or answered. At most a full write buffer, one response and the input of one read are held.
  */
 final class TcpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
@@ -97,7 +96,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
     ctx.close();
   }
 
-  /** Answers what is whole, as long as the client takes its answers. */
+  /** Answers complete queries while the channel is writable. */
   private void answerAll(ChannelHandlerContext ctx) {
     if (answering) {
       return; // a flush below made the channel writable again: the loop will see it
@@ -122,7 +121,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** No query is: a client that announces 64 KiB wants to have them kept. */
+  /** No real query is that long. A client that announces 64 KiB would only tie up memory. */
   private boolean isTooLong() {
     return received.readableBytes() >= LENGTH_BYTES
         && received.getUnsignedShort(received.readerIndex()) > UdpHandler.QUERY_BYTES_MAX;
@@ -157,7 +156,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void checkIdleness(ChannelHandlerContext ctx) {
-    // whose question a recursor is asked waits for us, not we for the client
+    // a client that waits for a recursor is not idle
     long left = forwarded > 0 ? idleNanosMax : idleNanosMax - (now(ctx) - lastActiveNanos);
     if (left > 0) {
       watchIdleness(ctx, left);

@@ -3,20 +3,20 @@ package io.paceline.dns;
 import java.time.Duration;
 
 /**
- * How much of the server TCP clients may hold.
+ * The limits of TCP connections.
  *
- * @param idleTimeout a connection that has neither sent a whole query nor taken bytes of an answer
- *     for so long is closed (RFC 7766 section 6.2.3)
- * @param connectionsMax open connections in all; one more is closed at once
- * @param connectionsPerAddressMax open connections of one client address
+ * @param idleTimeout a connection is closed after this time without a complete query or progress in
+ *     reading a response (RFC 7766 section 6.2.3)
+ * @param connectionsMax the total limit; further connections are closed immediately
+ * @param connectionsPerAddressMax the limit per client address
  */
 public record TcpSettings(Duration idleTimeout, int connectionsMax, int connectionsPerAddressMax) {
-  /** What a client that does not read its responses can have kept for it. */
+  /** The memory that a client can hold by not reading its responses. */
   private static final int CONNECTION_BYTES = 256 << 10;
 
   /**
-   * Ten seconds, 4,096 connections, a quarter of them of one address. With a heap of less than 1
-   * GiB there are fewer connections, one for each 256 KiB.
+   * Ten seconds, 4,096 connections, a quarter of them per address. With a heap of less than 1 GiB
+   * there are fewer connections, one for each 256 KiB.
    */
   public static final TcpSettings DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
 
@@ -32,11 +32,11 @@ public record TcpSettings(Duration idleTimeout, int connectionsMax, int connecti
     }
     if (connectionsPerAddressMax < 1 || connectionsMax < connectionsPerAddressMax) {
       throw new IllegalArgumentException(
-          "TCP connections: 1 <= per address ("
+          "TCP connections per address ("
               + connectionsPerAddressMax
-              + ") <= in all ("
+              + ") must be between 1 and the total limit ("
               + connectionsMax
-              + ") must hold");
+              + ")");
     }
   }
 }

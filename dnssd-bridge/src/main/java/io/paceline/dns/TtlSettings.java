@@ -6,14 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * How long resolvers may keep an answer. Zero everywhere by default, as in Consul: an answer is
- * asked for each time and changes as fast as the catalog. Raising a TTL saves queries and costs
- * that much time after a change.
+ * How long resolvers may cache a response. All TTLs default to zero, as in Consul, so clients see
+ * catalog changes immediately. A higher TTL saves queries but delays changes by up to that time.
  *
  * @param node for addresses and TXT records of nodes (Consul's {@code node_ttl})
  * @param services by service name (Consul's {@code service_ttl}): an exact name, a prefix that ends
  *     in {@code *}, or {@code *} alone; the exact name wins, then the longest prefix
- * @param negative for "no such name" and "no such data": the minimum field of the SOA (RFC 2308)
+ * @param negative for NXDOMAIN and NODATA: the minimum field of the SOA (RFC 2308)
  */
 public record TtlSettings(Duration node, Map<String, Duration> services, Duration negative) {
   /** Everything zero. */

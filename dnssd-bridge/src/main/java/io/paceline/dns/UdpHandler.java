@@ -39,7 +39,7 @@ class UdpHandler extends ChannelInboundHandlerAdapter {
 
   private void answer(ChannelHandlerContext ctx, ByteBuf query, InetSocketAddress sender) {
     if (sender.getPort() == 0) {
-      return; // nobody can listen there: the address is forged
+      return; // no client can listen there: the address is forged
     }
     long now = epochMillis.getAsLong();
     QueryAnswerer answerer = loop.answerer();

@@ -143,12 +143,12 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
   /** An address that is not ready yet (IPv6 looks for duplicates first) is tried again later. */
   private void onBound(String key, ChannelFuture socket) {
     if (!socket.isSuccess()) {
-      log.debug("could not open a UDP socket for {}; trying again: {}", key, socket.cause());
+      log.debug("could not open a UDP socket for {}; retrying: {}", key, socket.cause());
       open.remove(key);
     }
   }
 
-  /** Makes room by the oldest address that no interface has. */
+  /** Closes the sockets of the oldest address that is on no interface. */
   private boolean closeUnlisted() {
     var sockets = open.entrySet().iterator();
     while (sockets.hasNext()) {
@@ -179,7 +179,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
           .flatMap(NetworkInterface::inetAddresses)
           .toList();
     } catch (SocketException e) {
-      log.debug("could not list the addresses of this host; trying again: {}", e.toString());
+      log.debug("could not list the addresses of this host; retrying: {}", e.toString());
       return List.of();
     }
   }

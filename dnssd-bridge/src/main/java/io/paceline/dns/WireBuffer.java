@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.Arrays;
 
-/** Bytes of a message in the making; grows as they come and is used again. Not thread-safe. */
+/** A growing, reusable buffer for building a message. Not thread-safe. */
 final class WireBuffer {
   private byte[] bytes;
   private int size;
@@ -31,7 +31,7 @@ final class WireBuffer {
     return size;
   }
 
-  /** Forgets what lies beyond. */
+  /** Truncates the buffer. */
   void cutTo(int length) {
     size = length;
   }
@@ -72,7 +72,7 @@ final class WireBuffer {
     setU16(at + 2, value);
   }
 
-  /** Makes room behind what is there, of any content; where it begins. */
+  /** Appends uninitialized space and returns its offset. */
   int reserve(int length) {
     int at = size;
     size += length;

@@ -8,22 +8,22 @@ import org.xbill.DNS.Name;
 
 /** A part of the name space that this server answers for. Immutable. */
 interface Zone {
-  /** Its topmost name. */
+  /** The zone apex. */
   Name origin();
 
-  /** The records of a name below the topmost; null if there is no such name. */
+  /** The records of a name below the apex; null if there is no such name. */
   @Nullable NameRecords find(Lookup lookup);
 
   /**
    * A name to be found.
    *
    * @param name as it was asked
-   * @param origin the zone's topmost name in the letter case of the question, which the targets of
-   *     the answer repeat
-   * @param labels what stands before the origin, leftmost first
+   * @param origin the zone's apex in the letter case of the question, which the targets of the
+   *     answer repeat
+   * @param labels the labels before the origin, leftmost first
    * @param catalog the state to answer from
    * @param index what this server has derived from that state
-   * @param context who asks, and when
+   * @param context the client and the time of the query
    */
   record Lookup(
       Name name,

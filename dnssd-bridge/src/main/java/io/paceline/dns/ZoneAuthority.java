@@ -75,7 +75,7 @@ final class ZoneAuthority {
     return address == null ? NameRecords.NONE : new AddressRecords(owner, address, nodeTtl, false);
   }
 
-  /** The topmost name of a zone. */
+  /** The records at the zone apex. */
   NameRecords top(Name origin, CatalogSnapshot catalog) {
     return new Top(origin, catalog);
   }

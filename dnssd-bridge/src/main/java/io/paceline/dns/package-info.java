@@ -1,4 +1,4 @@
-/** Answers DNS questions, by unicast and by mDNS, from any service catalog. */
+/** Answers DNS queries, by unicast and by mDNS, from any service catalog. */
 @NullMarked
 package io.paceline.dns;
 

@@ -50,7 +50,7 @@ class AnswerCacheTest {
   }
 
   @Test
-  void change_of_an_instance_encodes_the_names_of_its_service_anew_and_no_others() {
+  void change_of_an_instance_invalidates_only_the_names_of_its_service() {
     catalog.instance(at("web", 1).tags("v2")).instance(at("db", 2));
     List<String> names = List.of("web.service.consul", "v2.web.service.consul");
     names.forEach(this::ports);
@@ -76,7 +76,7 @@ class AnswerCacheTest {
   }
 
   @Test
-  void node_that_changes_is_answered_anew() {
+  void change_of_a_node_invalidates_its_response() {
     assertThat(ask("n1.node.consul", Type.A).getSection(Section.ANSWER)).hasSize(1);
     assertThat(ask("n1.node.consul", Type.A).getSection(Section.ANSWER)).hasSize(1);
     assertThat(fromCache()).isEqualTo(1);

@@ -32,7 +32,7 @@ class BatchedUdpHandlerTest {
         .contains("--enable-native-access=ALL-UNNAMED");
   }
 
-  /** Else the tests of all transports would leave this one out, and nobody would notice. */
+  /** Otherwise the tests of all transports would silently skip this one. */
   @Test
   void it_is_taken_where_the_jdk_may_call_the_system() {
     assertThat(NettyTransport.best().isBatched()).isTrue();

@@ -260,7 +260,7 @@ class DnsServerTest {
 
   @ParameterizedTest
   @MethodSource("transports")
-  void three_hundred_idle_connections_delay_nobody(NettyTransport transport) throws IOException {
+  void three_hundred_idle_connections_delay_no_client(NettyTransport transport) throws IOException {
     List<Socket> idle = new java.util.ArrayList<>();
     byte[] query = Exchange.query("web.service.consul", Type.A);
     try (DnsServer server = start(transport, TcpSettings.DEFAULT)) {

@@ -113,7 +113,7 @@ class RecursorTest {
 
   @Test
   void next_recursor_is_asked_when_one_refuses_or_its_port_is_closed() throws IOException {
-    try (Socket held = new Socket(); // bound, so that nobody else gets the port, but not listening
+    try (Socket held = new Socket(); // bound to reserve the port, but not listening
         DnsServer refuses = DnsServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
         DnsServer server = start(closed(held), refuses.address(), resolver.address())) {
       byte[] query = Exchange.query("n1.node.example", Type.A);
@@ -133,7 +133,7 @@ class RecursorTest {
   }
 
   @Test
-  void servfail_says_that_nobody_could_be_reached() throws IOException {
+  void servfail_reports_that_no_recursor_was_reachable() throws IOException {
     try (DnsServer refuses = DnsServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
         DnsServer server = start(refuses.address())) {
       Message answer = udp(server, Exchange.query("n1.node.example", Type.A, 1_232));

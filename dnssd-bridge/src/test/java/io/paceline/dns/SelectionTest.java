@@ -255,7 +255,7 @@ class SelectionTest {
       assertThat(portsFor("127.0.0.1")).containsExactly(9);
       assertThat(portsFor("10.0.0.9")).containsExactly(9);
     }
-    assertThat(portsFor("192.0.2.1")).as("nobody's").containsExactly(1, 2, 9);
+    assertThat(portsFor("192.0.2.1")).as("not a member's address").containsExactly(1, 2, 9);
   }
 
   private Message askBySubnet(String address, int bits) throws UnknownHostException {
@@ -284,7 +284,7 @@ class SelectionTest {
   }
 
   @Test
-  void answer_is_for_everybody_where_it_does_not_depend_on_who_asks() throws Exception {
+  void response_is_valid_for_all_clients_if_it_does_not_depend_on_the_source() throws Exception {
     catalog.instance(web(1)).instance(web(2));
     Message answer = askBySubnet("10.0.0.2", 32);
     assertThat(ports(answer)).hasSize(2);
@@ -302,6 +302,6 @@ class SelectionTest {
       assertThat(own).hasSize(3).isEqualTo(portsFor(client));
       used.addAll(own);
     }
-    assertThat(used).as("nobody is left out by all").hasSize(8);
+    assertThat(used).as("every instance is in some subset").hasSize(8);
   }
 }

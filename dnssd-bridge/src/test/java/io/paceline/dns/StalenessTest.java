@@ -101,6 +101,6 @@ class StalenessTest {
   @Test
   void negative_limit_is_refused() {
     assertThatThrownBy(() -> new StaleSettings(true, Duration.ofSeconds(-1)))
-        .hasMessage("greatest staleness (PT-1S) must not be negative");
+        .hasMessage("maximum staleness (PT-1S) must not be negative");
   }
 }

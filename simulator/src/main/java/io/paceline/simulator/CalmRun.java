@@ -49,8 +49,8 @@ final class CalmRun {
   }
 
   /**
-   * What a start leaves behind is collected as a part of it: to move n² members out of the young
-   * generation takes seconds, once, and tells nothing of the pace.
+   * The start includes a garbage collection. Promoting n² members takes seconds, once, and would
+   * distort the measurement.
    */
   private void start() {
     start.run(simulation, nodes);
@@ -99,7 +99,7 @@ final class CalmRun {
         events / seconds / 1e6);
   }
 
-  /** Of this thread: what tells on a machine that others use as well. */
+  /** The CPU time of this thread, which is meaningful on a shared machine. */
   private static long cpuNanos() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }

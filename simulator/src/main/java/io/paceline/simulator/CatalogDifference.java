@@ -6,7 +6,7 @@ import io.paceline.service.ServiceView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is shown of a catalog's change in a trace; computed only when it is. */
+/** The trace text of a catalog change, computed lazily. */
 record CatalogDifference(CatalogSnapshot before, CatalogSnapshot after) {
   @Override
   public String toString() {

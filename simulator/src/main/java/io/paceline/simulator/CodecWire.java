@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes what is sent and decodes it again, and holds the codec to its word: what is read equals
- * what was written, and a datagram stays within its budget. A stream arrives in pieces.
+ * Encodes and decodes each message. Verifies that the round trip preserves it and that datagrams
+ * stay within their budget. Streams arrive in pieces.
  */
 final class CodecWire implements Wire {
   private static final int CHECKSUM_BYTES = 5;
@@ -67,7 +67,7 @@ final class CodecWire implements Wire {
         }
         from = to;
       }
-      throw new InvariantBroken("a stream of all its bytes is no message: " + message);
+      throw new InvariantBroken("a complete stream does not decode to a message: " + message);
     } catch (WireFormatException e) {
       throw new InvariantBroken("the codec cannot read what it wrote: " + message, e);
     }

@@ -5,14 +5,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * What the command line asks for.
+ * The parsed command line.
  *
  * @param firstSeed the first seed
- * @param lastSeed the last seed, itself included
- * @param threads how many simulations run side by side
+ * @param lastSeed the last seed, inclusive
+ * @param threads how many simulations run in parallel
  * @param trace whether to print everything that happens
  * @param traceHash whether to print the hash of everything that happens
- * @param calm whether nothing goes wrong and only speed is measured
+ * @param calm whether faults are off and only speed is measured
  */
 record CommandLine(
     long firstSeed,
@@ -31,15 +31,15 @@ record CommandLine(
 
         --seed N        run one seed (default: a fresh one, which is printed)
         --seeds A..B    run all seeds from A to B, and print which failed
-        --nodes N       how many nodes (default 10)
+        --nodes N       number of nodes (default 10)
         --duration D    virtual time, for instance 120s or 5m (default 120s)
-        --threads N     how many simulations side by side (default: all processors)
+        --threads N     parallel simulations (default: all processors)
         --trace         print everything that happens, with virtual time and node
         --trace-hash    print the hash of everything that happens
-        --calm          nothing goes wrong: measure how fast a large cluster runs
-        --help          print this
+        --calm          inject no faults: measure how fast a large cluster runs
+        --help          print this help
 
-      Exit code: 0 all passed, 1 a claim did not hold, 2 wrong usage.
+      Exit code: 0 all passed, 1 an invariant was violated, 2 wrong usage.
       """;
 
   boolean isRange() {
@@ -97,7 +97,7 @@ record CommandLine(
     private void takeRange(String option, String value) {
       int dots = value.indexOf("..");
       if (dots < 0) {
-        throw new IllegalArgumentException(option + " wants A..B, got \"" + value + "\"");
+        throw new IllegalArgumentException(option + " requires A..B, got \"" + value + "\"");
       }
       firstSeed = number(option, value.substring(0, dots));
       lastSeed = number(option, value.substring(dots + 2));
@@ -114,7 +114,7 @@ record CommandLine(
 
     private static String value(String option, ArrayDeque<String> rest) {
       if (rest.isEmpty()) {
-        throw new IllegalArgumentException(option + " wants a value");
+        throw new IllegalArgumentException(option + " requires a value");
       }
       return rest.remove();
     }
@@ -123,7 +123,7 @@ record CommandLine(
       try {
         return Long.parseLong(value);
       } catch (NumberFormatException e) {
-        throw new IllegalArgumentException(option + " wants a number, got \"" + value + "\"", e);
+        throw new IllegalArgumentException(option + " requires a number, got \"" + value + "\"", e);
       }
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Starts a large cluster in which everybody knows everybody: joining one by one would take n² facts
+ * Starts a large cluster with converged membership. Joining one by one would pass n² broadcasts
  * through n queues before the first measurement. All engines share one record of each member.
  */
 final class ConvergedStart implements Engines {

@@ -3,7 +3,7 @@ package io.paceline.simulator;
 import io.paceline.gossip.message.Message;
 import java.util.List;
 
-/** A packet on its way. */
+/** A packet in flight. */
 final class Datagram extends Occurrence implements Runnable {
   private final Simulation simulation;
   private final VirtualNode from;

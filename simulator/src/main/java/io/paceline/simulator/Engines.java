@@ -14,7 +14,7 @@ interface Engines {
   /**
    * A new engine for the node.
    *
-   * @param lastEpoch the catalog's epoch of the node's last life, 0 if it has no memory
+   * @param lastEpoch the catalog's epoch in the node's previous run, 0 if it was not persisted
    */
   GossipEngine create(
       Simulation simulation, VirtualNode node, long lastEpoch, SeededRandom random, Outbox outbox);
@@ -25,7 +25,7 @@ interface Engines {
     return layered(simulation, config(simulation, node, lastEpoch), random, outbox);
   }
 
-  /** What it is told before it starts. */
+  /** The configuration of the node's engine. */
   static EngineConfig config(Simulation simulation, VirtualNode node, long lastEpoch) {
     return EngineConfig.of(node.name(), node.address(), Map.of(), simulation.options().swim())
         .withLastEpoch(lastEpoch);

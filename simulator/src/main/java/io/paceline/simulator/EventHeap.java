@@ -4,13 +4,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is going to happen, ordered by time and, at equal times, by the order of scheduling. Not
- * thread-safe.
+ * The pending events, ordered by time and then by scheduling order. Not thread-safe.
  *
- * <p>A heap of four children per parent whose elements can be found again: a node's timer moves
- * with almost every input, and moving must not leave dead entries behind. It orders tickets and not
- * the occurrences themselves, each of which lies with its node in memory that is cold: a move
- * passes five of them, and with tickets touches none.
+ * <p>An indexed 4-ary heap: a node's timer moves with almost every input and must not leave stale
+ * entries. The heap orders tickets, not the occurrences, which are rarely in the CPU cache. A move
+ * would otherwise touch five of them.
  */
 final class EventHeap {
   private static final int CHILDREN = 4;
@@ -132,7 +130,7 @@ final class EventHeap {
   private long sequence(int ticket) {
     Occurrence occurrence = occurrences[ticket];
     if (occurrence == null) {
-      throw new IllegalStateException("nobody has ticket " + ticket);
+      throw new IllegalStateException("no event has ticket " + ticket);
     }
     return occurrence.sequence;
   }

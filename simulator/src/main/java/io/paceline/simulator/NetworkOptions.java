@@ -3,11 +3,11 @@ package io.paceline.simulator;
 import java.time.Duration;
 
 /**
- * How the virtual network treats packets while nothing in particular is broken.
+ * How the virtual network treats packets without injected faults.
  *
  * @param delayMin every packet takes at least this long, plus up to as much again depending on the
  *     link
- * @param delayMean the mean of what comes on top, exponentially distributed
+ * @param delayMean the mean of the additional delay, exponentially distributed
  * @param loss probability that a packet is lost
  * @param duplication probability that a packet arrives twice
  * @param reorder probability that a packet is held up so long that others overtake it

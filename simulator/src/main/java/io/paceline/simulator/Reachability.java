@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who can reach whom, and which links are clogged: what a switch or a firewall does to a network.
- * Not thread-safe.
+ * The partitions and clogged links of the network, as a switch or a firewall would cause them. Not
+ * thread-safe.
  */
 final class Reachability {
   /** The receivers that each sender cannot reach, by protocol; looked up only, never iterated. */
@@ -54,7 +54,7 @@ final class Reachability {
     block(other, one);
   }
 
-  /** No two members of different groups reach each other; who is in no group reaches everybody. */
+  /** Partitions the groups from each other. A node in no group reaches all nodes. */
   void split(List<? extends Collection<Integer>> groups) {
     for (int g = 0; g < groups.size(); g++) {
       for (int h = g + 1; h < groups.size(); h++) {
@@ -70,7 +70,7 @@ final class Reachability {
     clogUntilNanos.put(link(from, to), untilNanos);
   }
 
-  /** Everybody reaches everybody again; what waits on clogged links keeps its time. */
+  /** Removes all partitions. Packets delayed on clogged links keep their arrival time. */
   void heal() {
     blocked.clear();
     clogUntilNanos.clear();

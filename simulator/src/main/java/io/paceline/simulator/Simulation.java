@@ -21,8 +21,8 @@ import java.util.function.Function;
 
 /**
  * Many nodes with the production engine, a virtual network and a virtual time that jumps from event
- * to event. All chance comes from the seed: the same seed and the same calls do the same, on every
- * JVM. One thread owns it; several simulations may run side by side.
+ * to event. All randomness comes from the seed: the same seed and the same calls give the same run
+ * on every JVM. One thread owns it; several simulations may run in parallel.
  */
 public final class Simulation {
   /** How long a seed's name takes to be resolved. */
@@ -74,7 +74,7 @@ public final class Simulation {
     heap.schedule(new EverySecond(), SECOND_NANOS);
   }
 
-  // What it is
+  // State
 
   public long seed() {
     return seed;
@@ -122,14 +122,16 @@ public final class Simulation {
     return node;
   }
 
-  // What is done to it
+  // Actions
 
   /** Adds a node, which is down until it is started. */
   public VirtualNode addNode(String name) {
     return addNode(name, address(nodes.size()));
   }
 
-  /** Adds a node that has been given the address of another one, which must be down for good. */
+  /**
+   * Adds a node that has been given the address of another one, which must be permanently stopped.
+   */
   public VirtualNode addNodeInPlaceOf(VirtualNode former, String name) {
     if (former.isUp()) {
       throw new IllegalStateException(former + " is up and has its address");
@@ -161,12 +163,12 @@ public final class Simulation {
     dns.put(name, listed);
   }
 
-  /** Watches every claim that is made about the protocol, and one more. */
+  /** Adds a checker. */
   public void watch(Checker checker) {
     checkers.add(checker);
   }
 
-  /** No two nodes of different groups reach each other; who is in no group reaches everybody. */
+  /** Partitions the groups from each other. A node in no group reaches all nodes. */
   public void split(List<List<VirtualNode>> groups) {
     note("network: split into " + groups);
     network.reachability().split(groups.stream().map(Simulation::indexes).toList());
@@ -190,7 +192,7 @@ public final class Simulation {
     network.reachability().clog(from.index(), to.index(), nowNanos + duration.toNanos());
   }
 
-  /** Everybody reaches everybody again. */
+  /** Removes all partitions. */
   public void heal() {
     note("network: healed");
     network.reachability().heal();
@@ -221,7 +223,7 @@ public final class Simulation {
   }
 
   /**
-   * Runs until the condition holds, which is asked for whenever some node's view changed.
+   * Runs until the condition holds, which is evaluated whenever some node's view changed.
    *
    * @return false if it did not hold within the bound
    */
@@ -255,12 +257,12 @@ public final class Simulation {
     try {
       next.happen();
     } catch (RuntimeException e) {
-      throw new InvariantBroken("at " + Trace.seconds(nowNanos) + ": something threw", e);
+      throw new InvariantBroken("at " + Trace.seconds(nowNanos) + ": unexpected exception", e);
     }
     return true;
   }
 
-  // For its parts
+  // For nodes and the network
 
   long nowNanos() {
     return nowNanos;
@@ -302,7 +304,7 @@ public final class Simulation {
     return options.checks() == SimulationOptions.Checks.EVENTS;
   }
 
-  /** The fault that a node does something that it must not. */
+  /** The invariant violation to throw for a node. */
   public InvariantBroken broken(VirtualNode node, String what) {
     return new InvariantBroken("at " + Trace.seconds(nowNanos) + ": " + node.name() + ": " + what);
   }
@@ -324,7 +326,7 @@ public final class Simulation {
         .toList();
   }
 
-  // What the checkers are told
+  // Checker notifications
 
   void started(VirtualNode node) {
     checkers.forEach(checker -> checker.onStarted(node));

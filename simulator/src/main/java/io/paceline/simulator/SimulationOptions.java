@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The world of a simulation, apart from what is broken in it on purpose.
+ * The settings of a simulation, apart from injected faults.
  *
  * @param swim every node's configuration
  * @param network how packets travel

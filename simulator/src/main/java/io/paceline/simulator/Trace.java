@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened, as a rolling 64-bit hash and, where somebody listens, as lines of text. Two runs
+ * Records a run as a rolling 64-bit hash and, if there is a listener, as lines of text. Two runs
  * with the same hash did the same things at the same times with the same contents. Not thread-safe.
  */
 final class Trace {
@@ -49,7 +49,7 @@ final class Trace {
     line(atNanos, text);
   }
 
-  /** Something that an engine said, which its inputs determine: not hashed, shown only. */
+  /** An engine's output. It is printed but not hashed, because the inputs determine it. */
   void say(long atNanos, VirtualNode node, Object text) {
     if (lines != null) {
       line(atNanos, node.name() + " " + text);

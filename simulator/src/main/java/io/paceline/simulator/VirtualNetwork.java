@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Every link between the nodes: delays, loses, doubles and reorders packets, carries streams, and
- * keeps apart who is partitioned. Not thread-safe.
+ * Every link between the nodes: delays, loses, duplicates and reorders packets, carries streams,
+ * and enforces partitions. Not thread-safe.
  *
- * <p>Every link has its own least delay, fixed by the seed, so that some pairs are always closer
+ * <p>Every link has its own minimum delay, fixed by the seed, so that some pairs are always closer
  * than others. Streams never lose or reorder: a lost segment costs them time, as with TCP.
  */
 final class VirtualNetwork {
@@ -84,7 +84,7 @@ final class VirtualNetwork {
     }
   }
 
-  /** Tells the sender of a packet that nobody listens, as a host does whose process is gone. */
+  /** Reports "port unreachable" to the sender, as a host does after its process has exited. */
   void refuse(VirtualNode by, VirtualNode sender) {
     if (!sender.isUp()
         || !reachability.connects(by.index(), sender.index(), Transport.UDP)
@@ -103,7 +103,7 @@ final class VirtualNetwork {
                 }));
   }
 
-  /** A new stream to whoever has that address. */
+  /** Opens a stream to the node at that address. */
   VirtualStream stream(VirtualNode from, StreamId id, PeerAddress to) {
     VirtualStream.Breaks breaks = VirtualStream.Breaks.NOWHERE;
     if (random.happens(options.streamFailure())) {

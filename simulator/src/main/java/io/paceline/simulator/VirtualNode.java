@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class VirtualNode {
-  /** What a kernel keeps for a process that does not read its sockets. */
+  /** The socket buffer of a paused process. */
   private static final int INBOX_MAX = 512;
 
   private enum Power {
@@ -66,7 +66,7 @@ public final class VirtualNode {
     this.clock = clock;
   }
 
-  // What it is
+  // State
 
   public String name() {
     return name;
@@ -100,7 +100,7 @@ public final class VirtualNode {
     return left;
   }
 
-  /** Whether it was told to leave, in this or an earlier life. */
+  /** Whether it was ordered to leave, in this or an earlier run. */
   public boolean wasToldToLeave() {
     return toldToLeave;
   }
@@ -139,7 +139,7 @@ public final class VirtualNode {
     return name;
   }
 
-  // What is done to it
+  // Actions
 
   /** Starts it, or starts it again with an engine that remembers nothing. */
   public void start(List<String> seeds) {
@@ -159,7 +159,7 @@ public final class VirtualNode {
   }
 
   /**
-   * Ends its process without a word.
+   * Kills its process without a leave.
    *
    * @param systemAnswers whether its system stays up and refuses what is sent to it
    */
@@ -169,7 +169,7 @@ public final class VirtualNode {
     stop();
   }
 
-  /** Its process stands still; what arrives waits, up to a full socket buffer. */
+  /** Pauses its process. Input is queued until the socket buffer is full. */
   public void pause() {
     if (power == Power.UP) {
       simulation.note(name + " pauses");
@@ -177,7 +177,7 @@ public final class VirtualNode {
     }
   }
 
-  /** It goes on, reading first what waits in its sockets. */
+  /** Resumes its process, which first reads the queued input. */
   public void resume() {
     if (power != Power.PAUSED) {
       return;
@@ -212,14 +212,14 @@ public final class VirtualNode {
     toldToLeave = true;
   }
 
-  /** What its data directory, if it has one, keeps for its next life. */
+  /** Persists state for the next run, if the node has a data directory. */
   void remember(long catalogEpoch) {
     if (simulation.options().dataDirectories()) {
       lastEpoch = catalogEpoch;
     }
   }
 
-  /** The epoch of its last life, 0 without a memory. */
+  /** The epoch of its previous run, 0 if it was not persisted. */
   long lastEpoch() {
     return lastEpoch;
   }
@@ -243,9 +243,9 @@ public final class VirtualNode {
     simulation.viewsChanged();
   }
 
-  // What happens to it
+  // Inputs
 
-  /** The running process; anything that belongs to another one is from an earlier life. */
+  /** The running process; anything that belongs to another one is from an earlier run. */
   VirtualProcess process() {
     VirtualProcess running = process;
     if (running == null) {
@@ -258,7 +258,7 @@ public final class VirtualNode {
     return process == candidate;
   }
 
-  /** Whether the system that it ran on answers in its place that nobody listens. */
+  /** Whether the host of the stopped process reports that the port is closed. */
   boolean hostAnswers() {
     return hostAnswers;
   }

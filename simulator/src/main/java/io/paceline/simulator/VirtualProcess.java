@@ -20,8 +20,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a node's engine, from start to crash: hands inputs in, carries outputs out, and holds
- * the engine to its contract. Not thread-safe.
+ * One run of a node's engine, from start to crash. Delivers inputs, executes outputs and enforces
+ * the engine's contract. Not thread-safe.
  */
 final class VirtualProcess implements Outbox {
   private final Simulation simulation;
@@ -152,7 +152,7 @@ final class VirtualProcess implements Outbox {
     } else if (event instanceof EngineEvent.EpochChosen chosen) {
       node.remember(chosen.epoch());
     } else if (event instanceof EngineEvent.NameLost) {
-      throw simulation.broken(node, "gives up its name, which nobody else has");
+      throw simulation.broken(node, "gives up its name, which no other node uses");
     }
   }
 
@@ -209,7 +209,7 @@ final class VirtualProcess implements Outbox {
   public void openStream(StreamId stream, PeerAddress to, Message first) {
     requireTransition();
     if (!stream.outgoing() || streams.containsKey(stream)) {
-      throw simulation.broken(node, "it opens " + stream + ", which is no new outgoing stream");
+      throw simulation.broken(node, "it opens " + stream + ", which is not a new outgoing stream");
     }
     VirtualStream opened = simulation.network().stream(node, stream, to);
     streams.put(stream, opened);

@@ -19,7 +19,7 @@ final class VirtualStream {
     BEFORE_REPLY
   }
 
-  /** One end: it belongs to one life of its node, a restarted node does not know it. */
+  /** One end of the stream. It belongs to one process and does not survive a restart. */
   private final class End {
     private final VirtualNode node;
     private final VirtualProcess process;
@@ -74,7 +74,7 @@ final class VirtualStream {
   private @Nullable End acceptor;
 
   /**
-   * @param target where it leads to; null if nobody has that address
+   * @param target the destination; null if no node has that address
    */
   VirtualStream(
       Simulation simulation,
@@ -144,7 +144,7 @@ final class VirtualStream {
         });
   }
 
-  /** One end closes; the other hears of it behind everything that was sent before. */
+  /** Closes one end. The peer sees the close after all data sent before it. */
   void close(StreamId by) {
     End end = by.outgoing() ? opener : acceptor;
     if (end == null || !end.isOpen()) {
@@ -167,7 +167,7 @@ final class VirtualStream {
     }
   }
 
-  /** A node crashed: its peer hears of it if that system still speaks for it. */
+  /** A node crashed. Its peer is notified only if the host is still running. */
   void crashed(VirtualNode node, boolean systemAnswers) {
     End other = node == opener.node ? acceptor : opener;
     if (other != null && systemAnswers) {

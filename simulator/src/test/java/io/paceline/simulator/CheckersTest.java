@@ -65,7 +65,7 @@ class CheckersTest {
   }
 
   @Test
-  void a_member_that_was_purged_may_start_anew() {
+  void a_purged_member_may_start_over() {
     watch(IncarnationsNeverDecrease::new);
     incarnationOfB(3);
     say(new MembershipEvent.Joined(b(ALIVE, false, 3)));
@@ -108,7 +108,7 @@ class CheckersTest {
   }
 
   @Test
-  void a_leave_that_nobody_ordered_is_seen() {
+  void a_leave_that_was_not_ordered_is_seen() {
     watch(DeathNeedsSuspicion::new);
     broken(() -> say(new MembershipEvent.Left(b(LEFT, false, 1))), "which it did not");
     world.act("b", out -> {}); // the fake is told to leave
@@ -118,37 +118,39 @@ class CheckersTest {
   @Test
   void an_accusation_in_a_run_without_faults_is_seen() {
     watch(NobodyDiesWithoutFault::new);
-    broken(() -> say(new MembershipEvent.SuspicionChanged(b(ALIVE, true, 1))), "nothing is wrong");
+    broken(() -> say(new MembershipEvent.SuspicionChanged(b(ALIVE, true, 1))), "without a fault");
   }
 
   @Test
   void a_broadcast_that_is_sent_too_often_is_seen() {
     watch(BroadcastsStop::new);
-    Dead news = new Dead(1, "b", "a");
-    sendTimes(8, news); // the LAN profile's multiplier among two members, for living and dead
-    fine(() -> send(new Dead(1, "b", "a"))); // equal, but another piece of news
-    broken(() -> send(news), "for the 9th time");
+    Dead broadcast = new Dead(1, "b", "a");
+    sendTimes(8, broadcast); // the LAN profile's multiplier among two members, for living and dead
+    fine(() -> send(new Dead(1, "b", "a"))); // equal, but another broadcast
+    broken(() -> send(broadcast), "for the 9th time");
   }
 
   @Test
-  void news_that_come_back_about_a_member_whose_state_has_changed_may_be_sent_anew() {
+  void a_returned_broadcast_may_be_sent_again_after_its_member_changed_state() {
     watch(BroadcastsStop::new);
-    Dead news = new Dead(1, "b", "a"); // records travel as they are: a peer returns our own object
-    sendTimes(8, news);
+    Dead broadcast =
+        new Dead(1, "b", "a"); // records travel as they are: a peer returns our own object
+    sendTimes(8, broadcast);
     say(new MembershipEvent.Joined(b(ALIVE, false, 1)));
-    fine(() -> sendTimes(7, news));
+    fine(() -> sendTimes(7, broadcast));
     fine(
         () ->
             world.act(
                 "a",
                 out -> {
-                  out.packet(world.simulation.node("b").address(), List.of(news, news), false);
+                  out.packet(
+                      world.simulation.node("b").address(), List.of(broadcast, broadcast), false);
                   out.event(
                       new EngineEvent.Membership(new MembershipEvent.Failed(b(FAILED, false, 1))));
                 }));
     say(new MembershipEvent.Joined(b(ALIVE, false, 1)));
-    fine(() -> sendTimes(8, news));
-    broken(() -> send(news), "for the 9th time");
+    fine(() -> sendTimes(8, broadcast));
+    broken(() -> send(broadcast), "for the 9th time");
   }
 
   @Test
@@ -167,7 +169,7 @@ class CheckersTest {
     world.engine("a").members = List.of(b(ALIVE, false, 2)); // a higher incarnation is no event
     fine(() -> world.simulation.run(Duration.ofSeconds(1)));
     world.engine("a").members = List.of(b(FAILED, false, 2));
-    broken(() -> world.simulation.run(Duration.ofSeconds(1)), "while its events told of");
+    broken(() -> world.simulation.run(Duration.ofSeconds(1)), "while its events reported");
   }
 
   @Test
@@ -217,10 +219,10 @@ class CheckersTest {
   }
 
   @Test
-  void a_service_that_nobody_registered_is_seen() {
+  void a_service_that_was_never_registered_is_seen() {
     watch(ServicesStay::new);
     registered("b", web(1));
-    broken(() -> show("a", web(7)), "shows what nobody registered");
+    broken(() -> show("a", web(7)), "shows an instance that was never registered");
   }
 
   @Test
@@ -228,8 +230,8 @@ class CheckersTest {
     watch(UserEventsArriveOnce::new);
     world.simulation.node("b").command(new Command.FireEvent("deploy", Bytes.EMPTY, false));
     fine(() -> hear("deploy"));
-    broken(() -> hear("deploy"), "hears an event twice");
-    broken(() -> hear("burn"), "that nobody fired");
+    broken(() -> hear("deploy"), "receives an event twice");
+    broken(() -> hear("burn"), "that was never fired");
   }
 
   @Test
@@ -302,9 +304,9 @@ class CheckersTest {
     world.act("a", out -> out.packet(world.simulation.node("b").address(), List.of(parts), false));
   }
 
-  private void sendTimes(int times, Message news) {
+  private void sendTimes(int times, Message broadcast) {
     for (int i = 0; i < times; i++) {
-      send(news);
+      send(broadcast);
     }
   }
 

@@ -36,9 +36,10 @@ class CommandLineTest {
   @Test
   void wrong_options_are_named() {
     assertThatThrownBy(() -> parse("--sed", "1")).hasMessage("unknown option --sed");
-    assertThatThrownBy(() -> parse("--seed")).hasMessage("--seed wants a value");
-    assertThatThrownBy(() -> parse("--seed", "x")).hasMessage("--seed wants a number, got \"x\"");
-    assertThatThrownBy(() -> parse("--seeds", "5")).hasMessage("--seeds wants A..B, got \"5\"");
+    assertThatThrownBy(() -> parse("--seed")).hasMessage("--seed requires a value");
+    assertThatThrownBy(() -> parse("--seed", "x"))
+        .hasMessage("--seed requires a number, got \"x\"");
+    assertThatThrownBy(() -> parse("--seeds", "5")).hasMessage("--seeds requires A..B, got \"5\"");
     assertThatThrownBy(() -> parse("--seeds", "5..4")).hasMessageContaining("must not be below 5");
     assertThatThrownBy(() -> parse("--nodes", "0")).hasMessageContaining("must be 1 to");
   }

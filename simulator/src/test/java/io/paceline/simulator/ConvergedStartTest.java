@@ -39,14 +39,14 @@ class ConvergedStartTest {
   }
 
   @Test
-  void everybody_knows_everybody_before_any_time_has_passed() {
+  void all_members_know_each_other_at_the_start() {
     assertThat(simulation.now()).isZero();
     assertThat(new Agreement(simulation).difference()).isEmpty();
     assertThat(simulation.node("n7").members()).hasSize(NODES);
   }
 
   @Test
-  void it_stays_so_and_nobody_passes_on_what_all_know() {
+  void the_cluster_stays_converged_without_broadcasts() {
     simulation.run(Duration.ofMinutes(2));
     assertThat(new Agreement(simulation).difference()).isEmpty();
     assertThat(toldOfOthers).isEmpty();

@@ -42,7 +42,7 @@ class VirtualNetworkTest {
   }
 
   @Test
-  void a_split_keeps_the_groups_apart_and_nobody_else() {
+  void a_split_separates_only_its_groups() {
     pair(CALM);
     world.up("c");
     world.simulation.split(List.of(List.of(node("a")), List.of(node("b"))));
@@ -97,10 +97,10 @@ class VirtualNetworkTest {
   @Test
   void a_seed_resolves_by_the_name_of_its_node() {
     pair(CALM);
-    world.act("a", out -> List.of("b", "nobody").forEach(out::resolve));
+    world.act("a", out -> List.of("b", "unknown").forEach(out::resolve));
     world.simulation.run(Duration.ofSeconds(1));
     assertThat(world.engine("a").inputs)
-        .contains("resolved b to [" + node("b").address() + "]", "resolved nobody to []");
+        .contains("resolved b to [" + node("b").address() + "]", "resolved unknown to []");
   }
 
   private void pair(NetworkOptions options) {

@@ -108,7 +108,7 @@ class VirtualNodeTest {
     world.act("a", out -> out.openStream(id, b.address(), new Nack(1)));
     assertThatThrownBy(() -> world.act("a", out -> out.openStream(id, b.address(), new Nack(1))))
         .isInstanceOf(InvariantBroken.class)
-        .hasMessageContaining("no new outgoing stream");
+        .hasMessageContaining("not a new outgoing stream");
   }
 
   @Test

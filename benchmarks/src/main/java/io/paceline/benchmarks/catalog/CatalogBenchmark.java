@@ -87,7 +87,7 @@ public class CatalogBenchmark {
         int service = (owner * INSTANCES_PER_OWNER + i) % SERVICES;
         from.catalog.register(from.nowNanos, Replica.instance(service, i, 80));
       }
-      from.pass(2_000); // nobody answers which epochs it had: it publishes
+      from.pass(2_000); // no peer reports earlier epochs, so it publishes
       replica.receive(from, from.sent);
       from.sent.clear();
     }

@@ -10,9 +10,9 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * 100,000 instances of 1,000 owners on 20 full replicas, in virtual time: how much heap a replica
- * takes, how soon all agree, what digests cost. 20 of the owners are the replicas themselves; the
- * others are stubs, see {@link VirtualMembers}. Arguments: the seed, 1 by default.
+ * 100,000 instances of 1,000 owners on 20 full replicas, in virtual time: measures the heap per
+ * replica, the convergence time and the cost of digests. 20 of the owners are the replicas
+ * themselves; the others are stubs, see {@link VirtualMembers}. Arguments: the seed, 1 by default.
  */
 public final class ManyOwners {
   private static final int REPLICAS = 20;

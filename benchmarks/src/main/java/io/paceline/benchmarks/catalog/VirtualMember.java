@@ -97,6 +97,6 @@ final class VirtualMember implements CatalogOutbox {
 
   @Override
   public void epochChosen(long epoch) {
-    // nobody keeps it
+    // not persisted
   }
 }

@@ -18,9 +18,9 @@ import java.util.random.RandomGenerator;
  * Catalogs in one thread and in virtual time, on a network that delays by 0.5 to 1.5 ms and loses
  * nothing.
  *
- * <p>A full replica holds everything. A stub tells its own services, and neither asks nor answers:
- * it lives at the address of a replica, which gets what is sent to it. So the replicas know as many
- * members as there are owners, while rumours and digests run among the replicas only.
+ * <p>A full replica holds everything. A stub only broadcasts its own services. It shares the
+ * address of a replica, which receives its messages. So the replicas know as many members as there
+ * are owners, while broadcasts and digests run among the replicas only.
  */
 final class VirtualMembers {
   /** The kind of a message, its third byte; see docs/wire.md. */
@@ -67,7 +67,7 @@ final class VirtualMembers {
     return PeerAddress.of(new InetSocketAddress("10.0.0." + (index + 1), 7946));
   }
 
-  /** Membership tells a replica of everybody. */
+  /** Reports all members to a replica, as the membership layer would. */
   private void introduce(VirtualMember replica) {
     List<VirtualMember> others = new ArrayList<>(all());
     others.remove(replica);

@@ -12,9 +12,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Says each time that a node comes to have a critical check in Consul's catalog, as {@code MILLIS
- * NODE}, by the clock of {@code date +%s%3N}. Reads stale, every 20 ms, from whichever of the
- * servers answers.
+ * Prints a line whenever a node gets a critical check in Consul's catalog, as {@code MILLIS NODE},
+ * by the clock of {@code date +%s%3N}. Reads stale, every 20 ms, from whichever of the servers
+ * answers.
  */
 public final class CriticalNodes {
   private CriticalNodes() {}

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Registers 50 services, watches each, and looks every 10 ms whether all are shown. Each line that
- * it reads ends a row of its table and gives it the name.
+ * Registers and watches 50 services, and checks every 10 ms that all are visible. Each input line
+ * ends a table row and names it.
  */
 public final class Watches {
   private static final int SERVICES = 50;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One running agent process. What its log says of members goes to {@link Knowledge} with the time
- * of its reading, by a thread of its own that ends with the process; all of it is kept in a file.
+ * One running agent process. A dedicated thread copies its log to a file and passes timestamped
+ * member events to {@link Knowledge}.
  */
 final class Agent {
   private static final long END_SECONDS_MAX = 30;

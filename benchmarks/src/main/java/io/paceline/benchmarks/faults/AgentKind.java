@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param label for the table
  * @param program the command without its options
- * @param bound what its log says when it can be reached
+ * @param bound the log text that shows it is listening
  * @param serf whether it takes Serf's options, else Paceline's
  */
 record AgentKind(String label, List<String> program, String bound, boolean serf) {

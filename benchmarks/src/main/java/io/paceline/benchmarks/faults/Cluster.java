@@ -54,7 +54,7 @@ final class Cluster implements AutoCloseable {
     return knowledge;
   }
 
-  /** Everybody but this one. */
+  /** All members except this one. */
   List<Integer> others(int member) {
     return all().filter(i -> i != member).boxed().toList();
   }
@@ -91,7 +91,7 @@ final class Cluster implements AutoCloseable {
     return agent;
   }
 
-  /** Heals the network, starts whoever is down, and waits until all see all as up. */
+  /** Heals the network, starts stopped members, and waits until all see each other as alive. */
   boolean settle() throws IOException, InterruptedException {
     network.heal();
     for (int i = 0; i < size(); i++) {
@@ -116,7 +116,7 @@ final class Cluster implements AutoCloseable {
     return others(member).stream().allMatch(o -> knowledge.isFailed(name(o), name(member)));
   }
 
-  /** How often anybody but these was called failed since then, by whomever. */
+  /** The number of failures reported since then by any observer, except for these members. */
   int deathsSince(long nanos, List<Integer> expected) {
     List<String> names = expected.stream().map(Cluster::name).toList();
     return knowledge

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** {@code kill -9} of a member: how long until each of the others calls it failed. */
+/**
+ * Kills a member with {@code kill -9} and measures how long each peer takes to detect the failure.
+ */
 record CrashRow() implements Row {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -19,7 +21,7 @@ record CrashRow() implements Row {
 
   @Override
   public String expected() {
-    return "failed at all others; nobody else";
+    return "failed at all peers; no false failure";
   }
 
   @Override

@@ -7,8 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A fault of the network that lasts for a while and that a good failure detector sits out: nobody
- * dies of it.
+ * A temporary network fault that must not cause a false failure.
  *
  * @param name short, without spaces
  * @param fault what is done to the network

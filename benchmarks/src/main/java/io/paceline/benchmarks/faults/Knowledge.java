@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** All that the agents of a cluster said, and what each said last. Safe for use by many threads. */
+/** The member events of all agents in a cluster, and each agent's latest view. Thread-safe. */
 final class Knowledge {
   private final List<Sighting> all = new ArrayList<>();
   private final Map<String, Sighting> last = new HashMap<>(); // by observer and subject

@@ -160,7 +160,7 @@ final class Network implements AutoCloseable {
       try {
         SystemCommand.run(Arrays.asList("ip", "netns", "del", namespace), "");
       } catch (IOException e) {
-        System.err.println("left behind: " + e.getMessage());
+        System.err.println("could not remove a namespace: " + e.getMessage());
       }
     }
     namespaces.clear();

@@ -11,19 +11,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What is run, and how.
+ * The options of a run.
  *
- * @param jar the sidecar's
+ * @param jar the sidecar's jar
  * @param archive class data that the sidecars share, which makes their start cheaper
- * @param serf the rival's binary
- * @param rows which
+ * @param serf the Serf binary
+ * @param rows the rows to run
  * @param trials of each row, for each kind
- * @param time no trial is begun that would not be over by then
- * @param lanes so many clusters of each kind at a time
+ * @param time the time budget; no trial starts that would exceed it
+ * @param lanes parallel clusters of each kind
  * @param nodes in each cluster
  * @param profile the timing: {@code lan} or {@code local}
  * @param seed victims are chosen from it
- * @param results a file; what it holds already is not done again
+ * @param results the results file; trials already in it are skipped
  * @param logs a folder for the agents' logs
  */
 record Options(

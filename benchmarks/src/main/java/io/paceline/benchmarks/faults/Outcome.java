@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one trial of a row came to.
+ * The outcome of one trial.
  *
  * @param asExpected whether the row's expectation was met
- * @param wrongDeaths how often a member was called failed that should not have been
+ * @param wrongDeaths the number of false failures
  * @param figures what was measured, by name; the first one is compared
- * @param note what was odd, empty if nothing
+ * @param note anything unusual, or empty
  */
 record Outcome(
     boolean asExpected, int wrongDeaths, Map<String, List<Duration>> figures, String note) {

@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A member stands still for a while, as in a long garbage collection ({@code SIGSTOP}). A short
- * pause kills nobody; after a long one the member is back soon, and never is anybody else harmed.
+ * Pauses a member with {@code SIGSTOP}, like a long garbage collection. A short pause must cause no
+ * failure. After a long one the member must rejoin quickly. Its peers must never fail.
  *
- * @param pause how long
- * @param verdict what may be said of the member meanwhile
+ * @param pause the length of the pause
+ * @param verdict whether the member may be declared dead
  */
 record PauseRow(Duration pause, Verdict verdict) implements Row {
   /** Longer than the longest suspicion: what the pause began is over then. */
@@ -24,8 +24,8 @@ record PauseRow(Duration pause, Verdict verdict) implements Row {
 
   enum Verdict {
     NEVER_FAILED("zero failed"),
-    MAY_FAIL("nobody else failed; up at all 5 s after its end"),
-    MUST_FAIL("failed at all others, nobody else; up at all 5 s after its end");
+    MAY_FAIL("no peer failed; alive at all peers 5 s after the pause"),
+    MUST_FAIL("failed at all peers, no peer failed; alive again 5 s after the pause");
 
     private final String text;
 

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * A member is killed and started again under its name: how long until all others see the new
- * process. That is told by its tags, which differ in each life.
+ * Kills a member, restarts it under the same name, and measures how long all peers take to see the
+ * new process. A tag identifies each process.
  *
- * @param mourned whether the others called it failed before it comes back
- * @param moved whether it comes back at a new address, while the old one is gone
+ * @param mourned whether it is declared dead before the restart
+ * @param moved whether it restarts at a new address, with the old one unreachable
  */
 record RestartRow(boolean mourned, boolean moved) implements Row {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -29,7 +29,7 @@ record RestartRow(boolean mourned, boolean moved) implements Row {
 
   @Override
   public String expected() {
-    return "visible at all others within " + Figures.text(visibleMax()) + " s; nobody else failed";
+    return "visible at all peers within " + Figures.text(visibleMax()) + " s; no peer failed";
   }
 
   private Duration visibleMax() {
@@ -79,7 +79,7 @@ record RestartRow(boolean mourned, boolean moved) implements Row {
     return figures;
   }
 
-  /** The next trial finds it at its first address again, and nobody has it to mourn any more. */
+  /** Moves the member back to its first address, so that the next trial has no failed member. */
   private static void comeHome(Cluster cluster, int victim)
       throws IOException, InterruptedException {
     cluster.agent(victim).kill();

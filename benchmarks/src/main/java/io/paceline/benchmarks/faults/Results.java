@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The outcomes of trials, in a file with one line each, so that a run that ends early has told all
- * that it knows and another one may go on. Safe for use by many threads.
+ * The outcomes of trials, one line each in a file, so that an interrupted run can be resumed.
+ * Thread-safe.
  */
 final class Results {
   private static final String FIELD = "\t";

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Each member in turn leaves, ends and is started again, as in an upgrade: nobody fails. */
+/** Each member in turn leaves and restarts, as in an upgrade. No member may fail. */
 record RollingRestartRow() implements Row {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration VISIBLE_MAX = Duration.ofSeconds(1);
@@ -21,7 +21,7 @@ record RollingRestartRow() implements Row {
 
   @Override
   public String expected() {
-    return "zero failed; each visible at all others within 1 s";
+    return "zero failed; each visible at all peers within 1 s";
   }
 
   @Override

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** One row of the matrix: a fault, what should come of it, and how a trial is done. */
+/** One row of the matrix: a fault, its expected outcome, and the steps of a trial. */
 interface Row {
   /** Short, without spaces: it is typed. */
   String name();

@@ -6,11 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What one agent's log says of a member.
+ * A member event in an agent's log.
  *
  * @param atNanos when the line was read, on the monotonic clock
- * @param observer whose log it is
- * @param subject of whom
+ * @param observer the agent that logged the event
+ * @param subject the member that the event is about
  * @param word what happened to it
  */
 record Sighting(long atNanos, String observer, String subject, Word word) {

@@ -11,10 +11,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * The cluster falls in two halves for a while, and is whole again: how long until it is one. Both
+ * Partitions the cluster into halves and measures how long they take to merge after the heal. Both
  * seeds are in the first half.
  *
- * @param hold for how long it is split
+ * @param hold the duration of the partition
  */
 record SplitRow(Duration hold) implements Row {
   private static final Duration HEALED_MAX = Duration.ofSeconds(10);
@@ -27,7 +27,7 @@ record SplitRow(Duration hold) implements Row {
 
   @Override
   public String expected() {
-    return "the halves fail each other, nobody else; one again 10 s after the heal";
+    return "only members of the other half failed; merged 10 s after the heal";
   }
 
   @Override

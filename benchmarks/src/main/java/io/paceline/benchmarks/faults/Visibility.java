@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Since when the others see a member that was started again. */
+/** When the peers first saw a restarted member. */
 final class Visibility {
   private final Cluster cluster;
   private final int member;

@@ -11,7 +11,7 @@ import java.util.Locale;
 
 /**
  * Starts each contestant several times into a cluster of 30 members with 100 services, and reads
- * from /proc what the last one takes at rest. Run it by {@code benchmarks/footprint/run}.
+ * from /proc the idle resource use of the last process. Run it by {@code benchmarks/footprint/run}.
  */
 public final class FootprintBenchmark {
   private static final int MEMBERS = 30;

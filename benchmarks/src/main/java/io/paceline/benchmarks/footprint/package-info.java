@@ -1,7 +1,4 @@
-/**
- * How small an agent is at rest, and how soon after its start it answers, beside Consul's and
- * Serf's.
- */
+/** An agent's idle footprint and startup time, compared with Consul and Serf. */
 @NullMarked
 package io.paceline.benchmarks.footprint;
 

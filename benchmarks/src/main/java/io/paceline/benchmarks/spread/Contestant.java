@@ -1,6 +1,6 @@
 package io.paceline.benchmarks.spread;
 
-/** A cluster that can be asked for a change and for a death, and says who sees it when. */
+/** A cluster that makes a change or kills a member on request, and reports when members see it. */
 interface Contestant {
   /** Starts so many members; returns when each knows all. */
   void start(int members) throws Exception;

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /**
- * Paceline: a change is a service that is registered, seen when a member's lookup shows it; a
- * victim is gone when a lookup shows its service no more.
+ * Paceline: a change is a registration, seen when a member's lookup returns it. A failure is seen
+ * when the lookup no longer returns the victim's service.
  */
 public final class PacelineTrial implements Contestant {
   private static final String SERVICE = "web";

@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** When each of some members saw one thing first. Members report from their own threads. */
+/** When each member first saw an event. Members report from their own threads. */
 final class Sightings {
   private static final Duration BOUND = Duration.ofMinutes(3);
 

@@ -20,7 +20,7 @@ final class Trial {
   static void run(Contestant contestant, String... args) throws Exception {
     int members = Integer.parseInt(args[0]) - 1;
     contestant.start(members);
-    TimeUnit.SECONDS.sleep(SETTLE_SECONDS); // the news of the joins is still under way
+    TimeUnit.SECONDS.sleep(SETTLE_SECONDS); // the join broadcasts are still spreading
     for (int i = 0; i < Integer.parseInt(args[1]); i++) {
       Sightings seen = new Sightings(members);
       contestant.change(i, i % members, seen);

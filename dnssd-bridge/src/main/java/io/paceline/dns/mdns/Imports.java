@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What was seen on the link, and which of it this node should register in the catalog: what nobody
- * else has registered. Of several nodes that see the same, the first by rendezvous hash keeps it.
- * Registers nothing itself. Not safe for use by several threads.
+ * Tracks the instances seen on the link and selects those that this node should import: the ones
+ * that no peer has registered. If several nodes see an instance, the first by rendezvous hash keeps
+ * it. This class registers nothing itself. Not thread-safe.
  */
 final class Imports {
-  /** More are not imported: anybody on a link can announce without end. */
+  /** The import limit. Any host on a link can announce an unlimited number of instances. */
   static final int MAX = 1_000;
 
   /** Service meta that tells an imported instance from one that its owner registered. */
@@ -23,7 +23,7 @@ final class Imports {
 
   static final String MDNS = "mdns";
 
-  /** After a new start of the responder: what was not seen again by then is gone. */
+  /** After a responder restart, instances not seen again within this time expire. */
   private static final long PROOF_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** What was seen last of an instance, and whether the present responder has yet to see it. */
@@ -51,12 +51,12 @@ final class Imports {
     seen.put(instance.id(), new Seen(instance, false));
   }
 
-  /** An instance said goodbye, or its records ran out. */
+  /** An instance sent a goodbye packet, or its records expired. */
   void lost(String id) {
     seen.remove(id);
   }
 
-  /** The responder began anew and knows nothing: all that it knew must be seen again. */
+  /** The responder restarted with an empty cache, so every instance must be seen again. */
   void restart(long nowNanos) {
     seen.replaceAll((id, was) -> new Seen(was.instance, true));
     proofDeadline = nowNanos + PROOF_NANOS;
@@ -69,17 +69,17 @@ final class Imports {
     }
   }
 
-  /** All that is on the link, whoever imports it. */
+  /** All instances on the link, including those that peers import. */
   List<ServiceInstance> seen() {
     return seen.values().stream().map(Seen::instance).toList();
   }
 
-  /** How many instances were not imported for want of room. */
+  /** The number of instances not imported because of the limit. */
   long dropped() {
     return dropped;
   }
 
-  /** What this node should have registered of it, by id. */
+  /** The instances that this node should register, by ID. */
   Map<String, ServiceInstance> wanted(CatalogSnapshot catalog) {
     Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
     for (Seen was : seen.values()) {

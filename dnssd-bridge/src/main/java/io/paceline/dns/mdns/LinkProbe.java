@@ -19,8 +19,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Asks the link for a host's address, as any other host on it would, and waits for the answer. It
- * shows that a responder still listens, which the responder itself cannot tell.
+ * Sends an mDNS query for a host's address and waits for the response. This is a liveness check,
+ * because the responder cannot detect its own failure.
  */
 final class LinkProbe {
   private static final int PORT = 5353;
@@ -30,7 +30,7 @@ final class LinkProbe {
   private LinkProbe() {}
 
   /**
-   * Whether somebody answers for the host within the time.
+   * Whether a responder answers a query for the host in time.
    *
    * @throws IOException if the link cannot be used
    */
@@ -80,7 +80,7 @@ final class LinkProbe {
       Message answer = new Message(packet);
       return answer.getSection(Section.ANSWER).stream().anyMatch(r -> r.getName().equals(name));
     } catch (IOException e) {
-      return false; // anybody may send anything to this port
+      return false; // any host can send invalid packets to this port
     }
   }
 }

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A service as it is published on the link. What JmDNS would send malformed, or silently otherwise
- * than it was asked to, is refused here.
+ * A service as it is published on the link. Values that JmDNS would send malformed or silently
+ * change are rejected.
  *
  * @param type such as {@code _web._tcp}
  * @param name the Instance part of its name (RFC 6763 section 4.1.1)
@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
 record LocalService(String type, String name, int port, Bytes text) {
   private static final int NAME_BYTES_MAX = 63;
 
-  /** More breaks a JmDNS instance for good; RFC 6763 section 6.2 advises against more than that. */
+  /**
+   * More breaks a JmDNS instance permanently; RFC 6763 section 6.2 advises against more than that.
+   */
   private static final int TEXT_BYTES_MAX = 1_200;
 
   /** A label of a service type (RFC 6335 section 5.1), without its length limit of 15. */
@@ -32,7 +34,7 @@ record LocalService(String type, String name, int port, Bytes text) {
   static LocalService of(ServiceInstance instance, String name) {
     String service = instance.service().toLowerCase(Locale.ROOT);
     if (!TYPE_LABEL.matcher(service).matches()) {
-      throw refused("service name", instance.service(), "is no label of a service type");
+      throw refused("service name", instance.service(), "is not a valid label of a service type");
     }
     requireName(name);
     if (instance.port() == 0) {
@@ -40,7 +42,8 @@ record LocalService(String type, String name, int port, Bytes text) {
     }
     Bytes text = text(instance.attributes());
     if (text.size() > TEXT_BYTES_MAX) {
-      throw refused("TXT record of", name, "has " + text.size() + " bytes, at most 1200 can be");
+      throw refused(
+          "TXT record of", name, "has " + text.size() + " bytes, at most 1200 are allowed");
     }
     return new LocalService(
         "_" + service + "._" + instance.transport().label(), name, instance.port(), text);
@@ -49,7 +52,7 @@ record LocalService(String type, String name, int port, Bytes text) {
   private static void requireName(String name) {
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
     if (bytes == 0 || bytes > NAME_BYTES_MAX) {
-      throw refused("instance name", name, "has " + bytes + " bytes, 1 to 63 can be");
+      throw refused("instance name", name, "has " + bytes + " bytes, 1 to 63 are allowed");
     }
     if (!name.equals(name.strip()) || name.startsWith("_")) {
       throw refused("instance name", name, "begins with '_', or begins or ends with a space");

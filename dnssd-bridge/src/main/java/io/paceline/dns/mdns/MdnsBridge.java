@@ -18,13 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes chosen services of this node on a link by multicast DNS, and brings chosen types from
- * that link into the catalog. What is in the catalog already, because a peer on the same link has
- * published it there, is not brought in again.
+ * Publishes selected services of this node by multicast DNS, and imports selected service types
+ * from the link into the catalog. Instances that a peer on the same link has already registered are
+ * not imported again.
  *
- * <p>JmDNS speaks the protocol and is watched: when it stops answering, a new one takes its place.
- * All blocking happens on threads of its own, which are daemons. Methods may be called by any
- * thread.
+ * <p>JmDNS implements the protocol and is restarted if it stops responding. Blocking work runs on
+ * dedicated daemon threads. Thread-safe.
  */
 public final class MdnsBridge implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MdnsBridge.class);
@@ -62,12 +61,12 @@ public final class MdnsBridge implements AutoCloseable {
     }
   }
 
-  /** Starts; a link that is not there yet is tried until it is. */
+  /** Starts the bridge. If the link is not available yet, the bridge keeps retrying. */
   public static MdnsBridge start(MdnsConfig config, GossipNode node) {
     return new MdnsBridge(config, node.name(), node.services());
   }
 
-  /** Deregisters what an earlier life of this node imported; for one that does so no longer. */
+  /** Deregisters the imports of an earlier run. For a node that no longer imports. */
   public static void forget(GossipCatalog catalog) {
     Registrations registrations = new Registrations(catalog);
     if (!registrations.recover().isEmpty()) {
@@ -81,14 +80,14 @@ public final class MdnsBridge implements AutoCloseable {
     return thread;
   }
 
-  /** Services whose changes matter: what is published, and what may be here before we import it. */
+  /** The services to watch: published ones, and those that a peer may register before an import. */
   private static Set<String> watched(MdnsConfig config) {
     Set<String> services = new LinkedHashSet<>(config.publish());
     config.browse().forEach(type -> services.add(type.substring(1, type.indexOf('.'))));
     return services;
   }
 
-  /** What it does at the moment; at most some seconds old. */
+  /** The current status, at most a few seconds old. */
   public MdnsStatus status() {
     return status;
   }
@@ -103,7 +102,7 @@ public final class MdnsBridge implements AutoCloseable {
     wake();
   }
 
-  /** Many changes at once are one look at the whole. */
+  /** Coalesces concurrent changes into one reconciliation. */
   private void wake() {
     if (due.compareAndSet(false, true)) {
       loop.execute(
@@ -123,7 +122,7 @@ public final class MdnsBridge implements AutoCloseable {
       imports.seen().forEach(supervisor::refresh);
       reconcile();
     } catch (RuntimeException e) {
-      log.error("mDNS failed; it is tried again", e); // an exception would end the schedule
+      log.error("mDNS failed; retrying", e); // an exception would end the schedule
     }
   }
 
@@ -145,8 +144,8 @@ public final class MdnsBridge implements AutoCloseable {
   }
 
   /**
-   * Withdraws what is published, with a goodbye, and what was imported. Blocks for some seconds.
-   * Idempotent.
+   * Sends goodbye packets for published instances and deregisters imported ones. Blocks for a few
+   * seconds. Idempotent.
    */
   @Override
   public void close() {
@@ -157,7 +156,7 @@ public final class MdnsBridge implements AutoCloseable {
     loop.shutdown();
     try {
       if (!loop.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-        log.warn("mDNS took too long to end");
+        log.warn("timed out waiting for the mDNS bridge to stop");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -6,14 +6,14 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * What is published on a link and what is taken from it.
+ * The services to publish on a link and the types to import from it.
  *
  * @param address an address of the one interface that is used; it is also the address under which
  *     this host is announced
  * @param hostName one DNS label, announced as {@code hostName.local}. It must not be the host's own
  *     name where another responder, such as Avahi, already announces that
  * @param publish names of services whose instances on this node are published
- * @param browse types that are brought into the catalog, such as {@code _ipp._tcp}
+ * @param browse types that are imported into the catalog, such as {@code _ipp._tcp}
  */
 public record MdnsConfig(
     InetAddress address, String hostName, List<String> publish, List<String> browse) {
@@ -48,7 +48,9 @@ public record MdnsConfig(
     }
   }
 
-  /** A host name made of a node's name; other than the host's own, which Avahi may announce. */
+  /**
+   * Derives a host name from a node name. It differs from the system's, which Avahi may announce.
+   */
   public static String hostNameOf(String node) {
     String legal = ("paceline-" + node).replaceAll("[^a-zA-Z0-9-]", "-");
     String cut = legal.substring(0, Math.min(LABEL_MAX, legal.length()));

@@ -3,14 +3,14 @@ package io.paceline.dns.mdns;
 import java.util.List;
 
 /**
- * What an {@link MdnsBridge} does at the moment.
+ * The status of an {@link MdnsBridge}.
  *
- * @param hostName what this host is called on the link; empty while there is no responder
- * @param published instance names on the link, as they are after conflicts
+ * @param hostName this host's name on the link; empty while there is no responder
+ * @param published instance names on the link, after conflict resolution
  * @param refused ids of instances that cannot be published; the log has the reasons
- * @param imported ids of instances that this node has brought into the catalog
+ * @param imported ids of instances that this node has imported into the catalog
  * @param dropped instances that were not imported because there are too many
- * @param restarts how often the responder had to be made anew
+ * @param restarts how often the responder was restarted
  */
 public record MdnsStatus(
     String hostName,

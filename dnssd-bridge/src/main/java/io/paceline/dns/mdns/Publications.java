@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which services of this node should be on the link, and the steps that lead there from what is.
- * Sends nothing itself. Not safe for use by several threads.
+ * Computes the steps that bring the published services in line with this node's instances. Sends
+ * nothing itself. Not thread-safe.
  */
 final class Publications {
   private static final Logger log = LoggerFactory.getLogger(Publications.class);
 
   /**
-   * How long a name rests before it is published with another port. JmDNS remembers its own old SRV
-   * record for 10 s and would take the new one for a conflict.
+   * The delay before a name is published again with another port. JmDNS remembers its own old SRV
+   * record for 10 s and would treat the new one as a conflict.
    */
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(11);
 
@@ -45,10 +45,10 @@ final class Publications {
   /** By full name in lower case: names on a link are compared without case. */
   private final Map<String, LocalService> published = new LinkedHashMap<>();
 
-  /** Until when a withdrawn name rests, in the same form. */
+  /** When each withdrawn name may be published again, with the same keys. */
   private final Map<String, Long> rests = new HashMap<>();
 
-  /** Why an instance cannot be published, by id, so that it is said once. */
+  /** Why an instance cannot be published, by id, so that it is logged once. */
   private final Map<String, String> refused = new LinkedHashMap<>();
 
   /**
@@ -60,7 +60,7 @@ final class Publications {
     this.names = names;
   }
 
-  /** What leads to the state of the catalog; withdrawals come first. */
+  /** The steps that sync the link with the catalog; withdrawals come first. */
   List<Step> reconcile(long nowNanos, CatalogSnapshot catalog) {
     rests.values().removeIf(until -> until - nowNanos <= 0);
     Map<String, LocalService> wanted = wanted(catalog);
@@ -91,7 +91,7 @@ final class Publications {
     return !rests.isEmpty();
   }
 
-  /** Nothing is on the link any more: whoever published it is gone. */
+  /** Forgets all publications, because their responder has stopped. */
   void reset() {
     published.clear();
     rests.clear();
@@ -124,7 +124,7 @@ final class Publications {
     return wanted;
   }
 
-  /** What came from a link does not go back to one, and critical instances are not offered. */
+  /** Imported and critical instances are not published. */
   private boolean isOurs(ServiceEntry entry) {
     return entry.instance().node().equals(node)
         && !Imports.isImported(entry.instance())
@@ -144,7 +144,7 @@ final class Publications {
       String reason = String.valueOf(e.getMessage());
       refusedNow.put(id, reason);
       if (!reason.equals(refused.get(id))) {
-        log.warn("Not published by mDNS: {}", reason);
+        log.warn("could not publish an instance by mDNS: {}", reason);
       }
     }
   }

@@ -8,9 +8,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The imported instances that this node has in the catalog. Not safe for use by several threads.
- */
+/** The imported instances that this node has in the catalog. Not thread-safe. */
 final class Registrations {
   private static final Logger log = LoggerFactory.getLogger(Registrations.class);
 
@@ -21,7 +19,7 @@ final class Registrations {
     this.catalog = catalog;
   }
 
-  /** What an earlier life of this node imported, and its data directory kept. */
+  /** The imports of an earlier run that were restored from the data directory. */
   List<ServiceInstance> recover() {
     for (ServiceInstance instance : catalog.registrations()) {
       if (Imports.isImported(instance)) {
@@ -57,7 +55,7 @@ final class Registrations {
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
-                    log.warn("Not imported from mDNS: {}", failure.toString());
+                    log.warn("could not import an instance from mDNS: {}", failure.toString());
                   }
                 });
   }

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One life of JmDNS on one interface. It ends by {@link #close}, or by itself: some packets from
+ * One JmDNS instance on one interface. It ends by {@link #close}, or by itself: some packets from
  * the link make JmDNS shut down, and so does an interface that fails. Then a new one is needed.
- * Calls may block for seconds. Safe for use by several threads.
+ * Calls may block for seconds. Thread-safe.
  */
 final class Responder implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Responder.class);
@@ -70,7 +70,7 @@ final class Responder implements AutoCloseable {
     jmdns.registerService(info);
     published.put(service.fullName().toLowerCase(Locale.ROOT), info);
     if (!info.getName().equalsIgnoreCase(service.name())) {
-      log.warn("\"{}\" is taken on the link: published another", service.name());
+      log.warn("\"{}\" is already used on the link; published under another name", service.name());
     }
   }
 
@@ -81,7 +81,7 @@ final class Responder implements AutoCloseable {
     }
   }
 
-  /** Says goodbye; blocks for two seconds. */
+  /** Sends goodbye packets; blocks for two seconds. */
   void withdraw(LocalService service) {
     ServiceInfo info = published.remove(service.fullName().toLowerCase(Locale.ROOT));
     if (info != null) {
@@ -125,13 +125,14 @@ final class Responder implements AutoCloseable {
     return Optional.ofNullable(jmdns.getServiceInfo(type + ".local.", name, true, 1));
   }
 
-  /** Forgets records of types that nobody browses, so that a flood on the link takes no memory. */
+  /** Evicts records of types that are not browsed, so that a flood cannot exhaust the heap. */
   void trim(Iterable<String> browsed) {
     var cache = ((JmDNSImpl) jmdns).getCache();
     if (cache.size() <= CACHE_NAMES_MAX) {
       return;
     }
-    log.warn("More than {} names on the link: forgetting those not asked for", CACHE_NAMES_MAX);
+    log.warn(
+        "more than {} names on the link; evicting types that are not browsed", CACHE_NAMES_MAX);
     for (DNSEntry entry : cache.allValues()) {
       if (!isBrowsed(entry.getKey(), browsed)) {
         cache.removeDNSEntry(entry);
@@ -151,7 +152,7 @@ final class Responder implements AutoCloseable {
     return false;
   }
 
-  /** Says goodbye to all and ends its threads; blocks for up to some seconds. */
+  /** Withdraws all services and stops the threads; blocks for up to a few seconds. */
   @Override
   public void close() throws IOException {
     jmdns.close();

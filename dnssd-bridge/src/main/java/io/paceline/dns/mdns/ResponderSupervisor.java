@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link Responder} alive: asks it every some seconds over the link whether it still
- * answers, and replaces it when it does not. Used by one thread; goodbyes, which block, are said by
- * others.
+ * Probes a {@link Responder} over the link every few seconds, and replaces it if it does not
+ * respond. Used by one thread; the blocking goodbye calls run on other threads.
  */
 final class ResponderSupervisor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ResponderSupervisor.class);
@@ -53,14 +52,14 @@ final class ResponderSupervisor implements AutoCloseable {
     return thread;
   }
 
-  /** Looks after the responder; true if there is a new one, which knows nothing. */
+  /** Checks the responder; returns true if a new one was started, with empty state. */
   boolean keep(long nowNanos) {
     if (responder != null) {
       responder.trim(config.browse());
       if (isAlive(responder, nowNanos)) {
         return false;
       }
-      log.warn("The mDNS responder no longer answers: starting a new one");
+      log.warn("the mDNS responder is unresponsive; restarting it");
       end(responder);
       responder = null;
     }
@@ -101,7 +100,10 @@ final class ResponderSupervisor implements AutoCloseable {
     } catch (IOException e) {
       if (!e.toString().equals(lastError)) {
         lastError = e.toString();
-        log.warn("No mDNS on {}: {}", config.address().getHostAddress(), lastError);
+        log.warn(
+            "could not start mDNS on {}; retrying: {}",
+            config.address().getHostAddress(),
+            lastError);
       }
       return false;
     }
@@ -115,11 +117,11 @@ final class ResponderSupervisor implements AutoCloseable {
     try {
       Sighting.instance(info).ifPresent(found);
     } catch (IllegalArgumentException e) {
-      log.debug("not imported from mDNS: {}", e.getMessage());
+      log.debug("could not import an instance from mDNS: {}", e.getMessage());
     }
   }
 
-  /** JmDNS does not tell every change of an instance that it has told of: this asks it. */
+  /** Polls JmDNS, which does not report every change of a known instance. */
   void refresh(ServiceInstance instance) {
     Responder current = responder;
     if (current != null) {
@@ -135,7 +137,7 @@ final class ResponderSupervisor implements AutoCloseable {
     return responder != null;
   }
 
-  /** Does a step; a failure is logged, and the next responder begins anew anyway. */
+  /** Runs a step. A failure is only logged, because the next responder starts from scratch. */
   void take(Step step) {
     Responder current = responder;
     if (current == null) {
@@ -154,7 +156,7 @@ final class ResponderSupervisor implements AutoCloseable {
     try {
       current.publish(service);
     } catch (IOException | IllegalStateException e) {
-      log.warn("Not published by mDNS: {}", e.toString());
+      log.warn("could not publish an instance by mDNS: {}", e.toString());
     }
   }
 
@@ -183,7 +185,7 @@ final class ResponderSupervisor implements AutoCloseable {
     }
   }
 
-  /** Says goodbye to all; blocks for some seconds. */
+  /** Withdraws all services; blocks for a few seconds. */
   @Override
   public void close() {
     if (responder != null) {
@@ -193,7 +195,7 @@ final class ResponderSupervisor implements AutoCloseable {
     goodbyes.shutdown();
     try {
       if (!goodbyes.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-        log.warn("the mDNS responder took too long to say goodbye");
+        log.warn("timed out waiting for the mDNS responder to send its goodbye packets");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

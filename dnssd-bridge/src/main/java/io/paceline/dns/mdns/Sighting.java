@@ -17,7 +17,7 @@ import java.util.Optional;
 import javax.jmdns.ServiceInfo;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what JmDNS saw of an instance into the catalog's form. */
+/** Converts an instance that JmDNS discovered to the catalog's form. */
 final class Sighting {
   private Sighting() {}
 
@@ -82,7 +82,7 @@ final class Sighting {
     return null;
   }
 
-  /** RFC 6763 section 6.4: a string without a key is passed over, and so is what is cut off. */
+  /** RFC 6763 section 6.4: strings without a key are ignored, as are truncated ones. */
   static TxtAttributes attributes(byte[] text) {
     List<Attribute> attributes = new ArrayList<>();
     int at = 0;

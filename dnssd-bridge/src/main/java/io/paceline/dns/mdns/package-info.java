@@ -1,7 +1,7 @@
 /**
  * Multicast DNS (RFC 6762) on one link: services of this host are published as {@code .local}, and
- * chosen types that others publish there are brought into the catalog. The protocol itself is
- * JmDNS's; what is here chooses, checks, and keeps it alive.
+ * selected types from other hosts are imported into the catalog. JmDNS implements the protocol;
+ * this package selects and validates instances and supervises the responder.
  */
 @NullMarked
 package io.paceline.dns.mdns;

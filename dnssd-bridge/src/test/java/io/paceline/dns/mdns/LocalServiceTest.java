@@ -29,7 +29,7 @@ class LocalServiceTest {
     assertThat(LocalService.of(WEB, "ä".repeat(31) + "x").name()).hasSize(32);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LocalService.of(WEB, "ä".repeat(32)))
-        .withMessageContaining("has 64 bytes, 1 to 63 can be");
+        .withMessageContaining("has 64 bytes, 1 to 63 are allowed");
   }
 
   @ParameterizedTest
@@ -72,7 +72,7 @@ class LocalServiceTest {
     ServiceInstance instance = WEB.toBuilder().attributes(TxtAttributes.of(many)).build();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LocalService.of(instance, "web"))
-        .withMessageContaining("has 1224 bytes, at most 1200 can be");
+        .withMessageContaining("has 1224 bytes, at most 1200 are allowed");
   }
 
   @Test

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Whether every running node sees what is: all running nodes alive with their own incarnation and
- * tags, nobody else up, and exactly the services that those have registered.
+ * Checks convergence. Every running node must see exactly the running nodes as alive, with their
+ * current incarnation and tags, and exactly the services that they registered.
  */
 public final class Agreement {
   private static final Comparator<ServiceInstance> BY_OWNER_AND_ID =
@@ -62,7 +62,7 @@ public final class Agreement {
       Member truth = up.get(member.name());
       if (truth == null) {
         if (member.status().isUp()) {
-          return Optional.of(node.name() + " takes for up what is not: " + text(member));
+          return Optional.of(node.name() + " considers a stopped member alive: " + text(member));
         }
       } else if (!agrees(member, truth)) {
         return Optional.of(node.name() + " sees " + text(member) + " instead of " + text(truth));

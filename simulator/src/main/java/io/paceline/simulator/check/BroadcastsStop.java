@@ -17,26 +17,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No node sends one piece of news more often than the retransmit limit of the members that it
- * knows: to the living, and once more as often to the dead, so that they can refute.
+ * No node sends a broadcast more often than the retransmit limit for the members that it knows. The
+ * limit applies separately to alive members and to dead ones, which need the broadcast to refute.
  *
- * <p>A piece of news is one message object: an equal one that the engine makes later is another
- * piece of news, for instance when a member is accused again. Where records travel as they are, the
- * same object may come back from a peer and be news once more, after the member had been forgotten
- * or had come back. A node whose view of a member changes may therefore say anew what it said of
- * that member; since it may say so within the same input, its verdict waits for the input's end.
+ * <p>A broadcast is one message object. An equal message created later, for example for a new
+ * suspicion, is another broadcast. Without the codec, a peer may return the same object, which is
+ * broadcast again if the member was purged or has rejoined. The count for a member is therefore
+ * reset when the node's view of it changes. That can happen within the same input, so a violation
+ * is reported only after the input.
  */
 public final class BroadcastsStop implements Checker {
-  private static final Set<MessageType> NEWS =
+  private static final Set<MessageType> BROADCAST_TYPES =
       EnumSet.of(MessageType.ALIVE, MessageType.SUSPECT, MessageType.DEAD, MessageType.USER);
 
-  /** Beyond it counting starts over, so that a long run needs no memory for finished news. */
+  /** Counting restarts beyond this size, so that finished broadcasts do not accumulate. */
   private static final int COUNTED_MAX = 4096;
 
   private final Simulation simulation;
   private final PerNode<Map<Message, Integer>> sent = new PerNode<>(IdentityHashMap::new);
 
-  /** What the node in whose input we are has sent too often, if anything. */
+  /** The broadcast that exceeded its limit during the current input, if any. */
   private @Nullable Message tooOften;
 
   public BroadcastsStop(Simulation simulation) {
@@ -51,7 +51,7 @@ public final class BroadcastsStop implements Checker {
   @Override
   public void onSent(VirtualNode node, List<Message> parts) {
     for (Message part : parts) {
-      if (NEWS.contains(part.type())) {
+      if (BROADCAST_TYPES.contains(part.type())) {
         count(node, part);
       }
     }
@@ -71,25 +71,25 @@ public final class BroadcastsStop implements Checker {
   @Override
   public void onMembership(VirtualNode node, MembershipEvent event) {
     String member = event.member().name();
-    sent.of(node).keySet().removeIf(news -> member.equals(about(news)));
+    sent.of(node).keySet().removeIf(broadcast -> member.equals(about(broadcast)));
   }
 
-  private static @Nullable String about(Message news) {
-    return switch (news.type()) {
-      case ALIVE -> ((Alive) news).node();
-      case SUSPECT -> ((Suspect) news).node();
-      case DEAD -> ((Dead) news).node();
+  private static @Nullable String about(Message broadcast) {
+    return switch (broadcast.type()) {
+      case ALIVE -> ((Alive) broadcast).node();
+      case SUSPECT -> ((Suspect) broadcast).node();
+      case DEAD -> ((Dead) broadcast).node();
       default -> null;
     };
   }
 
   @Override
   public void onSettled(VirtualNode node) {
-    Message news = tooOften;
+    Message broadcast = tooOften;
     tooOften = null;
-    Integer times = news == null ? null : sent.of(node).get(news);
+    Integer times = broadcast == null ? null : sent.of(node).get(broadcast);
     if (times != null) {
-      throw simulation.broken(node, "sends for the " + times + "th time: " + news);
+      throw simulation.broken(node, "sends for the " + times + "th time: " + broadcast);
     }
   }
 
@@ -98,7 +98,7 @@ public final class BroadcastsStop implements Checker {
     return 2 * SwimMath.retransmitLimit(multiplier(), 2);
   }
 
-  /** The limit among all nodes there are: nobody can know more. */
+  /** The retransmit limit for the whole cluster, which bounds the limit of every node. */
   private int transmitsMost() {
     return 2 * SwimMath.retransmitLimit(multiplier(), simulation.nodes().size());
   }

@@ -10,9 +10,9 @@ import io.paceline.simulator.VirtualNode;
 import java.util.List;
 
 /**
- * One claim about the protocol, watched throughout a simulation. It throws {@link InvariantBroken}
- * when the claim does not hold, changes nothing, and is called on the simulation's thread, never
- * within an engine's transition (except for {@link #onSent}, which must not look into the engine).
+ * One invariant of the protocol, checked throughout a simulation. It throws {@link InvariantBroken}
+ * on a violation, changes nothing, and is called on the simulation's thread, never within an
+ * engine's transition (except for {@link #onSent}, which must not look into the engine).
  */
 public interface Checker {
   /** A node starts, or starts again after a crash: a new engine that knows nothing. */
@@ -24,21 +24,21 @@ public interface Checker {
   /** A node sends a packet. */
   default void onSent(VirtualNode node, List<Message> parts) {}
 
-  /** The node's engine accepted a command; called before what it says about it. */
+  /** The node's engine accepted a command; called before the resulting events. */
   default void onCommand(VirtualNode node, Command command) {}
 
-  /** The node's engine said in its last input that something happened to a member. */
+  /** The node's engine emitted a membership event during its last input. */
   default void onMembership(VirtualNode node, MembershipEvent event) {}
 
-  /** The node's engine said anything in its last input, about members as well. */
+  /** The node's engine emitted an event of any kind during its last input. */
   default void onEvent(VirtualNode node, EngineEvent event) {}
 
   /** The catalog that a node shows changed in its last input. */
   default void onCatalogChanged(VirtualNode node, CatalogSnapshot before, CatalogSnapshot after) {}
 
-  /** The node's last input is over, and everything that it led to was told. */
+  /** The node's last input is complete, and all its effects were reported. */
   default void onSettled(VirtualNode node) {}
 
-  /** A virtual second is over: look at everybody. */
+  /** Called after each virtual second, for checks across all nodes. */
   default void onSecond(Simulation simulation) {}
 }

@@ -3,7 +3,7 @@ package io.paceline.simulator.check;
 import io.paceline.simulator.Simulation;
 import java.util.List;
 
-/** The claims that hold in every simulation, whatever goes wrong in it. */
+/** The invariants that hold in every simulation, under any fault. */
 public final class Checkers {
   private Checkers() {}
 

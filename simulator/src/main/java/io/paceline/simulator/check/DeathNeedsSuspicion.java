@@ -13,9 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first verdict anywhere that a member of some incarnation is dead comes from a node that
- * suspected it for at least the shortest suspicion time, by its own clock; and nobody is said to
- * have left who was not told to. Everybody else may believe that first verdict at once.
+ * The first node to declare an incarnation dead must have suspected it for at least the minimum
+ * suspicion timeout, by its own clock. Other nodes may accept that declaration immediately. A
+ * member is reported as left only if it was ordered to leave.
  */
 public final class DeathNeedsSuspicion implements Checker {
   private record Verdict(String member, long incarnation) {}
@@ -106,7 +106,7 @@ public final class DeathNeedsSuspicion implements Checker {
               + ran / 1_000_000
               + " ms, at least "
               + suspicion.leastNanos / 1_000_000
-              + " ms are due");
+              + " ms are required");
     }
   }
 }

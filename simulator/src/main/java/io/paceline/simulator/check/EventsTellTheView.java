@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Who follows the membership events of a node, in order, knows what {@code members()} shows: each
- * event fits what was before it, and nothing changes without one.
+ * Replaying a node's membership events yields {@code members()}. Each event is a valid transition,
+ * and every change has an event.
  */
 public final class EventsTellTheView implements Checker {
   /** What an event tells; an incarnation may rise without one. */
@@ -44,7 +44,7 @@ public final class EventsTellTheView implements Checker {
     Told before = view.get(name);
     boolean up = before != null && before.status.isUp();
     if (!fits(event, before != null, up)) {
-      throw simulation.broken(node, "says " + event + " of a member that was " + before);
+      throw simulation.broken(node, "reports " + event + " of a member that was " + before);
     }
     if (event instanceof MembershipEvent.Reaped) {
       view.remove(name);
@@ -80,7 +80,7 @@ public final class EventsTellTheView implements Checker {
     node.members().forEach(member -> shown.put(member.name(), Told.of(member)));
     if (!shown.equals(told.of(node))) {
       throw simulation.broken(
-          node, "shows " + shown + " while its events told of " + told.of(node));
+          node, "shows " + shown + " while its events reported " + told.of(node));
     }
   }
 }

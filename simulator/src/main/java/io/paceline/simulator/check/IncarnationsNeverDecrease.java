@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * No view of a member goes back to an older incarnation, and nobody knows of a higher one than the
- * member itself ever had. A member that has been down for so long that it was purged starts anew.
+ * No view of a member returns to an older incarnation or exceeds the member's own highest
+ * incarnation. A member that was purged may start over.
  */
 public final class IncarnationsNeverDecrease implements Checker {
   private record Known(long incarnation, boolean down, long sinceNanos) {}

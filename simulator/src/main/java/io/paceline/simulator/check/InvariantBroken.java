@@ -1,6 +1,6 @@
 package io.paceline.simulator.check;
 
-/** A claim about the protocol did not hold. Its message says which, when and at which node. */
+/** An invariant of the protocol was violated. The message names it, the time and the node. */
 public final class InvariantBroken extends AssertionError {
   private static final long serialVersionUID = 1L;
 

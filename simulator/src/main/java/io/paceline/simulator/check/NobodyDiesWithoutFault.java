@@ -5,8 +5,8 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 
 /**
- * While the network loses nothing and every process runs, nobody is suspected, let alone declared
- * dead. Only for runs without faults.
+ * No member is suspected or declared dead while the network is lossless and every process runs.
+ * Only for runs without faults.
  */
 public final class NobodyDiesWithoutFault implements Checker {
   private final Simulation simulation;
@@ -19,7 +19,7 @@ public final class NobodyDiesWithoutFault implements Checker {
   public void onMembership(VirtualNode node, MembershipEvent event) {
     boolean accused = event.member().suspect() || event instanceof MembershipEvent.Failed;
     if (accused && !simulation.node(event.member().name()).wasToldToLeave()) {
-      throw simulation.broken(node, "accuses a member though nothing is wrong: " + event);
+      throw simulation.broken(node, "suspects or fails a member without a fault: " + event);
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One value per node, made when it is first asked for and forgotten when the node starts anew. */
+/** One value per node, created lazily and discarded when the node restarts. */
 final class PerNode<T> {
   private final List<@Nullable T> values = new ArrayList<>();
   private final Supplier<T> maker;

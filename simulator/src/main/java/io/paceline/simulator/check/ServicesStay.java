@@ -15,15 +15,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a node registered is in its own catalog until it is deregistered, and no replica goes back
- * in an owner's history: every registration and deregistration of an instance has a number, and
- * what a replica shows of it never has a lower one than before.
+ * An instance stays in its owner's catalog until it is deregistered, and replicas never regress.
+ * Each registration and deregistration is numbered, and the number that a replica shows never
+ * decreases.
  *
- * <p>An owner without a data directory forgets its epoch when it restarts. Until it hears that some
- * replica remembers more, that replica shows its former life: then only one life's history counts.
+ * <p>An owner without a data directory loses its epoch on restart. A replica shows the previous run
+ * until the owner learns of the higher epoch, so history is then compared within one run only.
  *
- * <p>That a replica hides everything of an owner that is down, and shows it again, is as it should
- * be; that it shows an older record then is not.
+ * <p>A replica may hide the instances of a failed owner and show them again, but not with older
+ * records.
  */
 public final class ServicesStay implements Checker {
   private record Key(String owner, String id) {}
@@ -34,7 +34,7 @@ public final class ServicesStay implements Checker {
   private final Map<Key, List<Revision>> history = new HashMap<>();
   private final Map<Key, Long> gone = new HashMap<>();
 
-  /** Per owner the last revision that its former lives made, if it does not remember them. */
+  /** For each owner without persistence, the last revision of its previous runs. */
   private final Map<String, Long> forgotten = new HashMap<>();
 
   private final PerNode<Map<Key, Long>> seen = new PerNode<>(HashMap::new);
@@ -129,7 +129,7 @@ public final class ServicesStay implements Checker {
     }
   }
 
-  /** The same record may have been registered in several lives. */
+  /** The same record may have been registered in several runs. */
   private boolean mayBeOfForgottenLife(Key key, ServiceInstance instance) {
     long lastForgotten = forgotten.getOrDefault(key.owner, 0L);
     return history.getOrDefault(key, List.of()).stream()
@@ -144,7 +144,7 @@ public final class ServicesStay implements Checker {
         return revised.get(i).number;
       }
     }
-    throw simulation.broken(node, "shows what nobody registered: " + instance);
+    throw simulation.broken(node, "shows an instance that was never registered: " + instance);
   }
 
   /** An instance that vanished while its owner was up was deregistered: it must not come back. */

@@ -5,7 +5,7 @@ import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.List;
 
-/** No node sends packets without measure: news that breed news would drown a real network. */
+/** The packet rate of each node is bounded. A broadcast storm would overload a real network. */
 public final class TrafficIsBounded implements Checker {
   /** Far above what probes, gossip and the catalog need, far below a storm. */
   private static final int PACKETS_PER_SECOND = 2_000;

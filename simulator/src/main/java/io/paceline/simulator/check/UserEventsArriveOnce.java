@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * No node hears a user event twice within one life, however often it arrives, nor one that nobody
- * fired. Events are told apart by name and payload, so a test should fire no two alike.
+ * No node delivers a user event twice between restarts, or one that was never fired. Events are
+ * identified by name and payload, so a test must not fire duplicates.
  */
 public final class UserEventsArriveOnce implements Checker {
   private record Key(String name, Bytes payload) {}
@@ -42,10 +42,10 @@ public final class UserEventsArriveOnce implements Checker {
       UserEvent userEvent = received.event();
       Key key = new Key(userEvent.name(), userEvent.payload());
       if (!fired.contains(key)) {
-        throw simulation.broken(node, "hears an event that nobody fired: " + userEvent);
+        throw simulation.broken(node, "receives an event that was never fired: " + userEvent);
       }
       if (!heard.of(node).add(key)) {
-        throw simulation.broken(node, "hears an event twice: " + userEvent);
+        throw simulation.broken(node, "receives an event twice: " + userEvent);
       }
     }
   }

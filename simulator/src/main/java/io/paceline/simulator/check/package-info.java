@@ -1,7 +1,6 @@
 /**
- * The claims about the protocol that every simulation watches. Each is a small class of its own
- * that sees what a user could see: what nodes send, what their engines say, and the views that they
- * show.
+ * The protocol invariants that every simulation checks. Each checker sees only what a user could
+ * see: messages, engine events and views.
  */
 @NullMarked
 package io.paceline.simulator.check;

@@ -22,7 +22,7 @@ public final class Expectation {
     this.within = within;
   }
 
-  /** It need not be so at once: time passes until it is, at most this long. */
+  /** Advances virtual time until the expectation holds, for at most this long. */
   public Expectation within(Duration bound) {
     return new Expectation(scenario, node, bound);
   }
@@ -49,7 +49,7 @@ public final class Expectation {
       this.member = member;
     }
 
-    /** The node takes the member to be alive, suspect, dead, or to have left. */
+    /** Expects the member to be in this state: alive, suspect, dead or left. */
     public Scenario as(SwimState state) {
       return require(
           "sees " + member + " as " + state,

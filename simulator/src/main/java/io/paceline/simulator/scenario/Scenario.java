@@ -78,7 +78,7 @@ public final class Scenario {
   }
 
   /**
-   * A cluster of your own making.
+   * A cluster with custom settings.
    *
    * @param out gets a line for each step
    */
@@ -108,7 +108,7 @@ public final class Scenario {
 
   // ---- the network ----
 
-  /** The cluster falls in two halves: one member is in the first, the other in the second. */
+  /** Partitions the cluster into two halves, with one of these members in each. */
   public Scenario partition(String one, String other) {
     List<VirtualNode> first = new ArrayList<>(List.of(node(one)));
     List<VirtualNode> second = new ArrayList<>(List.of(node(other)));
@@ -186,21 +186,21 @@ public final class Scenario {
     return this;
   }
 
-  /** This part of all packets is lost from now on, 0 to 1. */
+  /** Sets the packet loss rate, from 0 to 1. */
   public Scenario lose(double part) {
     step("lose " + part);
     simulation.network(simulation.networkOptions().withLoss(part));
     return this;
   }
 
-  /** Every packet takes the least delay, up to twice, and a random one of this mean on top. */
+  /** Delays each packet by one to two times the minimum, plus a random delay with this mean. */
   public Scenario delay(Duration least, Duration mean) {
     step("delay " + text(least) + " + " + text(mean));
     simulation.network(simulation.networkOptions().withDelay(least, mean));
     return this;
   }
 
-  /** The network is whole again and behaves as at the beginning. */
+  /** Removes all network faults. */
   public Scenario heal() {
     step("heal");
     simulation.heal();
@@ -231,7 +231,7 @@ public final class Scenario {
     return this;
   }
 
-  /** The member's process stands still, as in a long garbage collection. */
+  /** Pauses the member's process, like a long garbage collection. */
   public Scenario pause(String name) {
     step("pause " + name);
     node(name).pause();
@@ -251,7 +251,7 @@ public final class Scenario {
     return this;
   }
 
-  /** The member leaves on purpose; its process ends when its peers have been told. */
+  /** The member leaves gracefully; its process ends after the leave broadcast. */
   public Scenario leave(String name) {
     step("leave " + name);
     node(name).command(new Command.Leave());
@@ -285,7 +285,7 @@ public final class Scenario {
     return this;
   }
 
-  // ---- what must be ----
+  // ---- assertions ----
 
   /** What a member must see now, or before some time is over. */
   public Expectation expect(String name) {

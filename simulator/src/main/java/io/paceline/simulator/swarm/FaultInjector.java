@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Breaks things at random times until it is told to stop, then repairs them. One partition is in
- * force at a time; a node that is down may be started again. Not thread-safe.
+ * Injects faults at random times until it is stopped, then repairs them. One partition is in force
+ * at a time; a node that is down may be started again. Not thread-safe.
  */
 final class FaultInjector {
   private static final int UP_MIN = 2;
@@ -69,7 +69,7 @@ final class FaultInjector {
     keepSeedUp();
   }
 
-  /** Without any seed nobody could join; the first may still have been leaving at the repair. */
+  /** Joining requires a seed, and the first one may still have been leaving at the repair. */
   void keepSeedUp() {
     VirtualNode seed = simulation.nodes().get(0);
     if (!seed.isUp()) {

@@ -5,18 +5,17 @@ import io.paceline.gossip.swim.SwimMath;
 import java.time.Duration;
 
 /**
- * How long after the last repair all views must be equal. A sum of what may have to happen one
- * after the other, each at its slowest:
+ * The deadline for convergence after the last repair. It is the sum of the worst cases of these
+ * steps:
  *
  * <ol>
- *   <li>streams that hang when the network heals run into their time-out;
- *   <li>halves that took each other for dead find each other again: the seeds and the failed
- *       members are tried in turn, see {@link #RECONNECT};
- *   <li>somebody who is down is probed: each turn around the members visits everybody once, so that
- *       two turns pass at most between two probes of the same member, each period stretched by the
- *       local health multiplier while it recovers, one step with every good probe;
- *   <li>the suspicion runs its longest time;
- *   <li>what rumours missed is repaired by a push/pull with a random member: log2 n rounds of them.
+ *   <li>streams that hang when the network heals time out;
+ *   <li>halves that declared each other dead reconnect: the seeds and the failed members are tried
+ *       in turn, see {@link #RECONNECT};
+ *   <li>a stopped member is probed within two rounds over all members; each probe interval is
+ *       stretched by the local health multiplier, which drops by one per successful probe;
+ *   <li>the suspicion reaches its maximum timeout;
+ *   <li>log2 n rounds of push/pull with a random member repair missed broadcasts.
  * </ol>
  */
 final class LivenessBound {

@@ -42,7 +42,7 @@ public final class Swarm {
     this.trace = trace;
   }
 
-  /** Runs it. A broken claim is in the report, not thrown. */
+  /** Runs the seed. An invariant violation is reported, not thrown. */
   public SwarmReport run() {
     SeededRandom random = new SeededRandom(SeededRandom.mix(seed));
     SwarmPlan plan = SwarmPlan.draw(random);
@@ -106,8 +106,8 @@ public final class Swarm {
   }
 
   /**
-   * Old news that are still on their way may part the views once more, so what counts is when they
-   * agree for good: they must at the end, and not later than the bound.
+   * Delayed broadcasts can make the views diverge again, so only the final convergence counts. It
+   * must happen within the bound.
    */
   private Duration agree(Simulation simulation, SwarmPlan plan, FaultInjector faults) {
     Agreement agreement = new Agreement(simulation);
@@ -133,7 +133,7 @@ public final class Swarm {
           "no agreement within "
               + bound.toSeconds()
               + " s of the repair: "
-              + agreement.difference().orElse("and then there is"));
+              + agreement.difference().orElse("the views converged too late"));
     }
   }
 }

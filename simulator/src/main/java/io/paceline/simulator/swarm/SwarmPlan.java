@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What one seed's run will be like, drawn before it starts. Each option is left out in a good part
- * of the seeds: a fault that is always there hides what only shows without it.
+ * The randomly drawn plan of one seed's run. Each option is disabled for many seeds, because a
+ * constant fault can mask bugs.
  *
  * @param profile the name of the SWIM profile
- * @param options the world
- * @param faults what may go wrong
+ * @param options the simulation's settings
+ * @param faults the enabled faults
  * @param faultEvery the mean time between two faults
  * @param workEvery the mean time between two changes that users make; zero for none
  */
@@ -75,7 +75,7 @@ record SwarmPlan(
     return faults;
   }
 
-  /** Whether nothing goes wrong at all, so that nobody may be accused. */
+  /** Whether the plan has no faults, so that no member may be suspected. */
   boolean isFaultFree() {
     return faults.isEmpty() && options.network().equals(NetworkOptions.calm());
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param plan what was drawn for it
  * @param virtualTime how long it ran
  * @param agreedAfter how long after the repair all views were equal
- * @param failure the claim that did not hold; null if all did
+ * @param failure the violated invariant, or null
  */
 public record SwarmReport(
     long seed,
@@ -31,7 +31,7 @@ public record SwarmReport(
     return failure == null;
   }
 
-  /** The command that does the same again. */
+  /** The command that replays this run. */
   public String replayCommand() {
     return "java -jar simulator/target/simulator.jar --seed "
         + seed
@@ -42,7 +42,7 @@ public record SwarmReport(
         + "s --trace-hash";
   }
 
-  /** What to tell people. */
+  /** The human-readable report. */
   public String text() {
     if (failure == null) {
       return String.format(

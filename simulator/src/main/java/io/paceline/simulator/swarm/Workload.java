@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What users do meanwhile: register, change and deregister services, change tags, fire events. What
- * a node should have registered is remembered across its crashes and registered again, as a user's
- * process does at its start. Not thread-safe.
+ * Simulated user operations: register, change and deregister services, change tags, fire events.
+ * What a node should have registered is remembered across its crashes and registered again, as a
+ * user's process does at its start. Not thread-safe.
  */
 final class Workload {
   private static final int TAG_CHARS_MAX = 480;

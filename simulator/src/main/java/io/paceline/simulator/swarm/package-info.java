@@ -1,6 +1,6 @@
 /**
- * Swarm testing: every seed draws its own world, its own faults and its own work, and all claims
- * must hold in all of them (Groce et al., "Swarm Testing", ISSTA 2012).
+ * Swarm testing: every seed draws its own settings, faults and workload, and all invariants must
+ * hold in all of them (Groce et al., "Swarm Testing", ISSTA 2012).
  */
 @NullMarked
 package io.paceline.simulator.swarm;

@@ -26,7 +26,7 @@ final class Mutations {
             dividesResultOf("suspicionTimeoutNanos", 5)),
         new Mutation("a suspicion is not cancelled", SWIM + "Suspicion", "cancel", doesNothing()),
         new Mutation(
-            "a broadcast is sent for ever",
+            "a broadcast is retransmitted indefinitely",
             SWIM + "BroadcastQueue",
             "fill",
             parameterIs(2, Integer.MAX_VALUE)),
@@ -35,7 +35,7 @@ final class Mutations {
         new Mutation(
             "an old death kills a later incarnation", SWIM + "Supersedes", "dead", returns(1)),
         new Mutation("an old claim to be alive counts", SWIM + "Supersedes", "alive", returns(1)),
-        new Mutation("nobody is accused", SWIM + "ProbeCycle", "onRoundOver", doesNothing()),
+        new Mutation("no member is suspected", SWIM + "ProbeCycle", "onRoundOver", doesNothing()),
         new Mutation(
             "states of a push/pull are not merged",
             SWIM + "PushPullExchange",

@@ -44,7 +44,7 @@ class FaultsSatOutTest {
   }
 
   @Test
-  void nobody_dies_of_thirty_percent_loss_in_ten_minutes() {
+  void thirty_percent_loss_causes_no_false_failure_in_ten_minutes() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Simulation simulation = cluster(seed, 6);
       Deaths deaths = new Deaths();
@@ -64,7 +64,7 @@ class FaultsSatOutTest {
     }
   }
 
-  /** Nobody has a seed to turn to, as where the seeds' hosts are replaced one by one. */
+  /** No member has a usable seed, as when the seeds' hosts are replaced one by one. */
   @ParameterizedTest
   @CsvSource({"5, 2", "8, 1", "22, 10"})
   void without_seeds_it_takes_thirty_five_seconds(int size, int first) {

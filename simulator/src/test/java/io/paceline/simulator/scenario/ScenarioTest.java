@@ -46,7 +46,7 @@ class ScenarioTest {
   }
 
   @Test
-  void two_halves_that_one_member_reaches_take_nobody_for_dead() {
+  void two_halves_that_one_member_reaches_declare_no_member_dead() {
     cluster(5)
         .converge()
         .bridge("c")
@@ -59,7 +59,7 @@ class ScenarioTest {
   }
 
   @Test
-  void a_clogged_link_delivers_late_what_no_longer_holds_and_nobody_believes_it() {
+  void stale_messages_from_a_clogged_link_are_ignored() {
     cluster(3)
         .register("a", "web", 8080)
         .converge()
@@ -124,7 +124,7 @@ class ScenarioTest {
   }
 
   @Test
-  void a_short_pause_harms_nobody_and_a_long_one_is_a_death() {
+  void only_a_long_pause_causes_a_failure() {
     cluster(4)
         .converge()
         .pause("b")
