@@ -39,9 +39,7 @@ final class ArchitectureTest {
   private static final String ROOT = "io.paceline.";
   private static final List<Row> TABLE = readTable();
 
-  /**
-   * Where time is a parameter and randomness is injected, so that a run can be repeated exactly.
-   */
+  /** Packages with injected time and randomness, so that runs are reproducible. */
   private static final String[] ENGINE =
       TABLE.stream().filter(Row::deterministic).map(row -> ROOT + row.name).toArray(String[]::new);
 
@@ -156,10 +154,7 @@ final class ArchitectureTest {
                       call(Collections.class, "shuffle")
                           .and(DescribedPredicate.not(withParameters(2)))));
 
-  /**
-   * Their order of iteration differs from one run of the JVM to the next; those of one element have
-   * none.
-   */
+  /** Their iteration order differs between JVM runs, unless they have only one element. */
   @ArchTest
   static final ArchRule engineHasNoCollectionOfUnrepeatableOrder =
       noClasses()

@@ -32,7 +32,7 @@ final class AddressMonitor implements AutoCloseable {
   private final OwnedThreads thread;
   private final ScheduledThreadPoolExecutor executor;
 
-  private boolean onDefaultRoute; // the monitor's thread, once that runs
+  private boolean onDefaultRoute; // confined to the monitor's thread once it runs
   private boolean warned;
 
   AddressMonitor(GossipConfig config, NettyDriver driver, NodeEvents events) {
@@ -44,9 +44,9 @@ final class AddressMonitor implements AutoCloseable {
   }
 
   /**
-   * The address to begin with.
+   * Chooses the initial advertised address.
    *
-   * @throws IOException if this host has none to offer
+   * @throws IOException if this host has no usable address
    */
   PeerAddress choose() throws IOException {
     PeerAddress chosen =
@@ -55,7 +55,7 @@ final class AddressMonitor implements AutoCloseable {
     return chosen;
   }
 
-  /** Begins, if an address can change. */
+  /** Starts monitoring if the address can change. */
   void start() {
     if (config.network().isPresent() || (isWildcard() && config.advertise().isEmpty())) {
       executor.scheduleWithFixedDelay(

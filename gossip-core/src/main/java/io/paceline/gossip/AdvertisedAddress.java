@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the address that peers are told to talk to: the one that was configured, else the one that
- * was bound. Bound to a wildcard there is no such address; a private one of this host is taken
- * then, as memberlist does. A public one is never guessed.
+ * Chooses the address to advertise: the configured one, otherwise the bound one. A node bound to a
+ * wildcard advertises a private address of this host, as memberlist does. A public address is never
+ * chosen automatically.
  */
 final class AdvertisedAddress {
   private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddress.class);
@@ -22,9 +22,9 @@ final class AdvertisedAddress {
   private AdvertisedAddress() {}
 
   /**
-   * @param bound what was really bound; its port stands in for a configured port 0
-   * @param allowed which addresses peers with our allow-list would take
-   * @throws IOException if it would have to be guessed and this host has no address to offer
+   * @param bound the bound address; its port replaces a configured port 0
+   * @param allowed the addresses that the allow-list accepts
+   * @throws IOException if an address must be detected and this host has no usable one
    */
   static PeerAddress choose(
       Optional<InetSocketAddress> configured,
@@ -43,9 +43,9 @@ final class AdvertisedAddress {
             .orElseThrow(
                 () ->
                     new IOException(
-                        "bound to all addresses, but none of this host's own is private and usable: "
+                        "bound to all addresses, but this host has no usable private address: "
                             + candidates
-                            + "; say which to advertise"));
+                            + "; configure an address to advertise"));
     LOG.info("bound to all addresses, advertising {} out of {}", chosen, candidates);
     return new PeerAddress(chosen, bound.getPort());
   }
@@ -60,7 +60,7 @@ final class AdvertisedAddress {
     return LocalAddress.privateAddress(allowed.and(address -> isReached(address, bound)));
   }
 
-  /** The wildcard of IPv6 takes IPv4 as well, not the other way round. */
+  /** The IPv6 wildcard also accepts IPv4, but not vice versa. */
   private static boolean isReached(InetAddress address, InetSocketAddress wildcard) {
     return address instanceof Inet4Address || !(wildcard.getAddress() instanceof Inet4Address);
   }

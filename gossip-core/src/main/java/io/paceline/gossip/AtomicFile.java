@@ -21,9 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small file that is only ever replaced as a whole: whoever reads it, also after a crash, finds
- * the old content or the new one. Only its owner may read it, for it may hold keys. Not
- * thread-safe.
+ * A small file that is replaced atomically: a reader finds either the old or the new content, even
+ * after a crash. Only its owner may read it, because it may hold keys. Not thread-safe.
  */
 final class AtomicFile {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
@@ -36,7 +35,7 @@ final class AtomicFile {
     this.path = directory.resolve(name);
   }
 
-  /** The content; empty if there is no file, and no more than its first bytes if it is huge. */
+  /** Reads at most {@code bytesMax} bytes; empty if the file does not exist. */
   byte[] read(int bytesMax) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
       return in.readNBytes(bytesMax);
@@ -57,9 +56,9 @@ final class AtomicFile {
       while (rest.hasRemaining()) {
         channel.write(rest);
       }
-      channel.force(true); // or the new name could outlive a crash that the content does not
+      channel.force(true); // otherwise a crash could keep the rename but lose the content
     } catch (IOException e) {
-      Files.deleteIfExists(next); // on a full disk, what was written of it is in the way
+      Files.deleteIfExists(next); // a partial file wastes space on a full disk
       throw e;
     }
     move(next);
@@ -74,21 +73,21 @@ final class AtomicFile {
   }
 
   /**
-   * Keeps a file whose content is damaged under another name too, before something replaces it. A
-   * link, not a copy: a huge file must not fill the disk.
+   * Preserves a damaged file under another name before it is replaced. Uses a hard link, because
+   * copying a huge file could fill the disk.
    */
   void keepDamaged(String what) {
     Path kept = path.resolveSibling(path.getFileName() + ".damaged");
     try {
       Files.deleteIfExists(kept);
       Files.createLink(kept, path);
-      LOG.warn("{} is damaged ({}); it is kept as {}", path, what, kept);
+      LOG.warn("{} is damaged ({}); preserving it as {}", path, what, kept);
     } catch (IOException | UnsupportedOperationException e) {
-      LOG.warn("{} is damaged ({}), and it cannot be kept", path, what, e);
+      LOG.warn("{} is damaged ({}); could not preserve it", path, what, e);
     }
   }
 
-  /** Permissions for a new file or directory, where the file system knows such. */
+  /** Permissions for a new file or directory, if the file system supports POSIX permissions. */
   static FileAttribute<?>[] ownerOnly(String permissions) {
     if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
       return new FileAttribute<?>[0];

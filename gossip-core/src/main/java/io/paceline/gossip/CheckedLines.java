@@ -6,20 +6,21 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * Lines of text, each behind its own checksum, so that a damaged line costs nothing but itself:
+ * Lines of text, each prefixed with its checksum, so that a damaged line does not affect the
+ * others:
  *
  * <pre>{@code
  * 3d1e2ab4 10.0.0.5:7946
  * }</pre>
  *
- * @param lines those that are whole, in order
- * @param damaged how many were not
+ * @param lines the intact lines, in order
+ * @param damaged the number of damaged lines
  */
 record CheckedLines(List<String> lines, int damaged) {
   private static final int CHECKSUM_CHARS = 8;
   private static final int LINE_BYTES_MAX = 1 << 20;
 
-  /** Takes lines without line breaks. */
+  /** The lines must not contain line breaks. */
   static byte[] format(List<String> lines) {
     StringBuilder text = new StringBuilder();
     for (String line : lines) {
@@ -47,7 +48,7 @@ record CheckedLines(List<String> lines, int damaged) {
     return new CheckedLines(lines, damaged);
   }
 
-  /** Empty if it is too long to be one of ours: nothing is gained by reading it. */
+  /** Empty if the line is too long to be valid, which avoids decoding it. */
   private static String line(byte[] content, int from, int length) {
     return length > LINE_BYTES_MAX ? "" : new String(content, from, length, StandardCharsets.UTF_8);
   }

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A block of IP addresses, {@code 10.0.0.0/8} or {@code fd00::/8} (RFC 4632). An IPv4 address is in
- * an IPv4 block only, also where it came in its IPv6-mapped form.
+ * A block of IP addresses, {@code 10.0.0.0/8} or {@code fd00::/8} (RFC 4632). An IPv4 address
+ * matches only IPv4 blocks, even in its IPv4-mapped IPv6 form.
  *
  * @param network the first address of the block
  * @param prefix how many leading bits all its addresses share
@@ -30,14 +30,14 @@ public record Cidr(InetAddress network, int prefix) {
     }
     if (!matches(address, masked(address, prefix), 8 * address.length)) {
       throw new IllegalArgumentException(
-          network.getHostAddress() + "/" + prefix + " must not have bits set behind its prefix");
+          network.getHostAddress() + "/" + prefix + " must not have bits set after its prefix");
     }
   }
 
   /**
-   * Reads a block; an address without a prefix is a block of one.
+   * Parses a block. An address without a prefix length is a block of one address.
    *
-   * @throws IllegalArgumentException naming the text, if it is none
+   * @throws IllegalArgumentException if the text is malformed; the message quotes it
    */
   public static Cidr parse(String text) {
     int slash = text.indexOf('/');
@@ -58,9 +58,9 @@ public record Cidr(InetAddress network, int prefix) {
 
   private static InetAddress address(byte[] literal) {
     try {
-      return InetAddress.getByAddress(literal); // folds a mapped address
+      return InetAddress.getByAddress(literal); // converts a mapped address to IPv4
     } catch (UnknownHostException e) {
-      throw new IllegalArgumentException(e); // of another length: never
+      throw new IllegalArgumentException(e); // unreachable: the length is valid
     }
   }
 
@@ -102,7 +102,7 @@ public record Cidr(InetAddress network, int prefix) {
     return masked;
   }
 
-  /** As it is written: {@code 10.0.0.0/8}. */
+  /** CIDR notation, such as {@code 10.0.0.0/8}. */
   @Override
   public String toString() {
     return network.getHostAddress() + "/" + prefix;

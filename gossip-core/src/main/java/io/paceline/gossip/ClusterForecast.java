@@ -23,18 +23,18 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What to expect of a cluster of some size on a network that works: computed from its configuration
- * by the formulas and the encoding that the node itself uses. The simulator's {@code
- * DetectionTimeTest} holds the first two against what a cluster does.
+ * The expected timing and traffic of a cluster on a healthy network. It is computed from the
+ * configuration, with the node's own formulas and encoding. The simulator's {@code
+ * DetectionTimeTest} verifies the two failure detection times.
  *
- * @param members how many, this one included
- * @param failureKnownHalf until a crash is known to all, in half of the cases
- * @param failureKnown95 the same, in 95 of 100 cases
- * @param membershipNews until all know of a join, a leave or a changed tag
- * @param serviceNews until all know of a registration, network delay aside
- * @param packetsPerSecond that one member sends at rest; as many come in
- * @param bytesPerSecond that one member sends at rest, in packets and streams, with the headers of
- *     UDP, TCP and IPv4, not compressed
+ * @param members the cluster size, including this node
+ * @param failureKnownHalf median time until all members know of a crash
+ * @param failureKnown95 95th percentile of that time
+ * @param membershipNews time until all members know of a join, a leave or a tag change
+ * @param serviceNews time until all members know of a registration, excluding network delay
+ * @param packetsPerSecond packets sent by an idle member; it receives as many
+ * @param bytesPerSecond uncompressed bytes sent by an idle member in packets and streams, including
+ *     UDP, TCP and IPv4 headers
  */
 public record ClusterForecast(
     int members,
@@ -45,9 +45,9 @@ public record ClusterForecast(
     double packetsPerSecond,
     double bytesPerSecond) {
   /**
-   * Probe intervals from a crash until somebody probes the dead member, in half of the cases and in
-   * 95 of 100. Simulated; the size of the cluster hardly matters, since who has been silent for
-   * longest is next: each contact with a member that is up postpones another's.
+   * Probe intervals from a crash until the first probe of the crashed member: median and 95th
+   * percentile, from simulation. The cluster size hardly matters: the member that has been silent
+   * longest is probed next, so each contact with an alive member postpones a probe of that member.
    */
   private static final double FIRST_PROBE_HALF = 0.6;
 
@@ -55,16 +55,16 @@ public record ClusterForecast(
 
   private static final int HEADER_BYTES = 28;
 
-  /** Segments of a connection that say nothing: its opening, its end, acknowledgements. */
+  /** TCP segments without payload: handshake, teardown and acknowledgements. */
   private static final int STREAM_HEADER_BYTES = 8 * 40;
 
-  /** What is said where replicas are equal; docs/catalog.md has the measurement. */
+  /** The size of a digest when replicas are equal; docs/catalog.md has the measurement. */
   private static final int DIGEST_BYTES = 296;
 
   /**
-   * The forecast for a node of this configuration among others like it.
+   * The forecast for a cluster in which all members have this configuration.
    *
-   * @throws IllegalArgumentException if there are fewer than two
+   * @throws IllegalArgumentException if there are fewer than two members
    */
   public static ClusterForecast of(GossipConfig config, int members) {
     if (members < 2) {
@@ -89,8 +89,8 @@ public record ClusterForecast(
   }
 
   /**
-   * Somebody doubts one probe interval after the first probe. Others confirm while the shortest
-   * suspicion runs, which then decides: all know of it by then.
+   * The suspicion starts one probe interval after the first probe. Peers confirm it within the
+   * minimum suspicion timeout, so that timeout applies. By then all members know of the suspicion.
    */
   private static Duration failureKnown(SwimConfig swim, int members, double firstProbeIntervals) {
     long interval = swim.probe().interval().toNanos();
@@ -98,7 +98,7 @@ public record ClusterForecast(
     return Duration.ofNanos((long) ((firstProbeIntervals + 1) * interval) + suspicion);
   }
 
-  /** In each gossip interval everybody who knows tells some others, drawn at random. */
+  /** In each gossip interval, every member that has the broadcast sends it to random peers. */
   private static Duration membershipNews(SwimConfig swim, int members) {
     double unaware = members - 1.0;
     int ticks = 0;
@@ -110,10 +110,10 @@ public record ClusterForecast(
     return swim.gossip().interval().multipliedBy(ticks);
   }
 
-  /** The first wave takes no time but the network's; each repetition finds most of the rest. */
+  /** The first round takes only the network delay; each retransmission reaches most of the rest. */
   private static Duration serviceNews(CatalogConfig catalog, int members) {
     double missed = 0.5;
-    for (int i = 0; i < 50; i++) { // missed = e^(-fanOut × (1 - missed)): who is told by nobody
+    for (int i = 0; i < 50; i++) { // fraction not reached: e^(-fanOut × (1 - missed))
       missed = Math.exp(-catalog.fanOut() * (1 - missed));
     }
     int repetitions = 0;
@@ -125,7 +125,7 @@ public record ClusterForecast(
         : catalog.digestInterval();
   }
 
-  /** One ping out, and one ack for that of somebody else. */
+  /** One outgoing ping, and one ack for a peer's ping. */
   private static int probeBytes(GossipConfig config) {
     Coordinate somewhere = new Coordinate(Vector.of(new double[8]), 1, 0, 0);
     return packetBytes(config, new Ping(1, config.name(), config.name(), address(config)))

@@ -4,14 +4,14 @@ import io.paceline.service.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The keys of the whole cluster, as any member that has one may list and change them. Keys are
- * rotated by installing the new one everywhere, using it everywhere, and removing the old one
- * everywhere; go on only when the report {@link KeyringReport#isComplete is complete}.
+ * Lists and changes the gossip keys of the whole cluster. Any member with a key may do so. To
+ * rotate keys, install the new key, use it, then remove the old key. After each step, continue only
+ * if the report {@link KeyringReport#isComplete is complete}.
  *
- * <p>Each operation asks every member and waits for all answers, at most as long as a query takes:
- * a few seconds. Its future fails with {@link IllegalArgumentException} if the key does not have
- * 16, 24 or 32 bytes, and with {@link IllegalStateException} if this node has no keys, because it
- * does not encrypt. What a member refuses is in the report. Safe for use by many threads.
+ * <p>Each operation queries every member and waits for all responses, up to the query timeout of a
+ * few seconds. Its future fails with {@link IllegalArgumentException} if the key does not have 16,
+ * 24 or 32 bytes, and with {@link IllegalStateException} if this node has no keys. The report
+ * contains the errors of individual members. Safe for use by many threads.
  */
 public final class ClusterKeyring {
   private final NodeQueries queries;
@@ -27,17 +27,17 @@ public final class ClusterKeyring {
     return operate(KeyOperation.LIST, Bytes.EMPTY);
   }
 
-  /** Adds a key to those that decrypt. */
+  /** Adds a key for decryption. */
   public CompletableFuture<KeyringReport> install(byte[] key) {
     return change(KeyOperation.INSTALL, key);
   }
 
-  /** Makes an installed key the one that encrypts. */
+  /** Makes an installed key the primary key, which is used for encryption. */
   public CompletableFuture<KeyringReport> use(byte[] key) {
     return change(KeyOperation.USE, key);
   }
 
-  /** Removes a key; members refuse to remove the one that encrypts. */
+  /** Removes a key. Members reject the removal of their primary key. */
   public CompletableFuture<KeyringReport> remove(byte[] key) {
     return change(KeyOperation.REMOVE, key);
   }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The rules of a {@link GossipConfig} that no single type can hold. */
+/** Validates the rules of a {@link GossipConfig} that its component types cannot enforce. */
 final class ConfigRules {
   private ConfigRules() {}
 
@@ -67,17 +67,17 @@ final class ConfigRules {
     }
   }
 
-  /** A message has no room for a zone, and each host has zones of its own (RFC 4007). */
+  /** Messages cannot carry a zone, and zones are local to each host (RFC 4007). */
   private static void requireNoZone(InetAddress advertised) {
     if (advertised instanceof Inet6Address && advertised.isLinkLocalAddress()) {
       throw new IllegalArgumentException(
           "link-local address "
               + advertised.getHostAddress()
-              + " is of no use to peers: bind to another one, or advertise another one");
+              + " cannot be used by peers: bind to or advertise another address");
     }
   }
 
-  /** Peers with the same list would not take a node up that is not in it. */
+  /** Peers with the same allow-list would reject a node outside it. */
   static void requireAllowed(String what, InetAddress address, JoinPolicy joinPolicy) {
     if (!joinPolicy.allows(address)) {
       throw new IllegalArgumentException(
@@ -97,7 +97,7 @@ final class ConfigRules {
               + WireLimits.META_BYTES
               + " bytes encoded, have "
               + bytes
-              + " with the catalog's own");
+              + " including those added by the catalog");
     }
   }
 
@@ -117,8 +117,8 @@ final class ConfigRules {
   }
 
   /**
-   * From a loopback address no other host can be reached, so a seed there would never respond. Only
-   * in that case the names of seeds are resolved here; one that is unknown may be known later.
+   * A node bound to loopback cannot reach a seed on another host. Seed names are resolved here only
+   * for such a node. An unresolvable name is accepted, because it may resolve later.
    */
   static void requireReachableSeeds(GossipConfig config) {
     InetAddress bound = config.bind().getAddress();
@@ -147,7 +147,7 @@ final class ConfigRules {
       }
       return true;
     } catch (IOException e) {
-      return false; // not known yet
+      return false; // not resolvable yet
     }
   }
 }

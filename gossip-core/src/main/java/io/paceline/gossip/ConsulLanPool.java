@@ -7,24 +7,23 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * What makes a node a client of Consul's LAN pool. Consul's servers then list it as a member,
- * register it in their catalog under its own name, and keep the check {@code serfHealth} there
- * after what the pool finds out. Services are no part of it: who wants them in Consul's catalog
- * registers them there, on that node.
+ * Settings that make a node a client in Consul's LAN pool. Consul's servers then list it as a
+ * member, register it in their catalog under its name, and update its {@code serfHealth} check from
+ * gossip. Services are not included: register them in Consul's catalog separately, on that node.
  *
- * <p>The servers read a member's tags. Two of Consul's may be the user's own: {@code id}, the
+ * <p>The servers read a member's tags. Two of Consul's tags can be overridden: {@code id}, the
  * node's UUID, and {@code build}, the version that {@code consul members} shows. The others are
- * fixed; one that contradicts is refused here, because the servers would turn the member away.
+ * fixed. A conflicting value is rejected here, because the servers would reject the member.
  *
- * @param datacenter that of the servers; members of another are turned away
+ * @param datacenter the servers' datacenter; they reject members of any other
  */
 public record ConsulLanPool(String datacenter) {
-  /** Where Consul's agents gossip in their LAN pool. */
+  /** The default port of Consul's LAN pool. */
   public static final int DEFAULT_PORT = 8301;
 
   /**
-   * The release that this is tested with. Servers write it into the node's meta and do not register
-   * a member whose build is no version.
+   * The tested Consul release. Servers copy it into the node's meta, and do not register a member
+   * unless its build is a valid version.
    */
   private static final String BUILD = "1.14.11:paceline";
 
@@ -32,7 +31,7 @@ public record ConsulLanPool(String datacenter) {
   private static final String UUID_FORM =
       "[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}";
 
-  /** Segments, partitions and FIPS builds are the enterprise edition's. */
+  /** Segments, partitions and FIPS builds exist only in Consul Enterprise. */
   private static final List<String> FOREIGN = List.of("ap", "fips");
 
   public ConsulLanPool {
@@ -45,9 +44,9 @@ public record ConsulLanPool(String datacenter) {
   }
 
   /**
-   * The node's own tags with those that Consul wants.
+   * The node's own tags plus those that Consul requires.
    *
-   * @throws IllegalArgumentException naming the tag, if Consul would not take it
+   * @throws IllegalArgumentException if Consul would reject a tag; the message names it
    */
   Map<String, String> announced(String name, Map<String, String> own) {
     Map<String, String> all = new LinkedHashMap<>(fixed());
@@ -83,15 +82,15 @@ public record ConsulLanPool(String datacenter) {
               + (wanted.isEmpty() ? "empty" : wanted));
     }
     if (tag.equals(ID) && !value.matches(UUID_FORM)) {
-      throw new IllegalArgumentException("tag id=" + value + ": Consul wants a lower-case UUID");
+      throw new IllegalArgumentException("tag id=" + value + ": Consul requires a lower-case UUID");
     }
     if (tag.equals("build") && !value.matches("\\d+\\.\\d+\\.\\d+.*")) {
       throw new IllegalArgumentException(
-          "tag build=" + value + ": Consul wants a version such as 1.14.11");
+          "tag build=" + value + ": Consul requires a version such as 1.14.11");
     }
   }
 
-  /** Unique and the same after a restart, as names are: so nothing has to be stored. */
+  /** Derived from the name, so it is unique and stable across restarts without being stored. */
   private String nodeId(String name) {
     String named = "paceline/consul-lan/" + datacenter + "/" + name;
     return UUID.nameUUIDFromBytes(named.getBytes(StandardCharsets.UTF_8)).toString();

@@ -24,19 +24,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node remembers from one life to the next, in a directory that it has for itself:
+ * The state that survives a restart, in a directory that only this node uses:
  *
  * <pre>
- * epoch          the catalog epoch of the last life
+ * epoch          the catalog epoch of the previous run
  * registrations  the services that the node registered, their checks and last results
- * peers          where its peers were, failed ones too, to find back into the cluster
+ * peers          addresses of peers, including failed ones, for rejoining the cluster
  * keyring        Serf's keyring file, with the changes that operators made
  * key-file-hash  hash of the configured keys that the node was started with
  * </pre>
  *
- * <p>A damaged file never stops a start, however it is damaged: what is whole of it is used, and it
- * is kept under another name. Of a huge one only the beginning is read. Not thread-safe, except
- * that each file may be written by a thread of its own.
+ * <p>A damaged file never prevents a start: its intact part is used, and the file is preserved
+ * under another name. Oversized files are read only up to a limit. Not thread-safe, but different
+ * files may be written by different threads.
  */
 final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
@@ -63,7 +63,7 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens a directory, made if it is not there.
+   * Opens a directory and creates it if necessary.
    *
    * @throws DataDirectoryException if it cannot be used, or another node uses it
    */
@@ -92,7 +92,7 @@ final class DataDirectory implements AutoCloseable {
       @Nullable FileLock lock = channel.tryLock(); // released when the channel is closed
       return lock != null;
     } catch (OverlappingFileLockException e) {
-      return false; // by a node in this JVM
+      return false; // locked by a node in this JVM
     }
   }
 
@@ -116,9 +116,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Replaces them.
+   * Replaces the stored registrations.
    *
-   * @throws IllegalArgumentException if they take more than would be read again
+   * @throws IllegalArgumentException if they exceed the size limit for reading
    */
   void writeRegistrations(Collection<RegisteredService> services) throws IOException {
     byte[] content = CheckedLines.format(services.stream().map(RegistrationLine::format).toList());
@@ -138,7 +138,7 @@ final class DataDirectory implements AutoCloseable {
     peers.write(CheckedLines.format(remembered.stream().map(RememberedPeer::format).toList()));
   }
 
-  /** The ring as it was last, if one was kept. */
+  /** The stored keyring, if any. */
   Optional<Keyring> keyring() throws IOException {
     byte[] content = keyring.read(SMALL_BYTES_MAX);
     if (content.length == 0) {
@@ -152,15 +152,15 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Of the configured keys at the last start, empty if it is not known. */
+  /** The hash of the keys configured at the last start; empty if unknown. */
   String configuredKeysHash() throws IOException {
     List<String> found = readLines(keyFileHash, SMALL_BYTES_MAX, line -> line);
     return found.isEmpty() ? "" : found.get(0);
   }
 
   /**
-   * Stores both. The hash comes last: a crash between the two makes the next start use the
-   * configured keys once more, never the keyring that they were to replace.
+   * Stores the keyring, then the hash. After a crash between the two writes, the next start uses
+   * the configured keys again, never the keyring that they replace.
    *
    * @param configuredKeysHash empty to keep the stored one
    */
@@ -171,7 +171,7 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** All that can be read, each by {@code parse}, which throws what is wrong as illegal. */
+  /** Parses the intact lines. A line that {@code parse} rejects counts as damaged. */
   private static <T> List<T> readLines(AtomicFile file, int bytesMax, Function<String, T> parse)
       throws IOException {
     CheckedLines read = CheckedLines.parse(file.read(bytesMax));
@@ -190,13 +190,13 @@ final class DataDirectory implements AutoCloseable {
     return values;
   }
 
-  /** Lets another node have the directory. */
+  /** Releases the lock on the directory. */
   @Override
   public void close() {
     try {
       lockChannel.close();
     } catch (IOException e) {
-      LOG.debug("the lock of the data directory cannot be closed", e);
+      LOG.debug("could not release the lock on the data directory", e);
     }
   }
 }

@@ -40,7 +40,7 @@ public final class DataDirectoryException extends IOException {
     return failure;
   }
 
-  /** Whether another node has the directory, so that another attempt may succeed. */
+  /** Whether another node has locked the directory, so that a retry may succeed. */
   public boolean isInUse() {
     return inUse;
   }

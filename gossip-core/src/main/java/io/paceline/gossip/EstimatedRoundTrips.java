@@ -11,12 +11,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Round trips between members by network coordinates. The engine is asked for all coordinates at
- * most once a second, and only while somebody wants to know; the answer is used from the next
- * question on, so that nobody waits. Safe for use by many threads.
+ * Estimates round trips between members from network coordinates. The coordinates are read from the
+ * engine on demand, at most once a second. The read is asynchronous and only later calls use its
+ * result, so no caller blocks. Safe for use by many threads.
  */
 final class EstimatedRoundTrips {
-  /** Coordinates move with each ping that is answered, of which a node sends one a second. */
+  /** Coordinates change with each ack, and a node sends one ping per second. */
   private static final long FRESH_NANOS = 1_000_000_000;
 
   private record Coordinates(Map<String, Coordinate> byNode, long readNanos) {}
@@ -28,7 +28,7 @@ final class EstimatedRoundTrips {
   private volatile @Nullable Coordinates last;
 
   /**
-   * @param source asks for the coordinates of all nodes of which there is one, by name
+   * @param source reads all known coordinates, by node name
    */
   EstimatedRoundTrips(
       Supplier<CompletableFuture<Map<String, Coordinate>>> source, LongSupplier nanoTime) {
@@ -36,9 +36,9 @@ final class EstimatedRoundTrips {
     this.nanoTime = nanoTime;
   }
 
-  /** As that member would find them. */
+  /** The estimates from the given member to other nodes. */
   RoundTrips from(String member) {
-    refresh(); // whoever asks for it will use it soon
+    refresh(); // the caller will need the coordinates soon
     return node -> seconds(member, node);
   }
 
@@ -53,7 +53,7 @@ final class EstimatedRoundTrips {
     return a.equals(b) ? 0 : Vivaldi.distanceSeconds(from, to);
   }
 
-  /** Asks anew if the last answer is old and none is on its way. */
+  /** Reads the coordinates again if they are stale and no read is pending. */
   private void refresh() {
     Coordinates known = last;
     boolean fresh = known != null && nanoTime.getAsLong() - known.readNanos < FRESH_NANOS;
@@ -62,7 +62,7 @@ final class EstimatedRoundTrips {
     }
   }
 
-  /** A node that is closed does not answer: what it knew last goes on being used. */
+  /** The read fails on a closed node; the last coordinates then stay in use. */
   private void onAnswer(@Nullable Map<String, Coordinate> byNode, @Nullable Throwable failure) {
     Coordinates known = last;
     Map<String, Coordinate> kept = known == null ? Map.of() : known.byNode;

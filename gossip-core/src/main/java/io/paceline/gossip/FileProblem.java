@@ -61,7 +61,7 @@ public final class FileProblem {
         return ": %s belongs to %s, but this process runs as %s: %s%s %s"
             .formatted(at, owner, self, remedy, self, owned);
       } catch (IOException | UnsupportedOperationException e) {
-        LOG.debug("{} cannot be looked at, so its parent tells why", at, e);
+        LOG.debug("could not read the owner of {}; trying its parent", at, e);
       }
     }
     return "";

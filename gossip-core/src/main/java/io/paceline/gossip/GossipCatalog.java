@@ -6,30 +6,31 @@ import io.paceline.service.selection.RoundTrips;
 import io.paceline.service.selection.ServiceChooser;
 
 /**
- * The service catalog that the Paceline nodes of a cluster share, and the local node's own part of
- * it. Services of a member that failed or left are not shown. Safe for use by many threads.
+ * The service catalog shared by the Paceline nodes of a cluster, and the registry of the local
+ * node's services. Services of a member that failed or left are not shown. Safe for use by many
+ * threads.
  *
  * <p>Code chained to a future runs on the JVM's common pool unless it names another executor.
  */
 public interface GossipCatalog extends ServiceCatalog, ServiceRegistry {
   /**
-   * A way to choose instances of a service. It knows which nodes left on purpose and how far each
-   * is ({@link #roundTrips}), and its subset of a large service is this node's own.
+   * A builder for a chooser of a service's instances. It is preconfigured with the nodes that left
+   * gracefully, the {@link #roundTrips}, and this node's name for subsetting large services.
    */
   ServiceChooser.Builder chooser(String service);
 
   /**
-   * Estimates of the round trip from this node to others, by network coordinates (Vivaldi); at most
-   * a second old while they are in use. Nothing is known of a node that has not answered a ping of
-   * this one, nor of members that are not Serf's. Of a closed node they stay what they were.
+   * Estimated round trips from this node to its peers, from network coordinates (Vivaldi). While in
+   * use, they are at most a second old. There is no estimate for a peer that has not acked a ping
+   * from this node, or that does not run Serf. A closed node keeps its last estimates.
    */
   RoundTrips roundTrips();
 
   /**
-   * The same from another member's point of view, by the coordinates that this node knows: nothing
-   * is known if that member has not answered a ping of this node, nor of strangers.
+   * Estimated round trips from another member, using the coordinates known to this node. There are
+   * no estimates if that member is unknown or has not acked a ping from this node.
    *
-   * @param member its name, exactly
+   * @param member the member's exact name
    */
   RoundTrips roundTrips(String member);
 }

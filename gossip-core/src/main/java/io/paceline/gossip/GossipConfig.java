@@ -15,31 +15,31 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * How a {@link GossipNode} is set up. Immutable; begin with a preset and change what differs:
+ * The configuration of a {@link GossipNode}. Immutable. Start with a preset and override settings
+ * as needed:
  *
  * <pre>{@code
  * GossipConfig config =
  *     GossipConfig.lan("web-1").bind("10.0.0.5", 7946).seeds("10.0.0.1").key(key).build();
  * }</pre>
  *
- * @param name unique in the cluster; two members with one name fight over it
- * @param bind where to listen, UDP and TCP; port 0 takes any free one
- * @param advertise what peers are told to talk to; absent means the bound address, or for a
- *     wildcard a private address of this host
- * @param network the interface or block of addresses in which {@code bind}, or with a wildcard
- *     {@code advertise}, was found: the node moves to this host's new address there when it loses
- *     the old one. Absent means that the addresses stay as they are
+ * @param name must be unique in the cluster; a duplicate causes a name conflict
+ * @param bind the UDP and TCP address to listen on; port 0 selects a free port
+ * @param advertise the address advertised to peers; defaults to the bound address or, for a
+ *     wildcard, a private address of this host
+ * @param network the interface or CIDR block that {@code bind} was selected from (or {@code
+ *     advertise}, if bound to a wildcard). If the host loses that address, the node moves to the
+ *     host's new address there. If absent, configured addresses do not change
  * @param seeds members to join through, {@code HOST} or {@code HOST:PORT}; their names are resolved
- *     in the background for as long as the node runs
- * @param tags what the node says of itself, at most 512 bytes encoded
- * @param swim the pace of failure detection and gossip; it must be that of the cluster
- * @param security who may listen in and join in
- * @param joinPolicy who may become a member
- * @param label keeps clusters that share a network apart; empty for none, as Serf and Consul have
- *     it
- * @param compression whether to compress what is sent; peers understand both
- * @param dataDirectory where the node keeps what should survive a restart; without one nothing does
- * @param consulLanPool the LAN pool of Consul that the node is a client of, if it is one
+ *     in the background while the node runs
+ * @param tags the node's metadata, at most 512 bytes encoded
+ * @param swim the timing of failure detection and gossip; must match the rest of the cluster
+ * @param security the encryption settings
+ * @param joinPolicy the rules for admitting members
+ * @param label separates clusters that share a network; empty for none, as in Serf and Consul
+ * @param compression whether to compress outgoing messages; peers accept both forms
+ * @param dataDirectory where the node stores state across restarts; if absent, nothing is stored
+ * @param consulLanPool the Consul LAN pool that the node joins as a client, if any
  * @param checkTargets which addresses health checks may connect to
  */
 public record GossipConfig(
@@ -68,22 +68,23 @@ public record GossipConfig(
     ConfigRules.check(name, bind, advertise, seeds, security, joinPolicy, label);
     ConfigRules.requireTags(announced(consulLanPool, name, tags));
     if (consulLanPool.isPresent() && !label.isEmpty()) {
-      throw new IllegalArgumentException("Consul's pool has no label, but there is one: " + label);
+      throw new IllegalArgumentException("Consul's pool does not support a label: " + label);
     }
   }
 
   /**
-   * Who may listen in and join in.
+   * Gossip encryption settings.
    *
-   * <p>A plain cluster becomes an encrypted one in three steps, each on all nodes before the next:
-   * keys with both checks off; then {@code verifyOutgoing} on; then {@code verifyIncoming} on.
+   * <p>To encrypt a running cluster, complete each of three steps on all nodes before the next: add
+   * keys with both checks off, enable {@code verifyOutgoing}, then enable {@code verifyIncoming}.
    *
-   * @param keys AES keys of 16, 24 or 32 bytes, the primary first; without any, everything is sent
-   *     in the clear and anybody who reaches the port can join
-   * @param verifyIncoming with keys: refuse what is not encrypted; off, anybody can still join
-   * @param verifyOutgoing with keys: encrypt what is sent; off, anybody can still listen in
-   * @param allowUnencrypted says that gossip beyond loopback that is open in any of these ways is
-   *     meant
+   * @param keys AES keys of 16, 24 or 32 bytes, the primary first; without keys, gossip is
+   *     unencrypted and any host that reaches the port can join
+   * @param verifyIncoming with keys, reject unencrypted messages; if off, any host can still join
+   * @param verifyOutgoing with keys, encrypt outgoing messages; if off, they can still be read in
+   *     transit
+   * @param allowUnencrypted allows gossip on non-loopback addresses without keys or with either
+   *     check off
    */
   public record Security(
       List<Bytes> keys, boolean verifyIncoming, boolean verifyOutgoing, boolean allowUnencrypted) {
@@ -97,13 +98,13 @@ public record GossipConfig(
       }
     }
 
-    /** Whether anybody who reaches the port can listen in or join in. */
+    /** Whether a host without the key can read gossip or join. */
     boolean isOpen(boolean hasKeys) {
       return !hasKeys || !verifyIncoming || !verifyOutgoing;
     }
   }
 
-  /** What peers are told if these are the node's own tags. */
+  /** The tags announced to peers, given the node's own tags. */
   Map<String, String> announced(Map<String, String> own) {
     return announced(consulLanPool, name, own);
   }
@@ -113,7 +114,7 @@ public record GossipConfig(
     return pool.map(consul -> consul.announced(name, own)).orElse(own);
   }
 
-  /** Seeds as they are resolved: those of Consul's pool have its port where none is said. */
+  /** Adds the default port to seeds that have none; Consul's LAN pool has its own default. */
   List<String> withPort(List<String> written) {
     int port = consulLanPool.isPresent() ? ConsulLanPool.DEFAULT_PORT : DEFAULT_PORT;
     return written.stream()
@@ -122,22 +123,22 @@ public record GossipConfig(
         .toList();
   }
 
-  /** The pace of one datacenter: Serf's and Consul's default. */
+  /** A builder with the timing for one datacenter, the default of Serf and Consul. */
   public static Builder lan(String name) {
     return new Builder(name, SwimConfig.lan());
   }
 
-  /** The pace of a cluster across datacenters. */
+  /** A builder with the timing for a cluster across datacenters. */
   public static Builder wan(String name) {
     return new Builder(name, SwimConfig.wan());
   }
 
-  /** The pace of one host, for development and tests. */
+  /** A builder with the timing for a single host, for development and tests. */
   public static Builder local(String name) {
     return new Builder(name, SwimConfig.local());
   }
 
-  /** A builder that begins with these settings; this configuration stays as it is. */
+  /** A builder initialized with these settings. */
   public Builder toBuilder() {
     Builder builder = new Builder(name, swim);
     builder.bind = bind;
@@ -158,7 +159,10 @@ public record GossipConfig(
     return builder;
   }
 
-  /** Collects a configuration. Essential: bind and seeds; common: tags, key, data directory. */
+  /**
+   * Builds a configuration. Set the bind address and seeds; tags, a key and a data directory are
+   * also common.
+   */
   public static final class Builder {
     private String name;
     private InetSocketAddress bind =
@@ -184,38 +188,40 @@ public record GossipConfig(
       this.swim = swim;
     }
 
-    /** Replaces the name that the preset was given. */
+    /** Replaces the name passed to the preset. */
     public Builder name(String value) {
       name = value;
       return this;
     }
 
-    /** Default: port 7946 on loopback. */
+    /** The address to listen on. Default: port 7946 on loopback. */
     public Builder bind(InetSocketAddress value) {
       bind = value;
       return this;
     }
 
-    /** The same by name or IP address, which is resolved at once. Port 0 takes any free one. */
+    /**
+     * The host name or IP address to listen on, resolved immediately. Port 0 selects a free port.
+     */
     public Builder bind(String host, int port) {
       return bind(new InetSocketAddress(host, port));
     }
 
-    /** What peers are told to talk to, for hosts behind NAT. Default: see {@link GossipConfig}. */
+    /** The address advertised to peers, for hosts behind NAT. Default: see {@link GossipConfig}. */
     public Builder advertise(InetSocketAddress value) {
       advertise = Optional.of(value);
       return this;
     }
 
-    /** The same by name or IP address, which is resolved at once. */
+    /** The host name or IP address to advertise, resolved immediately. */
     public Builder advertise(String host, int port) {
       return advertise(new InetSocketAddress(host, port));
     }
 
     /**
-     * Where {@code bind} was found, or with a wildcard {@code advertise}, by {@link
-     * LocalAddress#find}: {@code eth0} or {@code 10.0.0.0/8}. The node follows this host's address
-     * there. Default: none.
+     * The interface or CIDR block, such as {@code eth0} or {@code 10.0.0.0/8}, from which {@link
+     * LocalAddress#find} selected {@code bind} (or {@code advertise}, if bound to a wildcard). The
+     * node follows changes of this host's address there. Default: none.
      */
     public Builder network(String value) {
       network = Optional.of(value);
@@ -245,7 +251,7 @@ public record GossipConfig(
       return this;
     }
 
-    /** The pace of failure detection and gossip. Default: that of the preset. */
+    /** The timing of failure detection and gossip. Default: the preset's timing. */
     public Builder swim(SwimConfig value) {
       swim = value;
       return this;
@@ -275,37 +281,46 @@ public record GossipConfig(
       return keys(KeyringFile.parse(text).keys());
     }
 
-    /** Default: true. Off only while a plain cluster is being encrypted: see {@link Security}. */
+    /**
+     * Whether to reject unencrypted messages. Default: true. Disable it only while migrating a
+     * cluster to encryption; see {@link Security}.
+     */
     public Builder verifyIncoming(boolean value) {
       verifyIncoming = value;
       return this;
     }
 
-    /** Default: true. Off only while a plain cluster is being encrypted: see {@link Security}. */
+    /**
+     * Whether to encrypt outgoing messages. Default: true. Disable it only while migrating a
+     * cluster to encryption; see {@link Security}.
+     */
     public Builder verifyOutgoing(boolean value) {
       verifyOutgoing = value;
       return this;
     }
 
-    /** Takes packets, streams and members only from these blocks of addresses. */
+    /** Accepts packets, streams and members only from these CIDR blocks. */
     public Builder allow(List<Cidr> value) {
       joinPolicy = new JoinPolicy(value, joinPolicy.accept(), joinPolicy.merge());
       return this;
     }
 
-    /** Asks this of each member before it is taken up; see {@link JoinPolicy} for the rules. */
+    /** A hook that decides whether to admit each member; see {@link JoinPolicy} for the rules. */
     public Builder accept(Predicate<Member> value) {
       joinPolicy = new JoinPolicy(joinPolicy.allow(), value, joinPolicy.merge());
       return this;
     }
 
-    /** Asks this of all members of the other side of a join before any of them is taken up. */
+    /** A hook that checks the peer's member list during a join, before any member is admitted. */
     public Builder merge(Predicate<List<Member>> value) {
       joinPolicy = new JoinPolicy(joinPolicy.allow(), joinPolicy.accept(), value);
       return this;
     }
 
-    /** Needed to listen beyond loopback without a key, or with one that is not insisted on. */
+    /**
+     * Required to listen on a non-loopback address without a key, or with {@code verifyIncoming} or
+     * {@code verifyOutgoing} off.
+     */
     public Builder allowUnencrypted(boolean value) {
       allowUnencrypted = value;
       return this;
@@ -317,25 +332,22 @@ public record GossipConfig(
       return this;
     }
 
-    /** Whether to compress what is sent. Default: true, as memberlist has it. */
+    /** Whether to compress outgoing messages. Default: true, as in memberlist. */
     public Builder compression(boolean value) {
       compression = value;
       return this;
     }
 
-    /**
-     * Where the node keeps what should survive a restart; it is made if need be. Default: nowhere.
-     */
+    /** The directory for state that survives a restart, created if necessary. Default: none. */
     public Builder dataDirectory(Path value) {
       dataDirectory = Optional.of(value);
       return this;
     }
 
     /**
-     * Makes the node a client of the LAN pool of Consul's servers, which then keep a node of its
-     * name in their catalog, with {@code serfHealth}; see {@link ConsulLanPool}. The servers'
-     * {@code encrypt} is the key here, a seed without a port means {@link
-     * ConsulLanPool#DEFAULT_PORT}.
+     * Makes the node a client in Consul's LAN pool. The servers then register it in their catalog,
+     * with a {@code serfHealth} check; see {@link ConsulLanPool}. Use the servers' {@code encrypt}
+     * value as the key. Seeds without a port use {@link ConsulLanPool#DEFAULT_PORT}.
      */
     public Builder consulLanPool(String datacenter) {
       consulLanPool = Optional.of(new ConsulLanPool(datacenter));
@@ -343,9 +355,9 @@ public record GossipConfig(
     }
 
     /**
-     * Which addresses health checks may connect to, for nodes whose checks others describe.
-     * Default: all. The name of a host is looked up at each run, and all of its addresses must be
-     * allowed: else the result is critical, and nothing is sent.
+     * Restricts the addresses that health checks may connect to, for nodes that accept check
+     * definitions from clients. Default: all addresses. A host name is resolved on each run. Unless
+     * all of its addresses are allowed, the result is critical and nothing is sent.
      */
     public Builder checkTargets(Predicate<? super InetAddress> value) {
       checkTargets = value;
@@ -353,9 +365,10 @@ public record GossipConfig(
     }
 
     /**
-     * The configuration.
+     * Builds the configuration.
      *
-     * @throws IllegalArgumentException naming the rule and the value, if one is broken
+     * @throws IllegalArgumentException if a setting is invalid; the message names the rule and the
+     *     value
      */
     public GossipConfig build() {
       return new GossipConfig(

@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows the metrics of a node in a Micrometer registry: {@code new
+ * Exposes the metrics of a node in a Micrometer registry: {@code new
  * GossipMeters(node).bindTo(registry)}. The only class of this module that needs Micrometer, which
  * is an optional dependency. Safe for use by many threads.
  *
- * <p>The metrics are asked of the node at most once a second, however many meters are read. While a
- * node does not answer within a second, or after its end, the last ones are shown.
+ * <p>Metrics are read from the node at most once a second, regardless of the number of meters. If
+ * the node is closed or does not respond within a second, the last values are reported.
  */
 public final class GossipMeters implements MeterBinder {
   private static final Logger LOG = LoggerFactory.getLogger(GossipMeters.class);
@@ -34,7 +34,7 @@ public final class GossipMeters implements MeterBinder {
   private long readNanos; // guarded by this
   private boolean read; // guarded by this
 
-  /** Asks the node nothing before it is bound. */
+  /** Reads no metrics until {@link #bindTo} is called. */
   public GossipMeters(GossipNode node) {
     this.node = node;
   }
@@ -49,7 +49,7 @@ public final class GossipMeters implements MeterBinder {
     return values.getOrDefault(key, 0L);
   }
 
-  /** Kinds of faults are meters from their first occurrence on. */
+  /** Also registers new meters: each kind of fault appears at its first occurrence. */
   private synchronized void refresh(MeterRegistry registry) {
     long nowNanos = System.nanoTime();
     if (read && nowNanos - readNanos < FRESH_NANOS) {
@@ -71,7 +71,7 @@ public final class GossipMeters implements MeterBinder {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("no metrics of {} to be had", node.name(), e);
+      LOG.debug("could not read the metrics of {}; keeping the last values", node.name(), e);
     }
     return List.of();
   }
@@ -83,7 +83,7 @@ public final class GossipMeters implements MeterBinder {
     }
     switch (metric.kind()) {
       case COUNTER -> count(registry, metric.name(), tags, key);
-      // Micrometer has no histogram that is read rather than fed: its buckets are counters.
+      // Micrometer has no function-based histogram, so the buckets are counters.
       case BUCKET -> count(registry, metric.name() + ".bucket", tags, key);
       case SUM_NANOS -> time(registry, tags, key);
       case GAUGE ->

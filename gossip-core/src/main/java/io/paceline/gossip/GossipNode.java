@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member of a gossip cluster, running in this process: it finds the others, detects which of
- * them fail, and shares the service catalog with those that speak Paceline. It is a full member of
- * a Serf cluster. Safe for use by many threads; several nodes may run in one JVM.
+ * A member of a gossip cluster that runs in this process. It discovers peers, detects their
+ * failures, and shares the service catalog with other Paceline nodes. It is a full member of a Serf
+ * cluster. Safe for use by many threads; several nodes may run in one JVM.
  *
  * <p>Code chained to a future runs on the JVM's common pool unless it names another executor.
  */
@@ -105,7 +105,7 @@ public final class GossipNode implements AutoCloseable {
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     driver.start((out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out));
-    catalog.restore(memory.lastRegistrations()).join(); // before anything else can be asked
+    catalog.restore(memory.lastRegistrations()).join(); // before any other request
   }
 
   /**
@@ -113,7 +113,7 @@ public final class GossipNode implements AutoCloseable {
    * the background, for as long as the node runs; {@link #hasJoined} tells whether one was reached.
    *
    * @throws IllegalArgumentException if a seed is on another host and the node is bound to loopback
-   * @throws java.net.BindException if the port is in use, saying which
+   * @throws java.net.BindException if the port is in use; the message names it
    * @throws IOException if the node cannot listen or its data directory cannot be used
    */
   public static GossipNode start(GossipConfig config) throws IOException {
@@ -160,10 +160,11 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Joins through these seeds, {@code HOST} or {@code HOST:PORT} each. The future tells how many
-   * were reached: none if they list only this node's own address. It fails with an {@link
-   * IOException} if none could be reached. Either way they are resolved again in the background:
-   * every 15 seconds, less often in a large cluster, and every few seconds while none is reached.
+   * Joins through these seeds, {@code HOST} or {@code HOST:PORT} each. The future returns the
+   * number of seeds reached, which is 0 if they resolve only to this node's address. It fails with
+   * an {@link IOException} if none could be reached. Either way they are resolved again in the
+   * background: every 15 seconds, less often in a large cluster, and every few seconds while none
+   * is reached.
    *
    * @throws IllegalArgumentException naming the seed, if one is malformed
    */
@@ -184,16 +185,16 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Whether this node has found its cluster. That is so once it has known another member; or from
-   * the start, if it has no seeds; or if all of its seeds list only its own address, as for the
-   * first pod of a Kubernetes StatefulSet. It stays so, whatever becomes of the other members.
+   * Whether this node has joined its cluster. True once it knows another member, if it has no
+   * seeds, or if all seeds resolve only to its own address (as for the first pod of a Kubernetes
+   * StatefulSet). It stays true even if all peers fail or leave.
    */
   public boolean hasJoined() {
     return events.seeds().hasJoined();
   }
 
   /**
-   * The address of the process that keeps this node's name, if the node has closed itself for that
+   * The address of the process that won a name conflict, if the node has closed itself for that
    * reason; see {@link MembershipListener#onNameLost}.
    */
   public Optional<PeerAddress> nameKeeper() {
@@ -205,7 +206,7 @@ public final class GossipNode implements AutoCloseable {
     return events.state().members();
   }
 
-  /** This node itself. */
+  /** The local member. */
   public Member localMember() {
     return events.state().localMember();
   }
@@ -221,8 +222,8 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Adds a listener. It is first told of every member that is up as {@link MembershipEvent.Joined},
-   * then of every change.
+   * Adds a listener. It first receives {@link MembershipEvent.Joined} for every alive or leaving
+   * member, then every change.
    */
   public Subscription listen(MembershipListener listener, Executor executor) {
     ListenerFeed feed =
@@ -241,7 +242,7 @@ public final class GossipNode implements AutoCloseable {
    * Replaces the local member's tags; peers see them with the next gossip.
    *
    * @return fails with {@link IllegalArgumentException} if they exceed 512 bytes encoded, or
-   *     contradict those of Consul's pool
+   *     conflict with the tags required by Consul's pool
    */
   public CompletableFuture<Void> setTags(Map<String, String> tags) {
     try {
@@ -254,7 +255,7 @@ public final class GossipNode implements AutoCloseable {
   /**
    * Sends a user event to all members.
    *
-   * @param coalesce whether receivers may fold several of one name into the latest
+   * @param coalesce whether receivers may keep only the latest of several events with this name
    * @return fails with {@link IllegalArgumentException} if it exceeds 512 bytes encoded
    */
   public CompletableFuture<Void> fireEvent(String name, byte[] payload, boolean coalesce) {
@@ -262,17 +263,17 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Asks other members, and this one, and tells what came of it when the time is over: after the
-   * request's timeout. The future fails with {@link IllegalArgumentException} if the request takes
-   * more than 1,024 bytes encoded, breaks another rule, or 256 are running already.
+   * Sends a query to the members, including this node. The future completes with the responses
+   * after the request's timeout. It fails with {@link IllegalArgumentException} if the request
+   * exceeds 1,024 bytes encoded or is otherwise invalid, or if 256 queries are already running.
    */
   public CompletableFuture<Finished> query(QueryRequest request) {
     return queries.ask(request);
   }
 
   /**
-   * The same, and the listener is told of each acknowledgement and answer as it arrives, and of the
-   * end: on the executor, in order, never two calls at a time.
+   * Like {@link #query(QueryRequest)}, but also reports each ack, each response and the end of the
+   * query to a listener. The listener runs on the executor, in order, one call at a time.
    */
   public CompletableFuture<Finished> query(
       QueryRequest request, Consumer<? super QueryProgress> listener, Executor executor) {
@@ -280,11 +281,11 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Answers the queries of one name that are meant for this node, until the subscription is closed.
-   * Queries that nobody answers are still acknowledged. While the handler has not returned from 256
-   * of them, further ones are dropped.
+   * Handles the queries with this name that target this node, until the subscription is closed.
+   * Queries without a handler are still acknowledged. While 256 handler calls are pending, further
+   * queries are dropped.
    *
-   * @throws IllegalArgumentException if somebody answers the queries of that name already
+   * @throws IllegalArgumentException if the name already has a handler
    */
   public Subscription answer(String name, QueryHandler handler, Executor executor) {
     return queries.answer(name, handler, executor);
@@ -297,11 +298,11 @@ public final class GossipNode implements AutoCloseable {
 
   /**
    * Marks a failed member as left, so that peers stop reconnecting to it. An alive member is shown
-   * as leaving until it refutes that. The future is done when the new status is shown here; it
+   * as leaving until it refutes that. The future completes when the new status is shown here; it
    * fails with {@link IllegalArgumentException} if no member has that name.
    *
-   * @param prune whether everybody should also forget it at once, instead of after a day; this can
-   *     be said again of a member that is forgotten here, where others have missed it
+   * @param prune whether all members should also remove it immediately instead of after a day; can
+   *     be repeated for a member already removed here, in case peers missed the broadcast
    */
   public CompletableFuture<Void> forceLeave(String name, boolean prune) {
     return driver.command(new Command.ForceLeave(name, prune), () -> null);
@@ -309,21 +310,21 @@ public final class GossipNode implements AutoCloseable {
 
   /**
    * The estimated round trip between two members, from their network coordinates (Vivaldi). It is
-   * absent as long as one of them has not answered a ping of this node; this node itself is known
-   * from the start. Members that are not Serf's have no coordinates.
+   * absent until both have acked a ping from this node; the node's own coordinate is always known.
+   * Members that do not run Serf have no coordinates.
    */
   public CompletableFuture<Optional<Duration>> rtt(String a, String b) {
     return driver.read(engine -> engine.rtt(a, b));
   }
 
-  /** The coordinates of this node and of all members that answered a ping of it, by name. */
+  /** The coordinates of this node and of all peers that have acked one of its pings, by name. */
   public CompletableFuture<Map<String, Coordinate>> coordinates() {
     return driver.read(GossipEngine::coordinates);
   }
 
   /**
-   * How this node is doing, in numbers; {@code docs/metrics.md} explains them. With Micrometer
-   * there is {@link GossipMeters}.
+   * This node's metrics, described in {@code docs/metrics.md}. For Micrometer, use {@link
+   * GossipMeters}.
    */
   public CompletableFuture<List<Metric>> metrics() {
     return driver.read(
@@ -331,10 +332,10 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * What was said for and against a member, oldest first: who suspected it, at which incarnation,
-   * which acks were missing, who confirmed, what refuted it. At most 32 lines for each of the 256
-   * members that were in doubt last, also after they are gone; for this node itself, what it had to
-   * refute.
+   * A member's suspicion events, oldest first: suspicions with their source and incarnation,
+   * missing acks, confirmations and refutations. Up to 32 events are kept for each of the 256 most
+   * recently suspected members, even after they are removed. For the local member, the history
+   * shows what it refuted.
    */
   public CompletableFuture<List<SuspicionEvent>> suspicionHistory(String name) {
     return driver
@@ -343,16 +344,16 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Leaves gracefully: peers show this member as left, not failed. The future is done when they
-   * were told, as well as could be; the node still answers and is still to be closed.
+   * Leaves gracefully: peers show this member as left, not failed. The future completes when the
+   * leave has been broadcast (best effort). The node keeps responding and must still be closed.
    */
   public CompletableFuture<Void> leave() {
     return driver.command(new Command.Leave(), events::left).thenCompose(left -> left);
   }
 
   /**
-   * Stops at once, without a word to peers: they will detect it as a failure unless {@link #leave}
-   * came first. Idempotent; no thread of the node is left when it returns.
+   * Stops immediately without notifying peers. They detect a failure unless {@link #leave} was
+   * called first. Idempotent. All of the node's threads have ended when it returns.
    */
   @Override
   public void close() {

@@ -5,33 +5,33 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Who may become a member. All three questions are asked before anything changes; a no is counted
- * and has no other effect. The local member itself is never asked about.
+ * The rules for admitting members (memberlist: {@code CIDRsAllowed}, {@code AliveDelegate}, {@code
+ * MergeDelegate}). All three are checked before any state changes. A rejection is counted and has
+ * no other effect. The rules are not applied to the local member.
  *
- * <p>The two hooks run on the node's own thread in the middle of its work: they must be pure, must
- * not block and must not call the node. They see what a peer claims and nothing of it is proved;
- * above all a hook protects nothing without a key. One that throws has refused.
+ * <p>The two hooks run on the node's protocol thread: they must be pure, must not block and must
+ * not call the node. Their input is a peer's unverified claim, so they give no protection without a
+ * key. An exception counts as a rejection.
  *
- * <p>Where these rules differ from node to node, so do the clusters that the nodes see.
+ * <p>Nodes with different rules see different member lists.
  *
- * @param allow where packets and streams may come from, and which addresses members may have; empty
+ * @param allow the allowed addresses of members and of the senders of packets and streams; empty
  *     allows all
- * @param accept asked of each member that is new, comes back, or changes what it says of itself
- * @param merge asked of all members that the other side of a join lists, with their last known
- *     status; a no refuses the whole exchange, on whichever side it is said. It keeps two clusters
- *     from merging by mistake, but gossip may still bring members one by one: for those {@code
- *     accept} is asked
+ * @param accept called for each member that is new, rejoins or changes its metadata
+ * @param merge called during a join with the peer's member list, including each last known status.
+ *     A rejection on either side cancels the whole push/pull. This prevents accidental merges of
+ *     clusters, but gossip may still add individual members, subject to {@code accept}
  */
 public record JoinPolicy(
     List<Cidr> allow, Predicate<Member> accept, Predicate<List<Member>> merge) {
-  /** Everybody. */
+  /** Admits every member. */
   public static final JoinPolicy ALL = new JoinPolicy(List.of(), member -> true, members -> true);
 
   public JoinPolicy {
     allow = List.copyOf(allow);
   }
 
-  /** Whether an address is in the allow-list, or there is none. */
+  /** Whether an address is in the allow-list, or the list is empty. */
   public boolean allows(InetAddress address) {
     return allow.isEmpty() || allow.stream().anyMatch(block -> block.contains(address));
   }

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The joins that somebody waits for. A seed counts as reached with its first address that answered,
- * as not reached when none is left to try. Confined to the engine's thread.
+ * Tracks pending joins. A seed is reached when one of its addresses responds, and has failed when
+ * no address is left to try. Confined to the engine's thread.
  */
 final class JoinTracker {
   private final List<Join> joins = new ArrayList<>();
@@ -39,7 +39,7 @@ final class JoinTracker {
       if (count > 0 || lastError.isEmpty()) {
         result.completeAsync(() -> count);
       } else {
-        fail(new IOException("no seed was reached; the last: " + lastError));
+        fail(new IOException("no seed was reached; last error: " + lastError));
       }
     }
 
@@ -62,10 +62,10 @@ final class JoinTracker {
   }
 
   void onUnresolved(String seed) {
-    settle(seed, false, "its address cannot be found");
+    settle(seed, false, "could not resolve its address");
   }
 
-  /** A seed that lists the local address only is not reached, but that is no failure. */
+  /** A seed with only the local address counts as neither reached nor failed. */
   void onLocal(String seed) {
     settle(seed, false, "");
   }

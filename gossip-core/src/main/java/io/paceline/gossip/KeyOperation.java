@@ -1,12 +1,12 @@
 package io.paceline.gossip;
 
-/** What an operator does to the keys of the whole cluster, with Serf's internal queries. */
+/** An operation on the keyrings of all members, sent as one of Serf's internal queries. */
 public enum KeyOperation {
-  /** Add a key to those that decrypt. */
+  /** Add a key for decryption. */
   INSTALL("_serf_install-key"),
-  /** Make an installed key the one that encrypts. */
+  /** Make an installed key the primary key. */
   USE("_serf_use-key"),
-  /** Remove a key that does not encrypt. */
+  /** Remove a key other than the primary key. */
   REMOVE("_serf_remove-key"),
   /** List the keys of each member. */
   LIST("_serf_list-keys");

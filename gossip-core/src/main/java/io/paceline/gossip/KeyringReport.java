@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What came of a {@link KeyOperation}.
+ * The result of a {@link KeyOperation}.
  *
- * @param answers what each member that answered said, in the order of arrival
- * @param silent the members that are up and did not answer, ordered by name: they may lack the key
+ * @param answers the response of each member, in order of arrival
+ * @param silent the alive or leaving members that did not respond, ordered by name; they may lack
+ *     the key
  */
 public record KeyringReport(Map<String, KeyResponse> answers, List<String> silent) {
   public KeyringReport {
@@ -18,7 +19,7 @@ public record KeyringReport(Map<String, KeyResponse> answers, List<String> silen
     silent = List.copyOf(silent);
   }
 
-  /** Whether every member did what it was asked. */
+  /** Whether the operation succeeded on every member. */
   public boolean isComplete() {
     return silent.isEmpty() && answers.values().stream().allMatch(KeyResponse::result);
   }

@@ -9,9 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one file in the background, soon after it was asked to: however often that is, there is at
- * most one write per delay, and it writes what is true at that moment. Safe for use by many
- * threads.
+ * Writes one file in the background after a delay. Requests are coalesced into at most one write
+ * per delay, which stores the latest state. Safe for use by many threads.
  */
 final class LatestWriter {
   private static final Logger LOG = LoggerFactory.getLogger(LatestWriter.class);
@@ -36,13 +35,16 @@ final class LatestWriter {
     this.write = write;
   }
 
-  /** Something changed. */
+  /** Schedules a write, unless one is pending. */
   void touch() {
     if (due.compareAndSet(false, true)) {
       try {
         executor.schedule(this::flush, delayMillis, TimeUnit.MILLISECONDS);
       } catch (RejectedExecutionException e) {
-        LOG.debug("{} changed after the end", what, e); // flush() is called once more on close
+        LOG.debug(
+            "could not schedule a write of {}: the node is closing",
+            what,
+            e); // flush() is called once more on close
       }
     }
   }

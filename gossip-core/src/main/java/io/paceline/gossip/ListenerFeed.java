@@ -15,12 +15,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * What one listener still has to be told. The engine's thread puts events in and never waits; the
- * listener's executor takes them out, one run at a time.
+ * The pending events of one listener. The engine's thread adds events without blocking; the
+ * listener's executor delivers them serially.
  *
- * <p>A listener that blocks does not grow the feed without end: beyond {@link #EVENTS_MAX} the
- * events of one member are folded into its latest, and of user events the newest are kept. What
- * remains is bounded by the number of members.
+ * <p>The queue is bounded by the number of members, even if the listener blocks. Beyond {@link
+ * #EVENTS_MAX}, each member's events are coalesced into the latest, and only the newest user events
+ * are kept.
  */
 final class ListenerFeed implements Subscription {
 
@@ -49,7 +49,7 @@ final class ListenerFeed implements Subscription {
     add(event);
   }
 
-  /** Another process keeps the node's name. */
+  /** Reports that the node lost a name conflict. */
   void offerNameLost(PeerAddress keeper) {
     add(keeper);
   }
@@ -105,7 +105,7 @@ final class ListenerFeed implements Subscription {
     return folded;
   }
 
-  /** A member that is new to the listener stays new, whatever was updated since. */
+  /** A join followed by updates is still delivered as a join. */
   private static MembershipEvent folded(MembershipEvent earlier, MembershipEvent later) {
     boolean down = later instanceof Failed || later instanceof Left || later instanceof Reaped;
     return earlier instanceof Joined && !down ? new Joined(later.member()) : later;

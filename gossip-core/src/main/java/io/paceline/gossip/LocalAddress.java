@@ -24,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds one of this host's own addresses by what is known of it beforehand, so that one
- * configuration fits many hosts.
+ * Finds an address of this host by interface, CIDR block or host name, so that one configuration
+ * fits many hosts.
  */
 public final class LocalAddress {
   private static final Logger LOG = LoggerFactory.getLogger(LocalAddress.class);
 
-  /** What go-sockaddr takes for private: forwardable, but not on the Internet (RFC 6890). */
+  /** Private ranges as in go-sockaddr: forwardable, but not on the Internet (RFC 6890). */
   private static final List<Cidr> PRIVATE =
       Stream.of(
               "10.0.0.0/8",
@@ -42,7 +42,7 @@ public final class LocalAddress {
           .map(Cidr::parse)
           .toList();
 
-  /** A root server of DNS: nothing is sent there, only the way there is looked up. */
+  /** A DNS root server, used only for a route lookup; nothing is sent to it. */
   private static final List<String> FAR_AWAY = List.of("198.41.0.4", "2001:503:ba3e::2:30");
 
   private static final int DISCARD_PORT = 9;
@@ -50,9 +50,9 @@ public final class LocalAddress {
   private LocalAddress() {}
 
   /**
-   * Reads where to listen, or which address to advertise, in any form of {@link
-   * HostAndPort#parseLocal}. The host may also be what {@link #find} takes; a port alone stands for
-   * all addresses of this host, of both families where it has both.
+   * Parses a bind or advertise address in any form of {@link HostAndPort#parseLocal}. The host may
+   * also be a template for {@link #find}; a port alone stands for all addresses of this host, of
+   * both families where it has both.
    *
    * @throws IllegalArgumentException if the text is malformed
    * @throws BindException if this host has no such address at the moment
@@ -63,7 +63,7 @@ public final class LocalAddress {
     return new InetSocketAddress(ip, address.port());
   }
 
-  /** The one of IPv6 takes IPv4 as well, but a kernel without IPv6 does not have it. */
+  /** The IPv6 wildcard also accepts IPv4, but requires a kernel with IPv6. */
   private static InetAddress wildcard() throws IOException {
     try {
       ServerSocketChannel.open(StandardProtocolFamily.INET6).close();
@@ -74,13 +74,14 @@ public final class LocalAddress {
   }
 
   /**
-   * The address that a template stands for, IPv4 before IPv6 where there are several.
+   * Resolves a template to an address, preferring IPv4.
    *
    * @param template an IP address; a block like {@code 10.0.0.0/8}, for the host's address in it;
-   *     the name of a network interface, for its address; or a host name, which is resolved: to an
-   *     address of this host if there is one
+   *     the name of a network interface, for its address; or a host name, resolved to an address of
+   *     this host if possible
    * @throws IllegalArgumentException if a block is malformed
-   * @throws BindException if there is no such address at the moment, naming those of the host
+   * @throws BindException if there is no such address at the moment; the message lists the host's
+   *     addresses
    */
   public static InetAddress find(String template) throws IOException {
     if (template.indexOf('/') >= 0) {
@@ -99,7 +100,7 @@ public final class LocalAddress {
     return first(template, (own.isEmpty() ? resolved : own).stream());
   }
 
-  /** Asks no DNS for an IP address. */
+  /** An IP literal needs no DNS lookup. */
   private static List<InetAddress> resolve(String host) throws SocketException {
     try {
       return List.of(InetAddress.getAllByName(host));
@@ -115,7 +116,7 @@ public final class LocalAddress {
         .orElseThrow(() -> missing(template));
   }
 
-  /** A link-local address is used only where it is written out. */
+  /** A link-local address is used only if it is given explicitly. */
   private static Stream<InetAddress> routable(Stream<InetAddress> addresses) {
     return addresses.filter(address -> !address.isLinkLocalAddress());
   }
@@ -130,15 +131,15 @@ public final class LocalAddress {
     return new BindException(
         "\""
             + template
-            + "\" is no address, interface or name of this host at the moment; it has "
+            + "\" is not an address, interface or name of this host at the moment; it has "
             + present);
   }
 
   /**
-   * The private address of this host: of the interface that its default route goes through, else of
-   * the first one, IPv4 before IPv6. A public address is never guessed.
+   * A private address of this host. Prefers the default route, then IPv4, then the first interface.
+   * A public address is never chosen.
    *
-   * @param usable which addresses may be taken
+   * @param usable which addresses may be chosen
    */
   static Optional<InetAddress> privateAddress(Predicate<InetAddress> usable) throws IOException {
     return best(defaultRoute(), all(), usable);
@@ -154,8 +155,7 @@ public final class LocalAddress {
   }
 
   /**
-   * The interface or block that an address is written as, in a form of {@link #parse}; absent if it
-   * is written in another way.
+   * The interface or CIDR block named in an argument of {@link #parse}; absent if it names neither.
    */
   public static Optional<String> network(String text) throws IOException {
     String host = HostAndPort.parseLocal(text, 0).host();
@@ -175,7 +175,7 @@ public final class LocalAddress {
     }
   }
 
-  /** Whether packets to far away leave from this address. */
+  /** Whether this is a source address of the default route. */
   static boolean isOnDefaultRoute(InetAddress address) {
     return defaultRoute().contains(address);
   }
@@ -184,7 +184,7 @@ public final class LocalAddress {
     return PRIVATE.stream().anyMatch(block -> block.contains(address));
   }
 
-  /** The addresses that packets to far away leave from. */
+  /** The source addresses of the default routes. */
   private static List<InetAddress> defaultRoute() {
     List<InetAddress> from = new ArrayList<>();
     for (String farAway : FAR_AWAY) {

@@ -10,11 +10,11 @@ import java.util.Map;
  *
  * @param name unique in the cluster
  * @param address where it listens for gossip
- * @param tags what it says of itself, at most 512 bytes encoded
- * @param status in Serf's words
- * @param suspect whether it is accused and has not refuted yet
+ * @param tags its metadata, at most 512 bytes encoded
+ * @param status its Serf status
+ * @param suspect whether it is suspected and has not refuted yet
  * @param versions the protocol versions that it speaks
- * @param incarnation the number with which it overrides older news about itself
+ * @param incarnation its incarnation number; a higher one overrides older broadcasts about it
  */
 public record Member(
     String name,

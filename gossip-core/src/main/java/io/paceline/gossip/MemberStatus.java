@@ -2,13 +2,13 @@ package io.paceline.gossip;
 
 import java.util.Locale;
 
-/** The status of a member in Serf's words. */
+/** The status of a member, as in Serf. */
 public enum MemberStatus {
-  /** Takes part. It may be suspect, see {@link Member#suspect}. */
+  /** An active member. It may be suspect, see {@link Member#suspect}. */
   ALIVE,
   /** Announced that it is about to leave. */
   LEAVING,
-  /** Left on purpose. */
+  /** Left gracefully. */
   LEFT,
   /** Declared dead by failure detection. */
   FAILED;

@@ -1,6 +1,6 @@
 package io.paceline.gossip;
 
-/** What happens to members, in the order in which the local node learns it. */
+/** A membership change. Events are delivered in the order in which the local node observes them. */
 public sealed interface MembershipEvent {
   /** The member as it is after the event. */
   Member member();
@@ -12,7 +12,7 @@ public sealed interface MembershipEvent {
   record Updated(Member member) implements MembershipEvent {}
 
   /**
-   * Accused by failure detection, accused anew at a later incarnation, or cleared of it; Serf has
+   * Became suspect, was suspected again at a later incarnation, or is no longer suspect. Serf has
    * no such event.
    */
   record SuspicionChanged(Member member) implements MembershipEvent {}
@@ -20,9 +20,9 @@ public sealed interface MembershipEvent {
   /** Declared dead (member-failed). */
   record Failed(Member member) implements MembershipEvent {}
 
-  /** Left on purpose, or was forced out (member-leave). */
+  /** Left gracefully or by force-leave (member-leave). */
   record Left(Member member) implements MembershipEvent {}
 
-  /** Forgotten after it had been gone for long (member-reap). */
+  /** Removed from the member list some time after it failed or left (member-reap). */
   record Reaped(Member member) implements MembershipEvent {}
 }

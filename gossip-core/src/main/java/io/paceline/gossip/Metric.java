@@ -4,26 +4,26 @@ import io.paceline.service.OrderedMap;
 import java.util.Map;
 
 /**
- * One number that tells how a node is doing; {@code docs/metrics.md} lists them.
+ * One metric of a node; {@code docs/metrics.md} lists them.
  *
- * @param name in the dotted form of Micrometer, such as {@code paceline.gossip.members}
- * @param tags tells metrics of one name apart
- * @param kind how to read it
- * @param value the number
+ * @param name in Micrometer's dotted form, such as {@code paceline.gossip.members}
+ * @param tags distinguish metrics with the same name
+ * @param kind how to interpret the value
+ * @param value the current value
  */
 public record Metric(String name, Map<String, String> tags, Kind kind, long value) {
   /** How a metric behaves. */
   public enum Kind {
     /** Counts since the start of the node, and only grows. */
     COUNTER,
-    /** Holds at this moment. */
+    /** A current value that can rise and fall. */
     GAUGE,
     /**
-     * Counts what took no longer than the tag {@code le} says, in seconds; {@code +Inf} counts all.
-     * Buckets of one name are a histogram.
+     * Counts observations of at most {@code le} seconds, where {@code le} is a tag; {@code +Inf}
+     * counts all. Buckets with the same name form a histogram.
      */
     BUCKET,
-    /** What all that the buckets of this name count took together, in nanoseconds. */
+    /** The sum of all observations in the histogram with this name, in nanoseconds. */
     SUM_NANOS
   }
 

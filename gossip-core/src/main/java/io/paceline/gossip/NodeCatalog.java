@@ -124,7 +124,7 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
     return registry.report(id, checkId, result);
   }
 
-  /** What the data directory kept; readers see it when the future is done. */
+  /** Restores the stored services; readers see them when the future completes. */
   CompletableFuture<Void> restore(Map<String, RegisteredService> kept) {
     return kept.isEmpty() ? CompletableFuture.completedFuture(null) : registry.restore(kept);
   }
@@ -157,7 +157,7 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
       List<Command> commands = new ArrayList<>();
       deregistered.forEach(id -> commands.add(new Command.Deregister(id)));
       registered.forEach(instance -> commands.add(new Command.Register(instance)));
-      // outputs may have taken room since it was asked for; half of a change must not be published
+      // check again: outputs may have grown since, and a partial change must not be published
       return driver.commands(engine -> engine.requireRoom(registered, deregistered), commands);
     }
 
@@ -167,7 +167,7 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
     }
   }
 
-  /** No thread of the registry is left when it returns. */
+  /** The registry's threads have ended when it returns. */
   @Override
   public void close() {
     registry.close();

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node knows from its engine, and who wants to hear of it. Everything but {@link #state},
- * {@link #watches} and the handlers of queries belongs to the engine's thread.
+ * Holds the engine's latest state and dispatches its events to listeners. Everything but {@link
+ * #state}, {@link #watches} and the handlers of queries belongs to the engine's thread.
  */
 final class NodeEvents implements EngineOwner {
   private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
@@ -115,7 +115,7 @@ final class NodeEvents implements EngineOwner {
         blocked.transport().label());
   }
 
-  /** Any thread; there is one as soon as the driver has started. */
+  /** Callable from any thread once the driver has started. */
   NodeState state() {
     NodeState current = state;
     if (current == null) {
@@ -140,12 +140,12 @@ final class NodeEvents implements EngineOwner {
     return queries;
   }
 
-  /** Done when peers were told that we leave. */
+  /** Completes when the leave has been broadcast. */
   CompletableFuture<Void> left() {
     return left;
   }
 
-  /** Begins with the members that are up; no later event is missed, and none is told twice. */
+  /** Replays the alive and leaving members first; no later event is missed or delivered twice. */
   void listen(ListenerFeed feed) {
     for (Member member : state().members()) {
       if (member.status().isUp()) {

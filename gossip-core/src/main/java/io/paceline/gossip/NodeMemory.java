@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node brings from its last life and keeps for its next one; nothing without a data
- * directory. Files that may wait are written on a thread of its own, which ends when it is idle.
+ * Loads and stores the state that survives a restart, if there is a data directory. Deferred writes
+ * use a dedicated thread, which ends when idle.
  */
 final class NodeMemory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMemory.class);
@@ -46,7 +46,7 @@ final class NodeMemory implements AutoCloseable {
     this.writer = new ScheduledThreadPoolExecutor(1, writerThread);
     writer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     writer.allowCoreThreadTimeOut(true);
-    writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // close() does it itself
+    writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // close() flushes instead
     this.peersWriter = new LatestWriter(writer, "peers", PEERS_DELAY_MILLIS, this::writePeers);
   }
 
@@ -64,7 +64,7 @@ final class NodeMemory implements AutoCloseable {
     return directory == null ? Map.of() : directory.registrations(nodeName);
   }
 
-  /** Where peers of the last life were, also of those that had failed, the most promising first. */
+  /** The peers of the previous run, including failed ones, most recently seen first. */
   List<Command.LastPeer> lastPeers() throws IOException {
     if (directory == null) {
       return List.of();
@@ -87,13 +87,13 @@ final class NodeMemory implements AutoCloseable {
     return StoredKeys.open(configured, directory);
   }
 
-  /** At once: an epoch must be safe before anything is published under it. */
+  /** Writes synchronously: an epoch must be durable before anything is published under it. */
   void keepEpoch(long epoch) {
     if (directory != null) {
       try {
         directory.writeEpoch(epoch);
       } catch (IOException e) {
-        LOG.error("cannot keep the epoch in the data directory", e);
+        LOG.error("could not store the epoch in the data directory", e);
       }
     }
   }
@@ -101,7 +101,7 @@ final class NodeMemory implements AutoCloseable {
   /**
    * Writes the services of this node.
    *
-   * @return done when a crash cannot undo it; if it fails, what was kept before is still there
+   * @return completes when the write is durable; on failure, the previous content remains
    */
   CompletableFuture<Void> keepRegistrations(Collection<RegisteredService> services) {
     DataDirectory kept = directory;
@@ -139,7 +139,7 @@ final class NodeMemory implements AutoCloseable {
     }
   }
 
-  /** Who left on purpose does not find back by itself. */
+  /** After a graceful leave, the node must not rejoin automatically. */
   void onLeft() {
     left = true;
     peersWriter.touch();
@@ -154,7 +154,7 @@ final class NodeMemory implements AutoCloseable {
     }
   }
 
-  /** Writes what is still to be written. */
+  /** Flushes pending writes. */
   @Override
   public void close() {
     writer.shutdown();

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The queries of one node, in both directions. Safe for use by many threads. */
+/** The incoming and outgoing queries of one node. Safe for use by many threads. */
 final class NodeQueries {
   private static final Logger LOG = LoggerFactory.getLogger(NodeQueries.class);
 
-  /** Queries that one handler has not returned from; further ones are dropped. */
+  /** The limit of pending calls per handler; further queries are dropped. */
   static final int HANDLED_AT_ONCE_MAX = 256;
 
   private final NettyDriver driver;
@@ -71,12 +71,12 @@ final class NodeQueries {
   Subscription answer(String name, QueryHandler handler, Executor executor) {
     Answering answering = new Answering(name, handler, new OffLoopExecutor(driver, executor));
     if (!events.queries().addHandler(name, answering)) {
-      throw new IllegalArgumentException("queries called \"" + name + "\" are answered already");
+      throw new IllegalArgumentException("query \"" + name + "\" already has a handler");
     }
     return () -> events.queries().removeHandler(name, answering);
   }
 
-  /** The way of the queries of one name to their handler; the engine's thread puts them in. */
+  /** Passes the queries with one name from the engine's thread to their handler. */
   private final class Answering implements Consumer<ReceivedQuery> {
     private final String name;
     private final QueryHandler handler;
@@ -92,14 +92,14 @@ final class NodeQueries {
     @Override
     public void accept(ReceivedQuery received) {
       if (!room.tryAcquire()) {
-        LOG.debug("the handler of queries called {} is too slow: one is dropped", name);
+        LOG.debug("handler of query {} is too slow; dropping the query", name);
         return;
       }
       try {
         executor.execute(() -> handle(new Query(received, NodeQueries.this::respond)));
       } catch (RejectedExecutionException e) {
         room.release();
-        LOG.warn("the executor of the handler of queries called {} refuses", name, e);
+        LOG.warn("executor rejected the handler of query {}; dropping the query", name, e);
       }
     }
 
@@ -107,7 +107,7 @@ final class NodeQueries {
       try {
         handler.onQuery(query);
       } catch (RuntimeException | AssertionError e) {
-        LOG.error("the handler of queries called {} threw", name, e);
+        LOG.error("handler of query {} failed; it keeps receiving queries", name, e);
       } finally {
         room.release();
       }

@@ -4,9 +4,9 @@ import io.paceline.gossip.netty.NettyDriver;
 import java.util.concurrent.Executor;
 
 /**
- * A user's executor, kept off the engine's thread even if it runs tasks in the thread of its
- * caller: those get a thread of their own. Not the common pool: it may have one thread only, which
- * a listener that blocks would hold for everybody. Its {@code execute} is still called on that
+ * Keeps a user's tasks off the engine's thread. If the executor runs a task on that thread, the
+ * task moves to a new one. The common pool is not used: it may have only one thread, which a
+ * blocking listener would occupy. The executor's {@code execute} is still called on the engine's
  * thread, so it must not block.
  */
 record OffLoopExecutor(NettyDriver driver, Executor executor) implements Executor {

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which peers to remember for the next life: those that are up, those that failed, and those of
- * earlier lives that were not seen since. Who left, or was forced out, is forgotten. Not
+ * Selects the peers to store for the next run: alive peers, failed peers, and peers of earlier runs
+ * that have not been seen since. Peers that left, also by force-leave, are dropped. Not
  * thread-safe.
  *
- * <p>After a total outage a node may be the first to come back, and may be restarted again before
- * it sees anybody. What it knew must outlast that, or it would be alone for good.
+ * <p>After a total outage, a node may start first and restart again before it reaches any peer. Its
+ * peer list must survive that, or the node would stay isolated.
  */
 final class PeerMemory {
   static final int PEERS_MAX = 1024;
@@ -23,15 +23,15 @@ final class PeerMemory {
   /** How long a peer is remembered after it was seen last. */
   static final Duration FORGET_AFTER = Duration.ofDays(7);
 
-  /** Of earlier lives, by name; they have not been seen in this one. */
+  /** Peers of earlier runs that have not been seen in this run, by name. */
   private final Map<String, RememberedPeer> unseen = new LinkedHashMap<>();
 
-  /** When members of this life failed, by name. */
+  /** When members failed during this run, by name. */
   private final Map<String, Instant> failedSince = new LinkedHashMap<>();
 
   /**
-   * Takes over what the last life kept. Of a peer that was up then nobody knows how long it was up
-   * afterwards: until now, for all we know.
+   * Loads the peers of the previous run. A peer stored as alive counts as last seen now, because it
+   * may have been alive ever since.
    */
   void load(List<RememberedPeer> kept, Instant now) {
     for (RememberedPeer peer : kept) {
@@ -42,7 +42,7 @@ final class PeerMemory {
     }
   }
 
-  /** What to keep, the most promising first. */
+  /** The peers to store, most recently seen first. */
   List<RememberedPeer> remember(List<Member> members, String localName, Instant now) {
     List<RememberedPeer> peers = new ArrayList<>();
     Map<String, Instant> failed = new LinkedHashMap<>();

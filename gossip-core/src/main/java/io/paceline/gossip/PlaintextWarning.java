@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says once, at the start and loudly, that others can listen in or join in. */
+/** Warns once at startup if hosts without a key can read gossip or join. */
 final class PlaintextWarning {
   private static final Logger LOG = LoggerFactory.getLogger(PlaintextWarning.class);
 
@@ -17,7 +17,7 @@ final class PlaintextWarning {
     }
   }
 
-  /** What is open, absent if nothing is. */
+  /** Describes the risk; absent if there is none. */
   static Optional<String> danger(GossipConfig.Security security, boolean hasKeys) {
     if (!security.isOpen(hasKeys)) {
       return Optional.empty();
@@ -25,14 +25,15 @@ final class PlaintextWarning {
     String danger;
     if (!hasKeys) {
       danger =
-          "IS NOT ENCRYPTED: whoever reaches this port can read all, join, and speak for others";
+          "IS NOT ENCRYPTED: any host that reaches this port can read all gossip, join,"
+              + " and impersonate members";
     } else if (security.verifyOutgoing()) {
       danger =
-          "TAKES WHAT IS NOT ENCRYPTED: whoever reaches this port can join and speak for others"
-              + " until verifyIncoming is on";
+          "ACCEPTS UNENCRYPTED MESSAGES: any host that reaches this port can join and impersonate"
+              + " members until verifyIncoming is on";
     } else {
       danger =
-          "IS SENT UNENCRYPTED: whoever is on its way can read all until verifyOutgoing is on"
+          "IS SENT UNENCRYPTED: any host on the network path can read it until verifyOutgoing is on"
               + (security.verifyIncoming() ? "" : ", and join until verifyIncoming is on");
     }
     return Optional.of(danger);

@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A question that some member, perhaps this one, asks of this one. It may be answered once, until
- * the asker's patience ends. Safe for use by many threads.
+ * A query received from a member, possibly the local one. It accepts one response before its
+ * deadline. Safe for use by many threads.
  */
 public final class Query {
   private final ReceivedQuery received;
   private final Responder responder;
 
-  /** Hands an answer to the engine. */
+  /** Passes a response to the engine. */
   @FunctionalInterface
   interface Responder {
     CompletableFuture<Void> respond(long number, Bytes payload);
@@ -24,36 +24,36 @@ public final class Query {
     this.responder = responder;
   }
 
-  /** What it is about. */
+  /** The query's name. */
   public String name() {
     return received.name();
   }
 
-  /** What the asker sends along; may be empty. */
+  /** The query's payload; may be empty. */
   public Bytes payload() {
     return received.payload();
   }
 
-  /** The name of the member that asks. */
+  /** The name of the member that sent the query. */
   public String source() {
     return received.source();
   }
 
-  /** How much longer the asker waits; zero if it no longer does. */
+  /** The time until the deadline; zero once it has passed. */
   public Duration timeLeft() {
     long nanos = received.deadlineNanos() - System.nanoTime();
     return Duration.ofNanos(Math.max(0, nanos));
   }
 
   /**
-   * Answers, straight to the asker; the payload is copied. The future is done when the answer is on
-   * its way, which by UDP does not mean that it arrives. It fails with
+   * Sends a response directly to the query's source; the payload is copied. The future completes
+   * when the response is sent; UDP does not guarantee delivery. It fails with
    *
    * <ul>
-   *   <li>{@link IllegalArgumentException} if the answer takes more than 1,024 bytes with its
-   *       envelope of about 50 bytes and this node's name; a shorter one may still be given;
-   *   <li>{@link IllegalStateException} if the query was answered before, the asker no longer
-   *       waits, or the node is closed.
+   *   <li>{@link IllegalArgumentException} if the response exceeds 1,024 bytes with its envelope of
+   *       about 50 bytes and this node's name; a shorter one may still be sent;
+   *   <li>{@link IllegalStateException} if the query already has a response, its deadline has
+   *       passed, or the node is closed.
    * </ul>
    */
   public CompletableFuture<Void> respond(byte[] payload) {

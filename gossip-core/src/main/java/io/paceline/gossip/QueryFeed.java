@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The progress of one query on its way to a listener, in order. The engine bounds it: each member
+ * Delivers the progress of one query to a listener, in order. The queue is bounded: each member
  * acks and responds once. Safe for use by many threads.
  */
 final class QueryFeed {

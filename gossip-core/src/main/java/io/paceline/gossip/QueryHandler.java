@@ -1,11 +1,11 @@
 package io.paceline.gossip;
 
 /**
- * Answers the queries of one name. It is called on its own executor, for several queries at a time
- * if that has several threads. One that throws is logged, and goes on getting queries.
+ * Handles the queries with one name. It runs on its own executor, concurrently if that has several
+ * threads. Exceptions are logged; the handler keeps receiving queries.
  */
 @FunctionalInterface
 public interface QueryHandler {
-  /** Somebody asks. Not to answer is allowed, and so is to answer later from another thread. */
+  /** Called for each query. Responding is optional, and may happen later on another thread. */
   void onQuery(Query query);
 }

@@ -7,19 +7,19 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What comes of a query that was asked here. */
+/** The progress of a query sent by this node. */
 public sealed interface QueryProgress {
-  /** A member got the query. */
+  /** A member acknowledged the query. */
   record Acknowledged(String from) implements QueryProgress {}
 
-  /** A member answered. */
+  /** A member responded. */
   record Answered(String from, Bytes payload) implements QueryProgress {}
 
   /**
-   * The time is over; nothing more comes.
+   * The query's timeout has elapsed; this is the last event.
    *
-   * @param acknowledged who got the query, in the order of arrival
-   * @param answers what each member answered, in the order of arrival
+   * @param acknowledged the members that acknowledged the query, in order of arrival
+   * @param answers the response of each member, in order of arrival
    */
   record Finished(Set<String> acknowledged, Map<String, Bytes> answers) implements QueryProgress {
     public Finished {

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A question to other members, answered by each straight to this one.
+ * A query to send to the cluster. Each member responds directly to this node.
  *
- * @param name what it is about; names that start with {@code _serf_} are Serf's own
- * @param payload for the application
- * @param filters whom it is meant for: all must pass; empty means everybody
- * @param ack whether members should acknowledge that they got it, even if none answers
- * @param relayFactor how many copies of each answer go by way of other members, for bad networks;
- *     at most 5
- * @param timeout how long answers are awaited; absent means long enough for the cluster's size
+ * @param name the query's name; the prefix {@code _serf_} is reserved for Serf
+ * @param payload application data
+ * @param filters a member must match all of them; empty targets all members
+ * @param ack whether members should acknowledge receipt, even if they do not respond
+ * @param relayFactor how many copies of each response are relayed through other members, for lossy
+ *     networks; at most 5
+ * @param timeout how long to wait for responses; if absent, derived from the cluster size
  */
 public record QueryRequest(
     String name,
@@ -38,18 +38,18 @@ public record QueryRequest(
     }
   }
 
-  /** A question to everybody, with acknowledgements. */
+  /** A query to all members, with acknowledgements. */
   public static QueryRequest toAll(String name, Bytes payload) {
     return new QueryRequest(name, payload, List.of(), true, 0, Optional.empty());
   }
 
-  /** The same for the members of these names only. */
+  /** A copy that targets only the members with these names. */
   public QueryRequest onlyTo(String... names) {
     return withFilter(new QueryFilter.Nodes(List.of(names)));
   }
 
   /**
-   * The same for those members only whose tag matches.
+   * A copy that targets only the members whose tag matches.
    *
    * @param expression in RE2's syntax, searched for anywhere in the value; a member without the tag
    *     has an empty value
@@ -64,13 +64,13 @@ public record QueryRequest(
     return new QueryRequest(name, payload, more, ack, relayFactor, timeout);
   }
 
-  /** The same with acknowledgements or without; each costs the asker one packet per member. */
+  /** A copy with acknowledgements on or off. They cost this node one packet per member. */
   public QueryRequest withAck(boolean value) {
     return new QueryRequest(name, payload, filters, value, relayFactor, timeout);
   }
 
   /**
-   * The same with so many relayed copies of each answer.
+   * A copy with this number of relayed copies per response.
    *
    * @throws IllegalArgumentException if it is not 0 to 5
    */
@@ -79,7 +79,7 @@ public record QueryRequest(
   }
 
   /**
-   * The same with a fixed time to wait for answers.
+   * A copy with a fixed timeout for responses.
    *
    * @throws IllegalArgumentException if it is not positive
    */

@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits for what comes of the queries and key operations that were begun here, and who answers
- * those of others. Confined to the engine's thread, except for the handlers.
+ * Tracks this node's pending queries and key operations, and the handlers of incoming queries.
+ * Confined to the engine's thread, except for the handlers.
  */
 final class QueryTracker {
-  /** A query that runs. */
+  /** A running query. */
   private record Asked(
       CompletableFuture<Finished> result, @Nullable Consumer<QueryProgress> listener) {}
 
@@ -23,9 +23,9 @@ final class QueryTracker {
   private final Map<String, Consumer<ReceivedQuery>> handlers = new ConcurrentHashMap<>();
 
   /**
-   * Waits for a query.
+   * Tracks a query.
    *
-   * @param listener is told of each step, and must hand it over at once
+   * @param listener receives each progress event; must not block
    */
   void addQuery(
       long token, CompletableFuture<Finished> result, @Nullable Consumer<QueryProgress> listener) {
@@ -57,7 +57,7 @@ final class QueryTracker {
     }
   }
 
-  /** A query that nobody answers here is dropped. */
+  /** A query without a handler is dropped. */
   void onQuery(ReceivedQuery query) {
     Consumer<ReceivedQuery> handler = handlers.get(query.name());
     if (handler != null) {

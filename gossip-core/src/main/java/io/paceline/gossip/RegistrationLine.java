@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A service of the local node as one line of text: its key, its record as the wire has it, and the
- * definitions of its checks. The first version ends after the record; it reads this one, too.
+ * Encodes a local service as one line of text: its key, its record in wire format, and its check
+ * definitions. The first version of the format ends after the record; its parser also reads the
+ * current version.
  */
 final class RegistrationLine {
   private static final String NODE_ID = "node";
@@ -41,7 +42,7 @@ final class RegistrationLine {
   /**
    * Reads what {@link #format} wrote.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException if the line is malformed
    */
   static RegisteredService parse(String nodeName, String line) {
     MsgpackReader in = new MsgpackReader(Base64.getDecoder().decode(line));
@@ -68,7 +69,9 @@ final class RegistrationLine {
     return checks;
   }
 
-  /** Absent for one of a later version: its service is critical until it is registered again. */
+  /**
+   * Absent for a check from a later version: its service is critical until it is registered again.
+   */
   private static Optional<HealthCheck> check(Map<String, String> definition) {
     try {
       return Optional.of(HealthCheck.of(definition));

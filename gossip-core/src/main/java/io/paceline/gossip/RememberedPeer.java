@@ -15,9 +15,10 @@ import java.util.Optional;
  * 10.0.0.6:7946 1732440000 web-2
  * }</pre>
  *
- * @param name who it is
- * @param address where it was
- * @param lastSeen until when it was up, to the second; absent if it was up when this was written
+ * @param name the peer's name
+ * @param address its last known address
+ * @param lastSeen when it was last alive, to the second; absent if it was alive at the time of
+ *     writing
  */
 record RememberedPeer(String name, PeerAddress address, Optional<Instant> lastSeen) {
   private static final String UP = "up";
@@ -28,9 +29,9 @@ record RememberedPeer(String name, PeerAddress address, Optional<Instant> lastSe
   }
 
   /**
-   * Reads a line.
+   * Parses a line.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if it is malformed
    */
   static RememberedPeer parse(String line) {
     String[] parts = line.split(" ", 3);

@@ -11,17 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What became of each seed: logs its changes, and knows whether the node has joined. Confined to
- * the engine's thread, except {@link #hasJoined}.
+ * Tracks and logs the state of each seed, and whether the node has joined. Confined to the engine's
+ * thread, except {@link #hasJoined}.
  */
 final class SeedLog {
   private static final Logger LOG = LoggerFactory.getLogger(SeedLog.class);
 
-  /** Different errors that are logged until a seed is reached again. */
+  /** The limit of distinct errors logged until a seed is reached again. */
   private static final int ERRORS_MAX = 8;
 
   private enum Outcome {
-    /** Nothing is known yet, or it failed until now. */
+    /** Not tried yet, or all attempts have failed. */
     NONE,
     /** A peer has one of its addresses. */
     REACHED,
@@ -46,7 +46,7 @@ final class SeedLog {
     joined = alone;
   }
 
-  /** Seeds that the engine was told to join through. */
+  /** Adds seeds that the engine is joining through. */
   void add(List<String> names) {
     names.forEach(name -> seeds.putIfAbsent(name, new Seed()));
   }

@@ -14,11 +14,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The node's keyring, stored in the data directory with every change that operators make.
  *
- * <p>At a start there may be two keyrings: the configured one, from a key file for instance, and
- * the stored one. The stored one has the later key rotations, so it is used as long as the
- * configuration is still that of the last start. A configuration that was changed since replaces
- * it. To tell the two cases apart, a hash of the configured keys is stored beside the keyring. The
- * time of a key file tells nothing: a container gets new files with every start.
+ * <p>At startup there may be two keyrings: the configured one, for instance from a key file, and
+ * the stored one. The stored one includes later key rotations, so it is used unless the configured
+ * keys have changed since the last start. A stored hash of the configured keys detects such a
+ * change. The key file's modification time cannot: a container gets new files at every start.
  */
 final class StoredKeys implements KeyManager {
   private static final Logger LOG = LoggerFactory.getLogger(StoredKeys.class);
@@ -126,7 +125,7 @@ final class StoredKeys implements KeyManager {
     change.accept(ring);
   }
 
-  /** A full disk does not stop a start. */
+  /** A full disk does not prevent a start. */
   private void storeAtStart() {
     if (directory == null) {
       return;

@@ -5,20 +5,21 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One line of the answer to "why was it declared dead?": something that was said for or against a
- * member, or that this node found out itself.
+ * One entry in a member's suspicion history, which explains why it was suspected or declared dead.
+ * It records a peer's message or a local observation.
  *
- * @param at when this node learnt it, by the clock of this host
+ * @param at when this node recorded it, by this host's clock
  * @param kind what happened
- * @param incarnation the member's incarnation that it is about
- * @param by the member that says so; empty if this node found it out itself
- * @param detail for people: which acks were missing, how many confirmed; may be empty
+ * @param incarnation the member's incarnation that the event refers to
+ * @param by the reporting member; empty for a local observation
+ * @param detail human-readable text, such as the missing acks or the number of confirmations; may
+ *     be empty
  */
 public record SuspicionEvent(
     Instant at, Accusation.Kind kind, long incarnation, String by, String detail) {
 
   /**
-   * Reads engine time as the time of this host; {@code now} and {@code nowNanos} are one moment.
+   * Converts engine time to wall-clock time; {@code now} and {@code nowNanos} are the same instant.
    */
   static List<SuspicionEvent> of(List<Accusation> said, Instant now, long nowNanos) {
     return said.stream()

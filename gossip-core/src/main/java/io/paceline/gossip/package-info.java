@@ -1,6 +1,5 @@
 /**
- * The public face of gossip: start a {@code GossipNode}, see the members, register services, watch
- * them.
+ * The public gossip API: start a {@code GossipNode}, list members, and register and watch services.
  */
 @NullMarked
 package io.paceline.gossip;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It is a hash array mapped trie [1]: five bits of the hash choose one of 32 branches, a bitmap
  * says which of them exist, and only those take space. At 10,000 names a lookup passes three levels
  * and a change copies three arrays of at most 32 references. Removal does not shrink a branch that
- * has become sparse: it goes when its last name goes.
+ * has become sparse: it is removed with its last name.
  *
  * <p>[1] P. Bagwell, "Ideal Hash Trees", EPFL 2001.
  */
@@ -23,7 +23,7 @@ final class AsciiTrie<V> {
   /** A branch or a leaf. */
   private sealed interface Slot<V> permits Branch, Leaf {}
 
-  /** The existing ones among 32 branches, in order of their bits in the bitmap. */
+  /** The occupied slots out of 32, in the order of their bits in the bitmap. */
   private static final class Branch<V> implements Slot<V> {
     final int bitmap;
     final Slot<V>[] slots;
@@ -34,7 +34,7 @@ final class AsciiTrie<V> {
     }
   }
 
-  /** One name; those whose whole hash is the same hang on a chain. */
+  /** One name; names with the same full hash form a linked list. */
   private record Leaf<V>(int hash, String key, V value, @Nullable Leaf<V> next)
       implements Slot<V> {}
 
@@ -82,7 +82,7 @@ final class AsciiTrie<V> {
     return new AsciiTrie<>(remove(root, hash(key), key, 0), size - 1);
   }
 
-  /** Every value, in no useful order. */
+  /** Visits every value in unspecified order. */
   void forEach(Consumer<? super V> action) {
     visit(root, action);
   }

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * #toString}, since it may carry keys or user payloads. Safe for use by many threads.
  */
 public final class Bytes {
-  /** No bytes at all. On the wire it stands for both an absent and an empty value. */
+  /** The empty sequence. On the wire it stands for both an absent and an empty value. */
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] value;
@@ -24,7 +24,7 @@ public final class Bytes {
     return value.length == 0 ? EMPTY : new Bytes(value.clone());
   }
 
-  /** Takes the array over without a copy: the caller must never write to it again. */
+  /** Wraps the array without copying it; the caller must not modify it afterwards. */
   public static Bytes wrap(byte[] value) {
     return value.length == 0 ? EMPTY : new Bytes(value);
   }
@@ -34,12 +34,12 @@ public final class Bytes {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** How many there are. */
+  /** The number of bytes. */
   public int size() {
     return value.length;
   }
 
-  /** Whether there are none. */
+  /** Whether the size is 0. */
   public boolean isEmpty() {
     return value.length == 0;
   }
@@ -54,7 +54,7 @@ public final class Bytes {
     return wrap(Arrays.copyOfRange(value, from, value.length));
   }
 
-  /** A copy. */
+  /** A copy of the bytes. */
   public byte[] toByteArray() {
     return value.clone();
   }

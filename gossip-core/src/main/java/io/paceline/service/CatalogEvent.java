@@ -1,14 +1,14 @@
 package io.paceline.service;
 
 /**
- * What a watcher of one service is told. A subscription starts with the full state ({@link
- * Current}); every later event overrides what was said of that instance before.
+ * An event of a watched service. A subscription starts with the full state ({@link Current}); each
+ * later event replaces the previous state of one instance.
  */
 public sealed interface CatalogEvent {
-  /** The service's name, as the watcher asked for it. */
+  /** The service's name, as passed to the watch. */
   String service();
 
-  /** The full state: forget what was known before. */
+  /** The full state, which replaces any previous state. */
   record Current(String service, ServiceView view) implements CatalogEvent {}
 
   /** A new instance. */
@@ -17,6 +17,6 @@ public sealed interface CatalogEvent {
   /** An instance whose record, node or suspicion changed. */
   record Updated(String service, ServiceEntry entry) implements CatalogEvent {}
 
-  /** An instance is gone: deregistered, or its owner failed or left. It carries its last state. */
+  /** An instance was deregistered, or its owner failed or left. The entry is its last state. */
   record Deregistered(String service, ServiceEntry entry) implements CatalogEvent {}
 }

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One subscriber of a {@link CatalogPublisher}. Changes of the catalog and requests wake one task
- * on the executor; it compares what the subscriber knows with what there is, and signals as many
- * differences as were requested. The rules of Reactive Streams are quoted by their numbers.
+ * One subscriber of a {@link CatalogPublisher}. Catalog changes and requests wake one task on the
+ * executor. The task compares the delivered state with the current one, and signals as many
+ * differences as were requested. Numbers in comments refer to the rules of Reactive Streams.
  */
 final class CatalogFlow implements Flow.Subscription {
   private static final Logger log = LoggerFactory.getLogger(CatalogFlow.class);
@@ -30,13 +30,13 @@ final class CatalogFlow implements Flow.Subscription {
   private final AtomicLong requested = new AtomicLong();
   private final Executor executor;
 
-  /** Null once it is over: nothing may hold on to the subscriber then (3.13). */
+  /** Null after cancellation, when references to the subscriber must be dropped (3.13). */
   private volatile Flow.@Nullable Subscriber<? super CatalogEvent> subscriber;
 
   private volatile @Nullable Subscription watch;
   private volatile @Nullable IllegalArgumentException badRequest;
 
-  /** What the subscriber was told; only the running task touches it. */
+  /** The state delivered to the subscriber; accessed only by the running task. */
   private @Nullable List<ServiceEntry> known;
 
   CatalogFlow(
@@ -104,7 +104,7 @@ final class CatalogFlow implements Flow.Subscription {
       } else if (requested.get() > 0) {
         signal(catalog.lookup(service), to);
       }
-    } catch (Throwable e) { // 2.13: a subscriber must not throw; this one is not told any more
+    } catch (Throwable e) { // 2.13: a subscriber must not throw; cancel its subscription
       cancel();
       log.error("a subscriber of service {} failed", service, e);
     }
@@ -122,9 +122,9 @@ final class CatalogFlow implements Flow.Subscription {
   }
 
   /**
-   * Walks two lists of the same order side by side, for as long as more is requested.
+   * Signals the differences between two sorted lists while there is demand.
    *
-   * @return what the subscriber knows then: the new list as far as it was told, then the old one
+   * @return the delivered state: the signalled part of the new list, then the rest of the old one
    */
   private List<ServiceEntry> differences(
       List<ServiceEntry> before,
@@ -156,7 +156,7 @@ final class CatalogFlow implements Flow.Subscription {
     return after;
   }
 
-  /** Uses up one requested signal; false if there is none, or nobody listens any more. */
+  /** Consumes one unit of demand; false if there is none or the subscription is cancelled. */
   private boolean take() {
     return subscriber != null
         && requested.getAndUpdate(n -> n == 0 || n == Long.MAX_VALUE ? n : n - 1) > 0;

@@ -6,8 +6,8 @@ import java.util.concurrent.Flow;
 
 /**
  * A watch as a {@link Flow.Publisher}. Each subscriber gets the full state and then differences,
- * and never more than it requested: what it has no room for is folded into later differences, so a
- * slow subscriber is told less and no event waits anywhere.
+ * and never more than it requested. Changes beyond its demand are coalesced, so a slow subscriber
+ * receives fewer events and none are queued.
  */
 final class CatalogPublisher implements Flow.Publisher<CatalogEvent> {
   private final ServiceCatalog catalog;

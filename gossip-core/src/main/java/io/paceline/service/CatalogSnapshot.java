@@ -8,7 +8,7 @@ import java.util.Optional;
  * as it likes. Names are compared without regard to ASCII letter case, as in DNS and in Consul.
  */
 public interface CatalogSnapshot {
-  /** Grows with every change of the catalog that made this snapshot; 0 is the empty start. */
+  /** Increases with every change of the catalog; 0 is the initial, empty catalog. */
   long version();
 
   /** The view of one service; a view without entries if it has no visible instance. */

@@ -8,15 +8,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The watching half of a {@link ServiceCatalog}: whoever maintains a catalog publishes its
- * snapshots here, and every watch tells its listener the differences.
+ * Implements the watches of a {@link ServiceCatalog}. The catalog publishes its snapshots here, and
+ * each watch delivers the differences to its listener.
  *
- * <p>No event is ever queued. A watch remembers the view that its listener knows, and when its turn
- * comes on the listener's executor it compares that with the view of the newest snapshot. So a slow
- * listener gets fewer, folded events and a blocked one costs one object, whatever happens in the
- * catalog.
+ * <p>Events are never queued. A watch stores the last view that it delivered. When it runs on the
+ * listener's executor, it compares that view with the newest one. A slow listener therefore
+ * receives fewer, coalesced events, and a blocked listener costs only one object.
  *
- * <p>{@link #publish} is called by one thread, the publisher, and does not wait for anybody: it
+ * <p>{@link #publish} must be called by a single thread, the publisher. It does not block, and
  * looks up one view per watch. All other methods are safe for use by many threads.
  */
 public final class CatalogWatches implements AutoCloseable {
@@ -24,7 +23,7 @@ public final class CatalogWatches implements AutoCloseable {
   private final Set<SnapshotWatch> wholeWatches = ConcurrentHashMap.newKeySet();
   private volatile CatalogSnapshot current = PersistentSnapshot.EMPTY;
 
-  /** What was published last; an empty catalog of version 0 at first. */
+  /** The last published snapshot; initially an empty catalog with version 0. */
   public CatalogSnapshot current() {
     return current;
   }
@@ -41,8 +40,8 @@ public final class CatalogWatches implements AutoCloseable {
   /**
    * Starts a watch; see {@link ServiceCatalog#watch}.
    *
-   * @param executor must hand tasks to another thread: one that runs them in the caller's would run
-   *     the listener on the publisher's thread
+   * @param executor must run tasks on another thread; a direct executor would run the listener on
+   *     the publisher's thread
    */
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
     Watch watch = new Watch(service, listener, executor, this::current, watches::remove);
@@ -52,9 +51,9 @@ public final class CatalogWatches implements AutoCloseable {
   }
 
   /**
-   * Follows the whole catalog: the listener is first given the current snapshot, then the newest
-   * one whenever its turn comes and there is a newer one; those between are skipped. Always on the
-   * executor, as in {@link #watch}.
+   * Watches the whole catalog. The listener first receives the current snapshot, then the newest
+   * one after each change; intermediate snapshots may be skipped. It always runs on the executor,
+   * as in {@link #watch}.
    */
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     SnapshotWatch watch =

@@ -7,15 +7,15 @@ import java.nio.charset.StandardCharsets;
  * process.
  *
  * @param id unique within the instance
- * @param name for people
+ * @param name a display name
  * @param status the last result
  * @param type how it is checked: for instance {@code ttl} or {@code http}; may be empty
- * @param notes for people, free text
- * @param output what the last run said, cut to {@value #OUTPUT_BYTES_MAX} bytes of UTF-8
+ * @param notes free text
+ * @param output the output of the last run, truncated to {@value #OUTPUT_BYTES_MAX} bytes of UTF-8
  */
 public record Check(
     String id, String name, HealthStatus status, String type, String notes, String output) {
-  /** Longer outputs are cut: a record travels to every peer. */
+  /** Longer outputs are truncated, because each record is replicated to every peer. */
   public static final int OUTPUT_BYTES_MAX = 512;
 
   public Check {
@@ -28,8 +28,8 @@ public record Check(
   private static final String OF_NODE = "node/";
 
   /**
-   * Whether it is a check of the node as a whole. Services are what gossip shares, so such a check
-   * is written into each service of its node; its type begins with {@code node/}.
+   * Whether this is a node check. Gossip replicates only services, so a node check is copied into
+   * each service of its node, with the type prefix {@code node/}.
    */
   public boolean isOfNode() {
     return type.startsWith(OF_NODE);
@@ -40,7 +40,7 @@ public record Check(
     return isOfNode() ? this : withType(OF_NODE + type);
   }
 
-  /** A check of a node as it was before {@link #ofNode}; any other one as it is. */
+  /** Reverses {@link #ofNode}; other checks are returned unchanged. */
   public Check plain() {
     return isOfNode() ? withType(type.substring(OF_NODE.length())) : this;
   }

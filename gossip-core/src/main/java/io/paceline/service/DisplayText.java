@@ -3,17 +3,19 @@ package io.paceline.service;
 import java.util.HexFormat;
 
 /**
- * Text that a peer or a client chose, made safe to show: the one rule for terminals, logs and the
- * agent's page. A control character could steer a terminal or forge a line of a log. A format
- * character, which all bidirectional ones are, could make one name look like another (Unicode TR
- * 36, section 2.5).
+ * Sanitizes text from peers and clients for terminals, logs and the agent's page. Control
+ * characters could inject terminal commands or forge log lines. Format characters, including
+ * bidirectional controls, could make one name look like another (Unicode TR 36, section 2.5).
  */
 public final class DisplayText {
   private static final int EXCERPT_MAX = 200;
 
   private DisplayText() {}
 
-  /** Whether a character may be shown: no control, format, surrogate or separating one. */
+  /**
+   * Whether a character is safe: not a control, format or surrogate character, nor a line or
+   * paragraph separator.
+   */
   public static boolean isSafe(int codePoint) {
     return switch (Character.getType(codePoint)) {
       case Character.CONTROL,
@@ -26,22 +28,24 @@ public final class DisplayText {
     };
   }
 
-  /** On one line; a question mark stands for each unsafe character. */
+  /** The text on one line, with each unsafe character replaced by a question mark. */
   public static String line(String text) {
     return safe(text, "", false);
   }
 
-  /** The same, cut to 200 characters: for logs, which a stranger must not fill. */
+  /**
+   * Like {@link #line}, but truncated to 200 characters so that remote input cannot flood a log.
+   */
   public static String excerpt(String text) {
     return text.length() <= EXCERPT_MAX ? line(text) : line(text.substring(0, EXCERPT_MAX)) + "...";
   }
 
-  /** The same with its line feeds and tabs: for a text that is known to have several lines. */
+  /** Like {@link #line}, but keeps line feeds and tabs, for multi-line text. */
   public static String lines(String text) {
     return safe(text, "\n\t", false);
   }
 
-  /** JSON that means the same, with its unsafe characters written as escapes. */
+  /** Equivalent JSON with unsafe characters escaped. */
   public static String json(String json) {
     return safe(json, "\n\r\t", true); // outside of strings; inside they are escaped already
   }

@@ -2,13 +2,13 @@ package io.paceline.service;
 
 import java.util.Locale;
 
-/** The health of a check, an instance or a node, in Consul's words; declared from best to worst. */
+/** The health of a check, an instance or a node, as in Consul; declared from best to worst. */
 public enum HealthStatus {
-  /** Fit for use. */
+  /** Healthy. */
   PASSING,
   /** Usable, with its warning weight. */
   WARNING,
-  /** Not to be used. */
+  /** Unhealthy; should receive no traffic. */
   CRITICAL;
 
   /** The worse of the two. */

@@ -5,8 +5,8 @@ import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
 /**
- * An address as it is written in options, settings and files: a host, and a port unless the default
- * is meant. It is the only reader of such text, so that the same forms work everywhere:
+ * An address as it is written in options, settings and files: a host with an optional port. This is
+ * the only parser of such text, so the same forms work everywhere:
  *
  * <pre>
  * db-1           db-1:7946
@@ -83,7 +83,7 @@ public record HostAndPort(String host, int port) {
     return new HostAndPort(host, end == text.length() ? defaultPort : port(text, end));
   }
 
-  /** The port after the colon at this place. */
+  /** Parses the port after the colon at this index. */
   private static int port(String text, int colon) {
     String digits = text.substring(colon + 1);
     if (text.charAt(colon) == ':' && digits.matches("\\d{1,5}")) {
@@ -100,7 +100,7 @@ public record HostAndPort(String host, int port) {
       requireIpv6(text, host);
     } else if (NUMBERS.matcher(host).matches() && !IPV4.matcher(host).matches()) {
       boolean port = host.equals(text) && host.indexOf('.') < 0;
-      throw mistake(text, port ? "a port alone is written :" + host : "it is no IPv4 address");
+      throw mistake(text, port ? "a port alone is written :" + host : "it is not an IPv4 address");
     } else if (!NAME.matcher(host).matches()) {
       throw mistake(text, "it must be HOST or HOST:PORT");
     }
@@ -110,13 +110,13 @@ public record HostAndPort(String host, int port) {
     var address = IPV6.matcher(host);
     try {
       if (address.matches()) {
-        InetAddress unused = InetAddress.getByName(address.group(1)); // asks no DNS: it has a colon
+        InetAddress unused = InetAddress.getByName(address.group(1)); // a literal: no DNS lookup
         return;
       }
     } catch (UnknownHostException e) {
       // described below
     }
-    throw mistake(text, "it is no IPv6 address");
+    throw mistake(text, "it is not an IPv6 address");
   }
 
   private static IllegalArgumentException mistake(String text, String what) {

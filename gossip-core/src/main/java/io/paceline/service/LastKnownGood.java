@@ -13,26 +13,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one service from shrinking by a glitch. When a partition, or a fault of the own network,
- * makes many owners look dead at once, trying their instances is better than having none.
+ * Keeps a service from shrinking because of false failures. A partition or a local network fault
+ * can make many owners appear dead at once. Trying their instances is then better than having none.
  *
- * <p>What an owner says itself is proof: an instance that was deregistered, or whose node left on
- * purpose, is gone at once. An instance that vanished because its node is believed dead is not
- * proven to be gone. As many of those as it takes to stay above the floor stay in the view, marked
- * as {@link Suspicion#CONFIRMED}, for a limited time.
+ * <p>An instance that was deregistered, or whose node left gracefully, is removed immediately. An
+ * instance whose node was declared dead may still be running. Enough of these instances to maintain
+ * the floor stay in the view for a limited time, marked {@link Suspicion#CONFIRMED}.
  *
- * <p>It has no thread and no subscription: it compares at each look, so somebody must look now and
- * then. Safe for use by many threads.
+ * <p>There is no thread or subscription: changes are detected in {@link #view}, so call it
+ * regularly. Safe for use by many threads.
  */
 public final class LastKnownGood {
   /**
-   * How much is kept and for how long.
+   * How many instances are kept, and for how long.
    *
-   * @param floorPercent the part of the largest recent size below which nothing is dropped without
-   *     proof, 1 to 100
-   * @param hold for how long an instance without proof is kept, and what "recent" means. Raising it
-   *     bridges longer partitions, and costs callers more attempts at instances that are really
-   *     dead
+   * @param floorPercent the percentage of the largest recent size below which instances of failed
+   *     nodes are kept, 1 to 100
+   * @param hold how long such an instance is kept; also the window for the recent size. A higher
+   *     value covers longer partitions, but callers try dead instances more often
    */
   public record Policy(int floorPercent, Duration hold) {
     public Policy {
@@ -55,7 +53,7 @@ public final class LastKnownGood {
 
   private record Size(int instances, long untilNanos) {}
 
-  /** What a look at the same view gives again, until the time at which something expires. */
+  /** The cached result for one view, valid until a retained instance expires. */
   private record Shown(
       ServiceView truth, ServiceView view, boolean expires, long expiryNanos, long oldestNanos) {}
 
@@ -71,8 +69,8 @@ public final class LastKnownGood {
   private volatile @Nullable Shown shown;
 
   /**
-   * @param left whether a node is known to have left on purpose
-   * @param nanoTime the clock, {@link System#nanoTime} but in tests
+   * @param left whether a node is known to have left gracefully
+   * @param nanoTime the clock, {@link System#nanoTime} except in tests
    */
   public LastKnownGood(
       String service, Policy policy, Predicate<String> left, LongSupplier nanoTime) {
@@ -82,7 +80,7 @@ public final class LastKnownGood {
     this.nanoTime = nanoTime;
   }
 
-  /** The service's view in a snapshot, and what is kept beside it. */
+  /** The service's view in a snapshot, plus the retained instances. */
   public ServiceView view(CatalogSnapshot snapshot) {
     ServiceView truth = snapshot.service(service);
     long now = nanoTime.getAsLong();
@@ -90,7 +88,7 @@ public final class LastKnownGood {
     return last != null && isCurrent(last, truth, now) ? last.view : renew(snapshot, truth, now);
   }
 
-  /** How long ago the oldest instance vanished that is still shown; zero if there is none. */
+  /** The time since the oldest retained instance disappeared; zero if there is none. */
   public Duration age() {
     Shown last = shown;
     return last != null && last.expires
@@ -131,7 +129,7 @@ public final class LastKnownGood {
     return new ServiceEntry(entry.instance(), entry.node(), Suspicion.CONFIRMED);
   }
 
-  /** The owner's own word: its node is up and shows it no more, or it left. */
+  /** Whether the owner confirmed the removal: its node is alive without the instance, or left. */
   private boolean isProven(Lost gone, CatalogSnapshot snapshot) {
     String node = gone.entry.instance().node();
     return snapshot.node(node).isPresent() || left.test(node);

@@ -9,7 +9,7 @@ public final class ListenException extends BindException {
   private static final long serialVersionUID = 1L;
   private static final int UNPRIVILEGED_PORT_MIN = 1024;
 
-  /** What a server speaks. */
+  /** The protocol of a server. */
   public enum Protocol {
     GOSSIP,
     DNS,

@@ -9,7 +9,7 @@ import java.util.Map;
  * @param name unique in its datacenter
  * @param address IP address or host name
  * @param datacenter the {@code dc} tag of a member
- * @param meta key and value for programs; a member's tags
+ * @param meta key-value metadata; a member's tags
  * @param taggedAddresses Consul's tagged addresses, for instance {@code wan}
  * @param checks of an external node, from its {@link NodeRecord}; the checks of other nodes are
  *     only in their instances

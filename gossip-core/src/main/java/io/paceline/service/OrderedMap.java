@@ -8,10 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map in the order of insertion. {@link Map#copyOf} would iterate in an order of its
- * own in each JVM run; an unmodifiable copy would be copied again by everybody who must not trust
- * its caller. A copy of this one is itself, so that thousands of members may share their tags. Safe
- * for use by many threads.
+ * An immutable map in insertion order. The order of {@link Map#copyOf} differs between JVM runs,
+ * and an unmodifiable view would need a defensive copy at each use. Copying this map returns the
+ * same object, so thousands of members can share their tags. Safe for use by many threads.
  */
 public final class OrderedMap<K, V> extends AbstractMap<K, V> {
   private static final OrderedMap<?, ?> EMPTY = new OrderedMap<>(Map.of());
@@ -22,8 +21,8 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
     this.map = Collections.unmodifiableMap(new LinkedHashMap<>(map));
   }
 
-  /** What the map contains now, in its order. */
-  @SuppressWarnings("unchecked") // what is immutable may be seen as a map of wider types
+  /** An immutable copy in the map's iteration order. */
+  @SuppressWarnings("unchecked") // an immutable map can safely be widened
   public static <K, V> OrderedMap<K, V> copyOf(Map<? extends K, ? extends V> map) {
     if (map instanceof OrderedMap) {
       return (OrderedMap<K, V>) map;

@@ -18,7 +18,7 @@ final class PersistentSnapshot implements CatalogSnapshot {
   private final AsciiTrie<ServiceView> services;
   private final AsciiTrie<NodeEntry> nodes;
 
-  // Sorted when first asked for; two threads that race sort twice, which is harmless.
+  // Sorted lazily; a race sorts twice, which is harmless.
   private volatile @Nullable List<ServiceView> sortedServices;
   private volatile @Nullable List<NodeEntry> sortedNodes;
 

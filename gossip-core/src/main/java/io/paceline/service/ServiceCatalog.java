@@ -17,15 +17,15 @@ public interface ServiceCatalog {
   CatalogSnapshot snapshot();
 
   /**
-   * For how long this catalog has shown what it knew last, because its source is out of reach; zero
-   * while it follows. A catalog that is its own source, as that of a member is, always does.
+   * How long this catalog has served stale data because its source is unreachable; zero while it is
+   * in sync. Always zero for a catalog without an external source, such as a member's.
    */
   default Duration staleness() {
     return Duration.ZERO;
   }
 
   /**
-   * Done when this catalog shows what the local registry had published before the call. Only a
+   * Completes when this catalog shows what the local registry had published before the call. Only a
    * catalog that merges on a thread of its own has to wait. Never fails.
    */
   default CompletableFuture<Void> caughtUp() {
@@ -43,35 +43,33 @@ public interface ServiceCatalog {
   }
 
   /**
-   * Follows one service. The listener first gets {@link CatalogEvent.Current}, then every change in
-   * order, always on the executor and never two at a time. A slow listener gets differences folded
-   * together; one that throws is logged and goes on getting events.
+   * Watches one service. The listener first receives {@link CatalogEvent.Current}, then every
+   * change in order, on the executor and one call at a time. Changes are coalesced for a slow
+   * listener. Exceptions are logged; the listener keeps receiving events.
    */
   Subscription watch(String service, ServiceListener listener, Executor executor);
 
   /**
-   * Follows the whole catalog. The listener first gets the current snapshot, then the newest one
-   * after each change, always on the executor and never two at a time. A slow listener skips
+   * Watches the whole catalog. The listener first gets the current snapshot, then the newest one
+   * after each change, always on the executor and one call at a time. A slow listener skips
    * snapshots. Exceptions are logged; the listener keeps receiving snapshots.
    */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor);
 
   /**
-   * A watch by the rules of Reactive Streams: no subscriber gets more than it requests, and one
-   * that is slow gets differences folded together. It never completes by itself.
+   * A watch as a Reactive Streams publisher. Subscribers receive no more than they request; changes
+   * are coalesced for a slow subscriber. The stream never completes.
    *
-   * @param executor where subscribers are told; must hand tasks to another thread
+   * @param executor delivers the events; must run tasks on another thread
    */
   default Flow.Publisher<CatalogEvent> publisher(String service, Executor executor) {
     return new CatalogPublisher(this, service, executor);
   }
 
-  /** Gets the events of a watched service. */
+  /** Receives the events of a watched service. */
   @FunctionalInterface
   interface ServiceListener {
-    /**
-     * One event, in order and never two at a time. What it throws is logged, and the watch goes on.
-     */
+    /** Called in order, one event at a time. Exceptions are logged; the watch continues. */
     void onEvent(CatalogEvent event);
   }
 

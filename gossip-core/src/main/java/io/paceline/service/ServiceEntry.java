@@ -5,15 +5,15 @@ package io.paceline.service;
  *
  * @param instance the owner's description
  * @param node the node that it lives on
- * @param suspicion whether failure detection doubts the owner at the moment
+ * @param suspicion whether the owner is currently suspected
  */
 public record ServiceEntry(ServiceInstance instance, NodeEntry node, Suspicion suspicion) {
-  /** An instance that nobody doubts. */
+  /** An entry whose owner is not suspected. */
   public ServiceEntry(ServiceInstance instance, NodeEntry node) {
     this(instance, node, Suspicion.NONE);
   }
 
-  /** Whether anybody doubts it. */
+  /** Whether the owner is suspected. */
   public boolean suspect() {
     return suspicion != Suspicion.NONE;
   }

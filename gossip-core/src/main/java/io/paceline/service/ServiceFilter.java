@@ -12,7 +12,7 @@ public final class ServiceFilter {
   }
 
   private static boolean hasTag(ServiceEntry entry, String tag) {
-    for (String each : entry.instance().tags()) { // no stream: it is asked for each instance
+    for (String each : entry.instance().tags()) { // no stream: this runs for each instance
       if (tag.equalsIgnoreCase(each)) {
         return true;
       }

@@ -10,29 +10,27 @@ import java.util.Optional;
  * One running copy of a service, as its owner describes it. Its identity within a cluster is {@code
  * (node, id)}.
  *
- * @param service the service's name, 1 to 255 bytes; names that should be DNS labels are the user's
- *     choice
+ * @param service the service's name, 1 to 255 bytes; it is not required to be a DNS label
  * @param id unique among the owner's instances
- * @param node name of the node that it lives on; empty in a description that is still to be
- *     registered: the node that it is registered at fills it in
- * @param externalNode the node that it lives on, where no member runs there: a managed database,
- *     say, that a member speaks for. Its name is the node's then, whatever else is asked for
+ * @param node the name of its node; may be empty before registration, which fills it in
+ * @param externalNode its node if that runs no member, such as a managed database that a member
+ *     registers. Its name overrides {@code node}
  * @param address IP address or host name; empty for "the node's own address"
  * @param port 0 to 65535; 0 is legal in SRV records
  * @param taggedAddresses further addresses by tag, for instance {@code wan}
  * @param transport TCP or UDP
- * @param tags free labels, in the order given
+ * @param tags free-form labels, in the order given
  * @param enableTagOverride Consul's flag of this name; it is shown to clients and has no effect on
  *     gossip, where only the owner writes
- * @param attributes what its TXT record says (RFC 6763 section 6)
- * @param meta Consul's service meta: key and value for programs, not shown by DNS
+ * @param attributes the contents of its TXT record (RFC 6763 section 6)
+ * @param meta Consul's service meta: key-value metadata, not shown by DNS
  * @param weights share of the traffic
  * @param zone failure domain for zone preference; empty if unknown
  * @param drainingUntilEpochMillis wall-clock time until which existing work is finished and new
  *     work should go elsewhere; 0 if it does not drain
  * @param warmUp time over which its weight ramps up; zero for none
- * @param startedAtEpochMillis wall-clock time from which the warm-up counts; 0 for "the moment of
- *     its registration", which fills it in
+ * @param startedAtEpochMillis wall-clock time from which the warm-up counts; 0 to use the time of
+ *     registration
  * @param checks the last results of its health checks
  */
 public record ServiceInstance(
@@ -105,7 +103,7 @@ public record ServiceInstance(
     return checks.stream().filter(check -> check.id().equals(checkId)).findFirst();
   }
 
-  /** A copy with this check in the place of the one with its id, or at the end. */
+  /** A copy with this check, which replaces the check with the same id or is appended. */
   public ServiceInstance with(Check check) {
     List<Check> changed = new ArrayList<>(checks);
     changed.replaceAll(old -> old.id().equals(check.id()) ? check : old);
@@ -121,12 +119,12 @@ public record ServiceInstance(
     return toBuilder().checks(others).build();
   }
 
-  /** A builder for an instance whose id is the service's name and whose node is still open. */
+  /** A builder for an instance of this service. The id defaults to the service's name. */
   public static Builder builder(String service) {
     return new Builder(service);
   }
 
-  /** A builder that begins with this instance: for a changed copy. */
+  /** A builder initialized from this instance. */
   public Builder toBuilder() {
     return new Builder(service)
         .id(id)
@@ -148,7 +146,7 @@ public record ServiceInstance(
         .checks(checks);
   }
 
-  /** Collects the parts of an instance; every part but the service's name has a default. */
+  /** Builds an instance. Every field except the service's name has a default. */
   public static final class Builder {
     private String service;
     private String id;
@@ -174,7 +172,7 @@ public record ServiceInstance(
       this.id = service;
     }
 
-    /** 1 to 255 bytes without control characters. The id stays what it was. */
+    /** The service's name, 1 to 255 bytes without control characters. Does not change the id. */
     public Builder service(String value) {
       service = value;
       return this;
@@ -193,8 +191,8 @@ public record ServiceInstance(
     }
 
     /**
-     * A node without a member, which the one that registers the service speaks for. It is in the
-     * catalog while it has a service there.
+     * Places the instance on an external node, which runs no member. The node is in the catalog
+     * while it has a service.
      */
     public Builder externalNode(NodeEntry value) {
       return externalNode(Optional.of(value));
@@ -229,13 +227,13 @@ public record ServiceInstance(
       return this;
     }
 
-    /** Free labels, none by default. */
+    /** Free-form labels; none by default. */
     public Builder tags(List<String> value) {
       tags = value;
       return this;
     }
 
-    /** Free labels, none by default. */
+    /** Free-form labels; none by default. */
     public Builder tags(String... value) {
       return tags(List.of(value));
     }
@@ -246,18 +244,18 @@ public record ServiceInstance(
       return this;
     }
 
-    /** What the TXT record says; nothing by default. */
+    /** The contents of the TXT record; empty by default. */
     public Builder attributes(TxtAttributes value) {
       attributes = value;
       return this;
     }
 
-    /** What the TXT record says, each key with a value. */
+    /** The contents of the TXT record, as keys with text values. */
     public Builder attributes(Map<String, String> value) {
       return attributes(TxtAttributes.of(value));
     }
 
-    /** Keys and values for programs, not shown by DNS; none by default. */
+    /** Key-value metadata, not shown by DNS; none by default. */
     public Builder meta(Map<String, String> value) {
       meta = value;
       return this;
@@ -275,7 +273,7 @@ public record ServiceInstance(
       return this;
     }
 
-    /** 0, the default, for one that does not drain. */
+    /** The wall-clock time at which draining ends; 0, the default, if not draining. */
     public Builder drainingUntilEpochMillis(long value) {
       drainingUntilEpochMillis = value;
       return this;
@@ -287,7 +285,7 @@ public record ServiceInstance(
       return this;
     }
 
-    /** Only of use with a warm-up, and filled in on registration. */
+    /** The start of the warm-up, if there is one; by default the time of registration. */
     public Builder startedAtEpochMillis(long value) {
       startedAtEpochMillis = value;
       return this;
@@ -300,9 +298,10 @@ public record ServiceInstance(
     }
 
     /**
-     * The instance.
+     * Builds the instance.
      *
-     * @throws IllegalArgumentException naming the part and its value, if one is out of its range
+     * @throws IllegalArgumentException if a field is out of range; the message names the field and
+     *     its value
      */
     public ServiceInstance build() {
       return new ServiceInstance(

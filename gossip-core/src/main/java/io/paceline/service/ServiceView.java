@@ -32,7 +32,7 @@ public record ServiceView(String service, List<ServiceEntry> entries) {
     return ORDER.compare(before.get(b), after.get(a));
   }
 
-  /** Whether nobody offers the service. */
+  /** Whether the service has no instances. */
   public boolean isEmpty() {
     return entries.isEmpty();
   }

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Makes a sequence of snapshots from single changes. Each snapshot shares with the one before all
- * that did not change: a service whose entries are equal to what they were keeps its very {@link
- * ServiceView} object. The changes of one service between two snapshots cost one copy of its list.
+ * Builds a sequence of snapshots from individual changes. Each snapshot shares unchanged data with
+ * its predecessor: an unchanged service keeps the same {@link ServiceView} object. The changes of
+ * one service between two snapshots cost one copy of its list.
  *
  * <p>Not safe for use by many threads; the snapshots are.
  */
@@ -19,14 +19,14 @@ public final class SnapshotBuilder {
   private static final Comparator<EntryKey> KEY_ORDER =
       Comparator.comparing(EntryKey::node).thenComparing(EntryKey::id);
 
-  /** What identifies an instance, and gives the order of a view. */
+  /** Identifies an instance and determines its position in a view. */
   private record EntryKey(String node, String id) {
     static EntryKey of(ServiceEntry entry) {
       return new EntryKey(entry.instance().node(), entry.instance().id());
     }
   }
 
-  /** What became of one service since the last snapshot; an absent entry is a removed one. */
+  /** The changes to one service since the last snapshot; an absent entry is a removal. */
   private static final class Pending {
     final String service;
     final TreeMap<EntryKey, Optional<ServiceEntry>> changes = new TreeMap<>(KEY_ORDER);
@@ -41,7 +41,7 @@ public final class SnapshotBuilder {
   private PersistentSnapshot last = PersistentSnapshot.EMPTY;
   private AsciiTrie<NodeEntry> nodes = AsciiTrie.empty();
 
-  /** A node appears or changes. Entries that show the old node are the caller's to put again. */
+  /** Adds or updates a node. The caller must update the entries that refer to it. */
   public void putNode(NodeEntry node) {
     NodeEntry before = nodes.get(node.name());
     if (before == null || !before.equals(node)) {
@@ -49,22 +49,22 @@ public final class SnapshotBuilder {
     }
   }
 
-  /** A node is gone. Entries that show it are the caller's to remove. */
+  /** Removes a node. The caller must remove the entries that refer to it. */
   public void removeNode(String name) {
     nodes = nodes.without(name);
   }
 
-  /** An instance appears or changes; it is identified by its service, node and id. */
+  /** Adds or updates an instance, identified by its service, node and id. */
   public void put(ServiceEntry entry) {
     pending(entry.instance().service()).changes.put(EntryKey.of(entry), Optional.of(entry));
   }
 
-  /** An instance is gone; nothing happens if it was not there. */
+  /** Removes an instance, if present. */
   public void remove(String service, String node, String id) {
     pending(service).changes.put(new EntryKey(node, id), Optional.empty());
   }
 
-  /** These are all instances of a service, in any order; those not among them are gone. */
+  /** Replaces all instances of a service; the entries may be in any order. */
   public void replace(String service, List<ServiceEntry> entries) {
     Pending fresh = new Pending(service);
     fresh.replaced = true;
@@ -72,7 +72,7 @@ public final class SnapshotBuilder {
     pending.put(service, fresh);
   }
 
-  /** The state after all changes so far; the very same snapshot again if nothing differs. */
+  /** The state after all changes so far; the same object if nothing changed. */
   public CatalogSnapshot snapshot() {
     AsciiTrie<ServiceView> services = last.serviceMap();
     for (Pending change : pending.values()) {
@@ -104,14 +104,14 @@ public final class SnapshotBuilder {
     return services.with(service, new ServiceView(service, entries));
   }
 
-  /** Of a service that was replaced as a whole, what is not named again is gone. */
+  /** The old entries that are also in the replacement list. */
   private static List<ServiceEntry> namedAgain(List<ServiceEntry> old, Pending change) {
     return old.stream().filter(e -> change.changes.containsKey(EntryKey.of(e))).toList();
   }
 
   /**
-   * Two sorted sequences into one, where a change wins over the old entry of the same key. An equal
-   * entry keeps its old object, so that a watcher's comparison is one of pointers.
+   * Merges two sorted sequences; a change replaces the old entry with the same key. An equal entry
+   * keeps its old object, so that watches can compare by reference.
    *
    * @return whether the result differs from the old sequence
    */

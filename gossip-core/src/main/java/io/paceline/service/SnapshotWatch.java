@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One listener that follows a whole catalog: it is told the newest snapshot, not each of them. */
+/** A watch of the whole catalog. It delivers the newest snapshot and skips older ones. */
 final class SnapshotWatch implements Subscription {
 
   private final Consumer<? super CatalogSnapshot> listener;
@@ -15,7 +15,7 @@ final class SnapshotWatch implements Subscription {
   private final Consumer<SnapshotWatch> onClose;
   private final CoalescedTask task;
 
-  /** What the listener knows; only the running task touches it. */
+  /** The last delivered snapshot; accessed only by the running task. */
   private @Nullable CatalogSnapshot delivered;
 
   SnapshotWatch(

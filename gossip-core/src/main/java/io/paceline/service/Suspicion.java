@@ -1,11 +1,11 @@
 package io.paceline.service;
 
-/** How much failure detection doubts the owner of an instance; declared from best to worst. */
+/** How strongly the owner of an instance is suspected; declared from best to worst. */
 public enum Suspicion {
-  /** Not at all. */
+  /** Not suspected. */
   NONE,
-  /** One member accuses it. The cause may as well lie at the accuser. */
+  /** Suspected by one member, which may itself be the faulty one. */
   SUSPECTED,
-  /** A second member accuses it, of its own knowledge. */
+  /** A second member has independently confirmed the suspicion. */
   CONFIRMED
 }

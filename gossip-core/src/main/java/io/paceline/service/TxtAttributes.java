@@ -81,12 +81,12 @@ public final class TxtAttributes {
     return of(entries);
   }
 
-  /** In the order of the record. */
+  /** The attributes in record order. */
   public List<Attribute> entries() {
     return entries;
   }
 
-  /** Whether there are none. */
+  /** Whether there are no attributes. */
   public boolean isEmpty() {
     return entries.isEmpty();
   }

@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One listener that follows one service. The publisher's thread wakes it, the listener's executor
- * runs it; {@link CoalescedTask} keeps the two apart. So the listener never runs twice at a time,
- * and every wake-up is followed by a look at a snapshot that is at least as new.
+ * A watch of one service. The publisher's thread wakes it, and {@link CoalescedTask} runs it on the
+ * listener's executor. The listener never runs concurrently, and each wake-up is followed by a read
+ * of that snapshot or a newer one.
  */
 final class Watch implements Subscription {
 
@@ -27,10 +27,10 @@ final class Watch implements Subscription {
 
   private final CoalescedTask task;
 
-  /** What the publisher compared last; only its thread touches it. */
+  /** The last view compared by the publisher; confined to its thread. */
   private @Nullable ServiceView published;
 
-  /** What the listener knows; only the running task touches it. */
+  /** The last delivered view; accessed only by the running task. */
   private @Nullable ServiceView delivered;
 
   Watch(
@@ -69,7 +69,7 @@ final class Watch implements Subscription {
     }
   }
 
-  /** Walks two lists of the same order side by side. */
+  /** Delivers the differences between two sorted lists. */
   private void tellDifferences(List<ServiceEntry> before, List<ServiceEntry> after) {
     int b = 0;
     int a = 0;
@@ -92,7 +92,7 @@ final class Watch implements Subscription {
     task.call(() -> listener.onEvent(event));
   }
 
-  /** A missing service gives a new empty view at each look. */
+  /** Each lookup of a missing service returns a new empty view. */
   @SuppressWarnings("ReferenceEquality") // a view is replaced only when something changed
   private static boolean differs(ServiceView a, ServiceView b) {
     return a != b && !(a.isEmpty() && b.isEmpty());

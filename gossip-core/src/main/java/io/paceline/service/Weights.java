@@ -8,7 +8,7 @@ package io.paceline.service;
  * @param warning weight while the worst check is a warning, 0 to 65535
  */
 public record Weights(int passing, int warning) {
-  /** One for either state: Consul's default. */
+  /** Weight 1 in both states, Consul's default. */
   public static final Weights DEFAULT = new Weights(1, 1);
 
   public Weights {

@@ -1,6 +1,6 @@
 /**
- * What every part of Paceline shares and no protocol owns: service instances, nodes, health, and
- * the read side of a catalog. Depends on nothing else of Paceline.
+ * The protocol-independent model shared by all modules: service instances, nodes, health, and the
+ * read side of a catalog. Depends on no other part of Paceline.
  */
 @NullMarked
 package io.paceline.service;

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Three nodes on real sockets, of which one ends without a word and starts again without its data
- * directory, a few times, while all of them register and deregister; {@code -Dpaceline.rounds=50}
- * for fifty. The sidecar's {@code CatalogRestartsIT} does the same to processes.
+ * Three nodes on real sockets register and deregister services. Meanwhile one crashes a few times
+ * and restarts without its data directory; use {@code -Dpaceline.rounds=50} for 50 rounds. The
+ * sidecar's {@code CatalogRestartsIT} does the same to processes.
  */
 final class CatalogRestartsTest {
   private static final Logger log = LoggerFactory.getLogger(CatalogRestartsTest.class);
@@ -32,7 +32,7 @@ final class CatalogRestartsTest {
   private final Random random = new Random(seed);
   private final List<GossipNode> running = new ArrayList<>();
 
-  /** What each node registered in its present life and did not deregister. */
+  /** What each node registered since its last start and did not deregister. */
   private final List<TreeSet<String>> wanted =
       List.of(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
 
@@ -49,7 +49,7 @@ final class CatalogRestartsTest {
         GossipConfig.local("n" + index).bind("127.0.0.1", port).swim(patient).build());
   }
 
-  /** Whether the first attempt succeeds does not matter: the seed is tried until it answers. */
+  /** The first attempt may fail: the seed is retried until it responds. */
   private void join(int index) {
     running.get(index).join(List.of("127.0.0.1:" + running.get(0).address().getPort()));
   }
@@ -74,13 +74,13 @@ final class CatalogRestartsTest {
   private void restart(int index) throws IOException {
     GossipNode old = running.get(index);
     int port = old.address().getPort();
-    old.close(); // without a word to its peers
+    old.close(); // without a leave
     wanted.get(index).clear();
     running.set(index, start(index, port));
     join(index);
   }
 
-  /** A few changes at each node, all under way at once. */
+  /** A few concurrent changes at each node. */
   private void load(int... nodes) {
     List<CompletableFuture<?>> changes = new ArrayList<>();
     for (int node : nodes) {

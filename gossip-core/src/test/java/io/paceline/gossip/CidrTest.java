@@ -62,7 +62,7 @@ final class CidrTest {
         "::ffff:0.0.0.0/95",
         "[::1]"
       })
-  void what_is_no_block_is_named_in_the_error(String text) {
+  void rejects_a_malformed_block_and_quotes_it(String text) {
     assertThatThrownBy(() -> Cidr.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("\"" + text + "\"");
@@ -72,10 +72,10 @@ final class CidrTest {
   @CsvSource({
     "10.0.0.0/33, 0 to 32",
     "::/129, 0 to 128",
-    "10.0.0.1/8, behind its prefix",
-    "fd00::1/64, behind its prefix"
+    "10.0.0.1/8, after its prefix",
+    "fd00::1/64, after its prefix"
   })
-  void a_block_that_contradicts_itself_is_refused(String text, String reason) {
+  void rejects_a_prefix_that_does_not_fit_the_address(String text, String reason) {
     assertThatThrownBy(() -> Cidr.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(reason);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who becomes a member of whom: real nodes on loopback. */
+/** Admission rules, tested with real nodes on loopback. */
 @Timeout(120)
 final class ClusterSecurityTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -90,7 +90,7 @@ final class ClusterSecurityTest {
     awaitMembers(stranger, "stranger");
   }
 
-  /** A stream leaves from the first address of loopback, wherever its node is bound. */
+  /** Streams originate from the first loopback address, regardless of the node's bind address. */
   @Test
   void a_join_from_an_address_that_is_not_allowed_is_refused() throws Exception {
     GossipNode strict =
@@ -147,7 +147,7 @@ final class ClusterSecurityTest {
     GossipNode other = start("other", c -> c);
     GossipNode bad = start("bad", c -> c);
     join(bad, other);
-    awaitMembers(other, "bad", "other"); // a newcomer is no member before it has answered
+    awaitMembers(other, "bad", "other"); // a new peer is not a member until it responds
 
     assertCannotJoin(other, picky);
 

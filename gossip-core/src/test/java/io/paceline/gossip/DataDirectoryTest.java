@@ -147,7 +147,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void an_empty_directory_knows_nothing() throws IOException {
+  void an_empty_directory_has_no_state() throws IOException {
     try (DataDirectory directory = DataDirectory.open(path())) {
       assertThat(directory.epoch()).isZero();
       assertThat(registrations(directory)).isEmpty();
@@ -172,7 +172,7 @@ final class DataDirectoryTest {
     return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
   }
 
-  /** Every single flipped byte costs at most the lines that it touches, and never the start. */
+  /** A flipped byte loses at most the lines that it touches, and never prevents a start. */
   @Test
   void a_damaged_byte_costs_no_more_than_its_own_lines() throws IOException {
     List<RegisteredService> all = List.of(instance("one"), instance("two"), instance("three"));
@@ -221,9 +221,9 @@ final class DataDirectoryTest {
     }
   }
 
-  /** Ten gigabytes that take no room on the disk: neither memory nor disk may be filled by them. */
+  /** A sparse 10 GB file must fill neither the memory nor the disk. */
   @Test
-  void a_huge_file_stops_no_start_and_keeps_its_good_part() throws IOException {
+  void a_huge_file_does_not_prevent_a_start_and_its_intact_part_is_used() throws IOException {
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeEpoch(3);
       directory.writeRegistrations(List.of(instance("one")));
@@ -243,7 +243,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void files_of_noise_stop_no_start() throws IOException {
+  void files_of_random_bytes_do_not_prevent_a_start() throws IOException {
     Files.createDirectories(path());
     for (String name : List.of("epoch", "registrations", "peers", "keyring")) {
       Files.write(

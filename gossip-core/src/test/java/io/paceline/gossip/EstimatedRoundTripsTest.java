@@ -53,7 +53,7 @@ final class EstimatedRoundTripsTest {
   }
 
   @Test
-  void nobody_waits_for_an_estimate_and_the_engine_is_asked_once_a_second_at_most() {
+  void estimates_do_not_block_and_read_the_engine_at_most_once_a_second() {
     assertThat(estimates.seconds("b")).isNaN();
     assertThat(estimates.seconds("b")).isNaN();
     asked.get(0).complete(at(3));
@@ -109,7 +109,7 @@ final class EstimatedRoundTripsTest {
 
     RoundTrips roundTrips = a.services().roundTrips();
     RoundTrips fromFar = a.services().roundTrips("far");
-    // On a busy machine pings wait: coordinates go astray, members even fail, and come back.
+    // On a busy machine, delayed pings distort coordinates and can cause false failures.
     await()
         .atMost(PATIENCE)
         .untilAsserted(
@@ -131,7 +131,7 @@ final class EstimatedRoundTripsTest {
     await().atMost(PATIENCE).until(() -> nodes(web.selection().entries()).equals(List.of("far")));
   }
 
-  /** Member a in the middle of the space, and b so many milliseconds from it. */
+  /** Member a at the origin, and b this many milliseconds away. */
   private static Map<String, Coordinate> at(int millis) {
     double[] b = new double[8];
     b[0] = millis / 1e3;

@@ -41,7 +41,7 @@ final class GossipConfigTest {
   }
 
   @Test
-  void beyond_loopback_a_key_is_needed_or_the_word_that_none_is_wanted() {
+  void a_non_loopback_address_requires_a_key_or_allow_unencrypted() {
     GossipConfig.Builder open = GossipConfig.lan("a").bind("0.0.0.0", 7946);
 
     assertRefused(open, "0.0.0.0", "without a key", "allowUnencrypted");
@@ -50,7 +50,7 @@ final class GossipConfigTest {
   }
 
   @Test
-  void a_key_that_is_not_insisted_on_is_as_good_as_none() {
+  void a_key_without_verification_counts_as_unencrypted() {
     GossipConfig.Builder keyed = GossipConfig.lan("a").bind("0.0.0.0", 7946).key(new byte[16]);
 
     assertRefused(keyed.verifyIncoming(false), "not verified in both directions");
@@ -61,9 +61,10 @@ final class GossipConfigTest {
   }
 
   @Test
-  void what_is_open_is_said_in_full() {
+  void the_plaintext_warning_names_each_risk() {
     assertThat(danger(false, true, true).orElseThrow()).contains("NOT ENCRYPTED", "join");
-    assertThat(danger(true, false, true).orElseThrow()).contains("TAKES", "verifyIncoming");
+    assertThat(danger(true, false, true).orElseThrow())
+        .contains("ACCEPTS UNENCRYPTED", "verifyIncoming");
     assertThat(danger(true, true, false).orElseThrow()).contains("SENT UNENCRYPTED");
     assertThat(danger(true, false, false).orElseThrow())
         .contains("verifyOutgoing", "verifyIncoming");
@@ -95,7 +96,7 @@ final class GossipConfigTest {
   }
 
   @Test
-  void client_of_consuls_pool_says_what_the_servers_check() {
+  void a_client_of_consuls_pool_announces_the_required_tags() {
     GossipConfig config = GossipConfig.lan("a").tag("team", "x").consulLanPool("dc1").build();
 
     assertThat(config.tags()).containsOnlyKeys("team");
@@ -115,7 +116,7 @@ final class GossipConfigTest {
   }
 
   @Test
-  void what_consuls_servers_would_refuse_is_refused_here() {
+  void rejects_settings_that_consuls_servers_would_reject() {
     GossipConfig.Builder config = GossipConfig.lan("a");
 
     assertThatThrownBy(() -> config.consulLanPool("Dc 1"))
@@ -128,7 +129,7 @@ final class GossipConfigTest {
     assertRefused(config.tags(Map.of("ap", "a")), "ap=a", "must be empty");
     assertRefused(config.tags(Map.of("id", "7")), "id=7", "UUID");
     assertRefused(config.tags(Map.of("build", "new")), "build=new", "version");
-    assertRefused(config.tags(Map.of()).label("x"), "no label", "x");
+    assertRefused(config.tags(Map.of()).label("x"), "does not support a label", "x");
   }
 
   @Test
@@ -155,12 +156,13 @@ final class GossipConfigTest {
 
   @Test
   void a_link_local_address_of_ipv6_cannot_be_advertised() {
-    assertRefused(GossipConfig.lan("a").advertise("fe80::1", 7946), "fe80", "of no use to peers");
+    assertRefused(
+        GossipConfig.lan("a").advertise("fe80::1", 7946), "fe80", "cannot be used by peers");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "a:0", "10.0.0.0/8"})
-  void what_is_no_seed_is_named_in_the_error(String seed) {
+  void rejects_a_malformed_seed_and_quotes_it(String seed) {
     assertRefused(GossipConfig.lan("a").seeds(seed), "\"" + seed + "\"");
   }
 

@@ -50,7 +50,7 @@ final class GossipMetersTest {
   }
 
   @Test
-  void metrics_tell_of_members_probes_traffic_and_faults() throws IOException {
+  void metrics_cover_members_probes_traffic_and_faults() throws IOException {
     GossipNode a = start("a");
     GossipNode b = start("b");
     b.join(List.of("127.0.0.1:" + a.address().getPort())).join();

@@ -51,7 +51,7 @@ final class GossipNodeTest {
     return node;
   }
 
-  /** A node in the cluster of another. */
+  /** Starts a node and joins it to another node's cluster. */
   private GossipNode start(GossipConfig.Builder config, GossipNode seed) throws IOException {
     GossipNode node = start(config);
     assertThat(node.join(List.of(seedOf(seed))).join()).isEqualTo(1);
@@ -135,7 +135,7 @@ final class GossipNodeTest {
   }
 
   @Test
-  void a_join_that_reaches_nobody_fails_and_names_the_seed() throws IOException {
+  void a_join_that_reaches_no_seed_fails_and_names_the_seed() throws IOException {
     GossipNode gone = start(config("gone"));
     gone.close();
     GossipNode a = start(config("a"));
@@ -156,7 +156,7 @@ final class GossipNodeTest {
   }
 
   @Test
-  void a_registered_service_is_seen_by_all_and_a_deregistered_one_by_nobody() throws IOException {
+  void registration_and_deregistration_reach_all_members() throws IOException {
     GossipNode a = start(config("a"));
     GossipNode b = start(config("b"), a);
     GossipNode c = start(config("c"), a);
@@ -192,7 +192,7 @@ final class GossipNodeTest {
   }
 
   @Test
-  void services_of_a_node_that_closes_without_a_word_vanish_when_it_is_found_failed()
+  void services_of_a_node_that_closes_without_leaving_are_removed_when_it_fails()
       throws IOException {
     GossipNode a = start(config("a"));
     GossipNode b = start(config("b"), a);
@@ -291,9 +291,9 @@ final class GossipNodeTest {
     assertThat(names).containsExactlyInAnyOrder("a", "b");
   }
 
-  /** Blocked ones, throwing ones, and one whose executor would run it on the engine's thread. */
+  /** Listeners that block, that throw, or whose executor would run them on the engine's thread. */
   @Test
-  void bad_listeners_harm_nobody() throws IOException {
+  void faulty_listeners_affect_neither_the_node_nor_other_listeners() throws IOException {
     GossipNode a = start(config("a"));
     CountDownLatch never = new CountDownLatch(1);
     Executor inPlace = Runnable::run;
@@ -303,7 +303,7 @@ final class GossipNodeTest {
         .watch(
             "web",
             event -> {
-              if (!(event instanceof CatalogEvent.Current)) { // that one is told on this thread
+              if (!(event instanceof CatalogEvent.Current)) { // delivered on this thread
                 awaitQuietly(never);
               }
             },
@@ -387,7 +387,7 @@ final class GossipNodeTest {
   }
 
   @Test
-  void a_node_with_a_data_directory_finds_back_with_its_services_after_a_crash(@TempDir Path folder)
+  void a_node_with_a_data_directory_rejoins_with_its_services_after_a_crash(@TempDir Path folder)
       throws IOException {
     GossipNode a = start(config("a"));
     GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
@@ -428,7 +428,7 @@ final class GossipNodeTest {
   }
 
   @Test
-  void a_node_that_left_does_not_find_back_by_itself(@TempDir Path folder) throws IOException {
+  void a_node_that_left_does_not_rejoin_automatically(@TempDir Path folder) throws IOException {
     GossipNode a = start(config("a"));
     GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
     GossipNode first = start(remembering, a);

@@ -54,7 +54,7 @@ final class ListenerFeedTest {
   }
 
   @Test
-  void events_are_told_in_order_by_one_task_at_a_time() {
+  void events_are_delivered_in_order_by_one_task_at_a_time() {
     feed.offer(new Joined(member("b", 1)));
     feed.offer(new Updated(member("b", 2)));
     assertThat(tasks).hasSize(1);
@@ -70,7 +70,7 @@ final class ListenerFeedTest {
 
   /** A member that is new to the listener stays new; one that failed is not shown as joined. */
   @Test
-  void what_a_blocked_listener_misses_is_folded_by_member() {
+  void events_for_a_blocked_listener_are_coalesced_by_member() {
     feed.offer(new Joined(member("b", 0)));
     feed.offer(new Joined(member("c", 0)));
     for (int i = 1; i <= 10 * ListenerFeed.EVENTS_MAX; i++) {

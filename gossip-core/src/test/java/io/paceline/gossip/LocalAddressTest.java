@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which of a host's own addresses is meant. */
+/** Selection among a host's own addresses. */
 final class LocalAddressTest {
   private static InetAddress ip(String text) throws UnknownHostException {
     return InetAddress.getByName(text);

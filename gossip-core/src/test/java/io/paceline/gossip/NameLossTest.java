@@ -12,7 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 
-/** A second node of one name, on real sockets. */
+/** A name conflict between two nodes, on real sockets. */
 class NameLossTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node says about its own services, seen by a peer over real sockets. */
+/** A node's services as seen by a peer, over real sockets. */
 final class NodeCatalogTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration OFTEN = Duration.ofMillis(100);
@@ -182,7 +182,7 @@ final class NodeCatalogTest {
   }
 
   @Test
-  void a_change_of_what_is_not_there_or_of_an_id_is_refused() throws Exception {
+  void rejects_an_update_of_an_unknown_service_or_of_an_id() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
     assertThatThrownBy(() -> owner.services().drain("web", Duration.ofMinutes(1)).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
@@ -198,7 +198,7 @@ final class NodeCatalogTest {
   }
 
   @Test
-  void what_is_too_large_fails_its_future_with_the_size_and_changes_nothing() throws Exception {
+  void an_oversized_registration_fails_with_its_size_and_changes_nothing() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
     owner.services().register(web()).join();
     ServiceInstance large = web().toBuilder().meta(Map.of("k", "x".repeat(32_768))).build();
@@ -231,7 +231,7 @@ final class NodeCatalogTest {
   }
 
   @Test
-  void a_warm_up_begins_with_the_first_registration_of_a_life_and_only_then(@TempDir Path directory)
+  void a_warm_up_begins_only_with_the_first_registration_after_a_start(@TempDir Path directory)
       throws Exception {
     ServiceInstance warming = web().toBuilder().warmUp(Duration.ofMinutes(5)).build();
     GossipNode owner = start("owner", Optional.of(directory));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What operators ask of real nodes on loopback, and what applications ask of each other. */
+/** Queries, key operations and member operations, with real nodes on loopback. */
 @Timeout(120)
 final class NodeOperationsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -106,7 +106,7 @@ final class NodeOperationsTest {
   }
 
   @Test
-  void a_query_tells_who_asks_what_and_how_long_it_waits() throws Exception {
+  void a_query_carries_its_source_payload_and_deadline() throws Exception {
     GossipNode a = start("a");
     GossipNode b = start("b", a);
     awaitMembers(2, a, b);
@@ -178,12 +178,13 @@ final class NodeOperationsTest {
   }
 
   @Test
-  void a_handler_that_throws_or_that_has_an_executor_in_place_harms_nobody() throws IOException {
+  void a_handler_that_throws_or_uses_a_direct_executor_does_not_affect_the_node()
+      throws IOException {
     GossipNode a = start("a");
     a.answer(
         "who",
         query -> {
-          query.respond(new byte[] {7}).join(); // it would wait for ever on the engine's thread
+          query.respond(new byte[] {7}).join(); // on the engine's thread this would deadlock
           throw new IllegalStateException("thrown by the test");
         },
         Runnable::run);
@@ -200,7 +201,7 @@ final class NodeOperationsTest {
     GossipNode a = start("a");
     CompletableFuture<Finished> result =
         a.query(QueryRequest.toAll("who", Bytes.EMPTY).withTimeout(Duration.ofMinutes(5)));
-    a.coordinates().join(); // the engine has taken the query in
+    a.coordinates().join(); // the engine has accepted the query
 
     a.close();
 
@@ -276,9 +277,9 @@ final class NodeOperationsTest {
     await()
         .atMost(PATIENCE)
         .until(() -> a.member("b").orElseThrow().status() == MemberStatus.ALIVE);
-    assertThatThrownBy(() -> a.forceLeave("nobody", false).join())
+    assertThatThrownBy(() -> a.forceLeave("absent-member", false).join())
         .hasCauseInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("nobody");
+        .hasMessageContaining("absent-member");
     b.close();
     await()
         .atMost(PATIENCE)
@@ -296,7 +297,8 @@ final class NodeOperationsTest {
   }
 
   @Test
-  void why_tells_which_acks_were_missing_who_suspected_and_the_end() throws IOException {
+  void suspicion_history_lists_missing_acks_suspecting_members_and_the_outcome()
+      throws IOException {
     Instant began = Instant.now();
     GossipNode a = start("a");
     GossipNode b = start("b", a);
@@ -331,7 +333,7 @@ final class NodeOperationsTest {
     assertThat(a.rtt("b", "c").join().orElseThrow())
         .isBetween(Duration.ZERO, Duration.ofSeconds(1));
     assertThat(a.rtt("a", "b").join()).isPresent();
-    assertThat(a.rtt("a", "nobody").join()).isEmpty();
+    assertThat(a.rtt("a", "absent-member").join()).isEmpty();
     assertThat(b.name() + c.name()).isEqualTo("bc"); // they were there all the time
   }
 }

@@ -71,7 +71,7 @@ final class PeerMemoryTest {
   }
 
   @Test
-  void a_peer_of_the_last_life_is_remembered_until_it_is_a_member_again() {
+  void a_peer_of_the_previous_run_is_remembered_until_it_is_a_member_again() {
     memory.load(List.of(up("b"), seen("c", START.minusSeconds(60))), now);
     pass(Duration.ofMinutes(1));
     assertThat(remember(member("a", MemberStatus.ALIVE)))
@@ -82,7 +82,7 @@ final class PeerMemoryTest {
   }
 
   @Test
-  void a_peer_of_the_last_life_that_is_said_to_have_left_is_forgotten() {
+  void a_peer_of_the_previous_run_is_forgotten_when_reported_as_left() {
     memory.load(List.of(up("b")), now);
     assertThat(remember(member("b", MemberStatus.LEFT))).isEmpty();
     assertThat(remember()).isEmpty();
@@ -95,7 +95,7 @@ final class PeerMemoryTest {
   }
 
   @Test
-  void of_too_many_the_ones_seen_last_are_remembered() {
+  void beyond_the_limit_the_most_recently_seen_peers_are_remembered() {
     List<RememberedPeer> kept = new ArrayList<>();
     for (int i = 0; i <= PeerMemory.PEERS_MAX; i++) {
       kept.add(new RememberedPeer("m" + i, address("m"), Optional.of(START.minusSeconds(i))));
@@ -105,7 +105,7 @@ final class PeerMemoryTest {
   }
 
   @Test
-  void a_line_that_is_none_is_refused() {
+  void rejects_a_malformed_line() {
     for (String line :
         List.of(
             "",

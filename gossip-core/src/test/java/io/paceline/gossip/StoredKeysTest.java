@@ -67,7 +67,7 @@ final class StoredKeysTest {
     assertThat(StoredKeys.open(List.of(), null)).isEmpty();
   }
 
-  /** Of two files that a power failure has torn, neither stops a start. */
+  /** Neither file prevents a start if a power failure has damaged it. */
   @Test
   void a_damaged_file_is_made_up_for_by_the_other_one() throws IOException {
     run(List.of(OLD), NEW);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(180)
 final class WildcardAddressTest {
-  /** A bridge of containers comes first; the default route's link has a public address as well. */
+  /** A container bridge comes first; the default route's link has a public address as well. */
   private static final String HOST =
       """
       set -e
@@ -54,7 +54,7 @@ final class WildcardAddressTest {
         .contains("bound to ::, seen at 10.98.0.1, sends from elsewhere: false")
         .contains("told to say 203.0.113.5, seen at 203.0.113.5, sends from elsewhere: true")
         .contains("both nodes follow the host")
-        .containsPattern("refused: .*none of this host's own is private and usable.*203\\.0\\.113");
+        .containsPattern("refused: .*this host has no usable private address.*203\\.0\\.113");
   }
 
   private static void assumeHost() throws Exception {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Nodes on a host with many addresses, which {@link WildcardAddressTest} makes, and what a peer at
- * one of them sees of the others.
+ * Runs nodes on the multi-address host created by {@link WildcardAddressTest}, and reports how a
+ * peer sees them.
  */
 final class WildcardNodes {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -72,7 +72,7 @@ final class WildcardNodes {
     return GossipNode.start(configure.apply(config).build());
   }
 
-  /** The peer has read a ping of the node's: it has answered it, with its coordinate. */
+  /** Waits until the peer has acked one of the node's pings with its coordinate. */
   private static void awaitPings(GossipNode peer, GossipNode node) {
     await(node.name() + " has pinged the peer")
         .atMost(PATIENCE)
@@ -91,7 +91,7 @@ final class WildcardNodes {
     return "seen at " + address + ", sends from elsewhere: " + elsewhere;
   }
 
-  /** Of the addresses that may be used none is private. */
+  /** None of the allowed addresses is private. */
   private static void refuse() {
     UnaryOperator<GossipConfig.Builder> outsideOnly =
         config -> config.allow(List.of(Cidr.parse("203.0.113.0/24")));

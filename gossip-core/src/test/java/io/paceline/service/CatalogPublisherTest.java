@@ -14,11 +14,14 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a subscriber is told; {@link PublisherTckTest} has the rules of Reactive Streams. */
+/**
+ * The events that a subscriber receives; {@link PublisherTckTest} has the rules of Reactive
+ * Streams.
+ */
 class CatalogPublisherTest {
   private final WatchedCatalog catalog = new WatchedCatalog();
 
-  /** Tasks wait until the test runs them: any interleaving can be had. */
+  /** Tasks wait until the test runs them, which allows any interleaving. */
   private final Deque<Runnable> tasks = new ArrayDeque<>();
 
   private void runAll() {
@@ -27,7 +30,7 @@ class CatalogPublisherTest {
     }
   }
 
-  /** Notes what it is told, and the state that follows from it. */
+  /** Records the events and the resulting state. */
   private static final class Noting implements Flow.Subscriber<CatalogEvent> {
     final List<String> told = new ArrayList<>();
     final Map<String, Integer> state = new TreeMap<>();
@@ -98,7 +101,7 @@ class CatalogPublisherTest {
   }
 
   @Test
-  void nothing_is_told_without_a_request_and_what_happens_meanwhile_is_folded() {
+  void changes_are_coalesced_until_the_subscriber_requests_them() {
     Noting subscriber = subscribed();
     runAll();
     assertThat(subscriber.told).isEmpty();
@@ -121,7 +124,7 @@ class CatalogPublisherTest {
   }
 
   @Test
-  void whatever_is_requested_when_the_state_at_the_end_is_the_catalogs() {
+  void the_final_state_matches_the_catalog_for_any_pattern_of_requests() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     Noting subscriber = subscribed();
@@ -148,7 +151,7 @@ class CatalogPublisherTest {
   }
 
   @Test
-  void a_subscriber_that_throws_or_cancels_is_told_no_more() {
+  void a_subscriber_that_throws_or_cancels_receives_no_more_events() {
     Noting throwing = subscribed();
     Noting cancelling = subscribed();
     throwing.request(10);

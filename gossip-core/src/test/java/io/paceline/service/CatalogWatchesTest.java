@@ -41,7 +41,7 @@ class CatalogWatchesTest {
   }
 
   @Test
-  void a_watch_of_a_service_that_nobody_offers_starts_empty_and_hears_of_the_first_instance() {
+  void a_watch_of_an_unknown_service_starts_empty_and_reports_the_first_instance() {
     watches.watch("web", events::add, tasks::add);
     runTasks();
     assertThat(events).hasSize(1);
@@ -70,7 +70,7 @@ class CatalogWatchesTest {
   }
 
   @Test
-  void who_follows_the_whole_catalog_is_given_what_is_there_and_then_only_the_newest() {
+  void a_catalog_listener_receives_the_current_snapshot_and_then_only_the_newest() {
     put(entry("web", "n1", "w1", 80));
     CatalogSnapshot first = watches.current();
     List<CatalogSnapshot> snapshots = new ArrayList<>();
@@ -85,7 +85,7 @@ class CatalogWatchesTest {
   }
 
   @Test
-  void a_listener_of_the_whole_catalog_that_throws_is_told_on_until_it_is_closed() {
+  void a_catalog_listener_that_throws_keeps_receiving_snapshots_until_closed() {
     List<CatalogSnapshot> snapshots = new ArrayList<>();
     Subscription subscription =
         watches.watchAll(
@@ -105,7 +105,7 @@ class CatalogWatchesTest {
   }
 
   @Test
-  void what_happened_while_a_listener_was_slow_is_folded_into_one_difference() {
+  void changes_are_coalesced_for_a_slow_listener() {
     watches.watch("web", events::add, tasks::add);
     runTasks();
     put(entry("web", "n1", "w1", 80));
@@ -120,7 +120,7 @@ class CatalogWatchesTest {
   }
 
   @Test
-  void changes_of_other_services_wake_nobody() {
+  void changes_of_other_services_do_not_wake_a_watch() {
     watches.watch("web", events::add, tasks::add);
     runTasks();
     publish();
@@ -130,7 +130,7 @@ class CatalogWatchesTest {
   }
 
   @Test
-  void a_listener_that_throws_goes_on_getting_events() {
+  void a_listener_that_throws_keeps_receiving_events() {
     watches.watch(
         "web",
         event -> {
@@ -248,7 +248,7 @@ class CatalogWatchesTest {
         .containsExactlyElementsOf(watches.current().service("web").entries());
   }
 
-  /** What a user's listener would do to keep a copy; it complains about events that do not fit. */
+  /** Applies an event to a copy of the state, as a user's listener would; fails if inconsistent. */
   private static void play(CatalogEvent event, Map<String, ServiceEntry> copy) {
     if (event instanceof Current current) {
       copy.clear();

@@ -73,12 +73,12 @@ final class HostAndPortTest {
           10.0.0.1:99999  | port
           http://a        | port
           8500            | a port alone is written :8500
-          10.0.0.256      | no IPv4 address
-          10.0.0:1        | no IPv4 address
-          a:b:c           | no IPv6 address
-          zz::1           | no IPv6 address
-          1::2::3         | no IPv6 address
-          [::1%]          | no IPv6 address
+          10.0.0.256      | not an IPv4 address
+          10.0.0:1        | not an IPv4 address
+          a:b:c           | not an IPv6 address
+          zz::1           | not an IPv6 address
+          1::2::3         | not an IPv6 address
+          [::1%]          | not an IPv6 address
           [::1            | brackets
           [a]:1           | brackets
           [10.0.0.1]:1    | brackets
@@ -86,7 +86,7 @@ final class HostAndPortTest {
           [::1]x          | port
           [::1]1          | port
           """)
-  void what_is_no_address_is_named_with_the_reason(String text, String reason) {
+  void rejects_a_malformed_address_with_its_text_and_the_reason(String text, String reason) {
     assertThatThrownBy(() -> HostAndPort.parse(text, DEFAULT))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("\"" + text + "\"", reason);

@@ -28,14 +28,14 @@ class LastKnownGoodTest {
   }
 
   @Test
-  void what_is_well_is_shown_as_it_is() {
+  void a_service_without_losses_is_shown_unchanged() {
     CatalogSnapshot snapshot = catalog.snapshot();
     assertThat(known.view(snapshot)).isSameAs(snapshot.service("web"));
     assertThat(known.age()).isZero();
   }
 
   @Test
-  void losses_above_the_floor_are_believed() {
+  void losses_above_the_floor_are_applied() {
     down("n0", "n1", "n2");
     assertThat(shown()).hasSize(7).doesNotContain("n0", "n1", "n2");
     assertThat(known.age()).isZero();
@@ -55,7 +55,7 @@ class LastKnownGoodTest {
   }
 
   @Test
-  void a_slow_glitch_is_a_glitch_too() {
+  void the_floor_also_applies_to_gradual_losses() {
     for (int i = 0; i < 10; i++) {
       down("n" + i);
       assertThat(shown()).as("after %s losses", i + 1).hasSizeGreaterThanOrEqualTo(7);
@@ -81,7 +81,7 @@ class LastKnownGoodTest {
   }
 
   @Test
-  void a_node_that_is_back_without_its_instance_is_proof() {
+  void an_instance_is_removed_when_its_node_returns_without_it() {
     down("n0", "n1", "n2", "n3", "n4");
     assertThat(shown()).hasSize(7).contains("n0", "n1");
     catalog.putNode(node("n0"));
@@ -90,7 +90,7 @@ class LastKnownGoodTest {
   }
 
   @Test
-  void an_instance_that_is_back_is_no_longer_doubted_and_may_get_lost_again() {
+  void an_instance_that_returns_is_no_longer_suspect_and_can_be_lost_again() {
     down("n0", "n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9");
     shown();
     pass(Duration.ofSeconds(30));

@@ -9,8 +9,8 @@ import org.testng.annotations.AfterClass;
 
 /**
  * The rules for publishers, tested by the Reactive Streams technology compatibility kit. A catalog
- * has no end, so its tests of completion do not apply; a new instance follows each event that is
- * told, so there is always something to say.
+ * never completes, so the completion tests do not apply. Each delivered event adds an instance, so
+ * another event is always available.
  */
 public final class PublisherTckTest extends FlowPublisherVerification<CatalogEvent> {
   private static final long TIMEOUT_MILLIS = 2_000;
@@ -47,7 +47,7 @@ public final class PublisherTckTest extends FlowPublisherVerification<CatalogEve
     return (catalog.lookup("web").entries().get(0).instance().port() + 1) % 65_536;
   }
 
-  /** A publisher that refuses its subscribers; ours refuses none. */
+  /** The TCK's failed publisher; a catalog never rejects a subscriber. */
   @Override
   public Flow.@org.jspecify.annotations.Nullable Publisher<CatalogEvent>
       createFailedFlowPublisher() {

@@ -14,10 +14,10 @@ public final class Allocation {
   private Allocation() {}
 
   /**
-   * Runs code that must not allocate more than so many bytes.
+   * Runs code that must not allocate more than this many bytes.
    *
-   * @throws AssertionError if it does, however often it is run: the first uses of a class allocate
-   *     for its loading, and so does a fuzzer that watches
+   * @throws AssertionError if every attempt exceeds the limit; it is repeated because class loading
+   *     and fuzzer instrumentation also allocate
    */
   public static <T extends @Nullable Object> T within(long bytesMax, Callable<T> code)
       throws Exception {

@@ -11,7 +11,7 @@ interface ConsulHost {
 
   String log();
 
-  /** Stops it dead, as a crash of the machine would, until it is let go on. */
+  /** Freezes it until it is resumed, which looks like a machine crash. */
   void pause() throws IOException;
 
   void resume() throws IOException;
@@ -19,6 +19,6 @@ interface ConsulHost {
   /** Ends it as SIGKILL does. */
   void kill();
 
-  /** Ends it and removes what it left. */
+  /** Stops it and cleans up. */
   void close();
 }

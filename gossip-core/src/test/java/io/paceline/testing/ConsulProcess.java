@@ -18,12 +18,12 @@ import java.util.Optional;
 
 /**
  * A real Consul: a server in development mode, a cluster of servers with data directories, or a
- * client agent. It is a process on free ports of loopback where the program is here, see {@link
- * RealProgram}; else a server in development mode runs in a container if an image is named by
- * {@code -Dpaceline.consul.image}; else the test that asks for one ends as skipped.
+ * client agent. If the program is installed (see {@link RealProgram}), it runs as a process on free
+ * loopback ports. Otherwise a development server runs in a container if {@code
+ * -Dpaceline.consul.image} names an image. With neither, the calling test is skipped.
  *
- * <p>Development mode keeps everything in memory and gossips with very short timers: for anything
- * about time, use a cluster.
+ * <p>Development mode keeps everything in memory and gossips with very short timers: for timing
+ * tests, use a cluster.
  */
 public final class ConsulProcess implements AutoCloseable {
   private static final Duration UP_MAX = Duration.ofSeconds(60);
@@ -43,10 +43,11 @@ public final class ConsulProcess implements AutoCloseable {
   }
 
   /**
-   * One server in development mode, ready. A session may be as short as a second, and the server
-   * writes no coordinates into its raft log, so that an idle one writes nothing.
+   * Starts a server in development mode and waits until it is ready. A session may be as short as a
+   * second, and the server writes no coordinates into its raft log, so that an idle one writes
+   * nothing.
    *
-   * @param options more of its command line
+   * @param options additional command-line arguments
    */
   public static ConsulProcess startDev(String... options) throws IOException {
     Optional<String> image = Optional.ofNullable(System.getProperty("paceline.consul.image"));
@@ -56,7 +57,7 @@ public final class ConsulProcess implements AutoCloseable {
     return start("srv1", dev(options), ProcessHost.freePorts()).ready();
   }
 
-  /** The same in a container, by Testcontainers, made of the program that is here. */
+  /** Starts a development server with Testcontainers, in an image built from the local program. */
   public static ConsulProcess startContained(String... options) {
     return startContained(Optional.empty(), options);
   }
@@ -78,7 +79,7 @@ public final class ConsulProcess implements AutoCloseable {
     return words;
   }
 
-  /** This many servers that form a cluster, with a leader. */
+  /** Starts a cluster of this many servers and waits for a leader. */
   public static List<ConsulProcess> startCluster(int servers) throws IOException {
     List<List<Integer>> ports = new ArrayList<>();
     for (int i = 0; i < servers; i++) {
@@ -94,7 +95,7 @@ public final class ConsulProcess implements AutoCloseable {
     return cluster.stream().map(ConsulProcess::ready).toList();
   }
 
-  /** A client agent, as it stands on each host of a Consul user. */
+  /** Starts a client agent, as Consul users run on each host. */
   public static ConsulProcess startClient(String node, ConsulProcess server) throws IOException {
     List<String> words = new ArrayList<>(join(server.ports));
     words.add(SETTINGS);
@@ -117,14 +118,14 @@ public final class ConsulProcess implements AutoCloseable {
     } catch (RuntimeException e) {
       String said = log();
       close();
-      throw new IllegalStateException("Consul did not come up; it said:\n" + said, e);
+      throw new IllegalStateException("Consul did not start; its output:\n" + said, e);
     }
   }
 
-  /** It has a leader, and has written what it writes of itself: then its raft log is at rest. */
+  /** Whether it has a leader and has registered itself; its Raft log is idle after that. */
   private boolean isReady() {
     if (!host.isRunning()) {
-      throw new IllegalStateException("Consul has ended");
+      throw new IllegalStateException("Consul has exited");
     }
     try {
       return get("/v1/catalog/service/consul").length() > 2 && log().contains("Synced node info");
@@ -133,22 +134,22 @@ public final class ConsulProcess implements AutoCloseable {
     }
   }
 
-  /** What it answers by plain HTTP, asked without any code under test. */
+  /** Sends a GET over plain HTTP, without using any code under test. */
   public String get(String path) throws IOException {
     return new String(send(HttpRequest.newBuilder(uri(path)).GET()), UTF_8);
   }
 
-  /** Puts a body; returns the answer. */
+  /** Sends a PUT and returns the response body. */
   public String put(String path, String body) throws IOException {
     return new String(send(HttpRequest.newBuilder(uri(path)).PUT(ofString(body))), UTF_8);
   }
 
-  /** All that the servers know, as an operator saves it. */
+  /** Saves a snapshot of the servers' state. */
   public byte[] snapshot() throws IOException {
     return send(HttpRequest.newBuilder(uri("/v1/snapshot")).GET());
   }
 
-  /** Puts them back to what they knew then. */
+  /** Restores a snapshot. */
   public void restore(byte[] snapshot) throws IOException {
     byte[] complaint = send(HttpRequest.newBuilder(uri("/v1/snapshot")).PUT(ofByteArray(snapshot)));
     if (complaint.length > 0) {
@@ -179,7 +180,7 @@ public final class ConsulProcess implements AutoCloseable {
     return host.http();
   }
 
-  /** Makes an authority or a certificate in a directory: what {@code consul tls} does. */
+  /** Runs {@code consul tls} in a directory to create a CA or a certificate. */
   public static void tls(Path directory, String... words) throws IOException {
     List<String> command = new ArrayList<>(List.of(RealProgram.CONSUL.path().toString(), "tls"));
     command.addAll(List.of(words));
@@ -194,7 +195,7 @@ public final class ConsulProcess implements AutoCloseable {
     }
   }
 
-  /** A free port for whatever the settings want it for. */
+  /** A free port for use in the settings. */
   public static int freePort() throws IOException {
     return ProcessHost.freePorts().get(5);
   }
@@ -212,7 +213,7 @@ public final class ConsulProcess implements AutoCloseable {
     return port(4);
   }
 
-  /** Whether it is the leader, by its own account. */
+  /** Whether it reports itself as the leader. */
   public boolean isLeader() throws IOException {
     return get("/v1/status/leader").equals("\"127.0.0.1:" + serverPort() + "\"");
   }
@@ -226,7 +227,7 @@ public final class ConsulProcess implements AutoCloseable {
     return host.log();
   }
 
-  /** Stops the process dead, as a crash of the machine would, until it is let go on. */
+  /** Freezes the process until it is resumed, which looks like a machine crash. */
   public void pause() throws IOException {
     host.pause();
   }

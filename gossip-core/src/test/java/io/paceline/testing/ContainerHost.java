@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.testcontainers.containers.GenericContainer;
 
-/** A container, of which only the HTTP port is reached. */
+/** A container that exposes only the HTTP port. */
 final class ContainerHost implements ConsulHost {
   private static final int HTTP = 8500;
 
@@ -17,9 +17,9 @@ final class ContainerHost implements ConsulHost {
   }
 
   /**
-   * Starts one.
+   * Starts a container.
    *
-   * @param image an image of Consul's to pull; if absent, one is made of the program that is here
+   * @param image the Consul image to pull; if absent, an image is built from the local program
    */
   static ContainerHost start(Optional<String> image, String node, List<String> words) {
     GenericContainer<?> container =

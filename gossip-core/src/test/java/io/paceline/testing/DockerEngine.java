@@ -13,10 +13,10 @@ import org.testcontainers.images.builder.ImageFromDockerfile;
 import org.testcontainers.utility.TestcontainersConfiguration;
 
 /**
- * A Docker engine of this JVM's own, which Testcontainers uses from the first {@link #require} on.
- * Whatever the tests leave in it vanishes with the JVM, even with one that is killed. Nothing can
- * be pulled: images are made from what the machine has. A test that wants an engine where none can
- * run is skipped with the reason, as for any {@link RealProgram}.
+ * A Docker engine private to this JVM, used by Testcontainers after the first {@link #require}. Its
+ * contents are removed when the JVM ends, even if it is killed. It cannot pull, so images are built
+ * from local files. If no engine can run, the calling test is skipped with the reason, as for any
+ * {@link RealProgram}.
  */
 public final class DockerEngine {
   private static final Duration UP_MAX = Duration.ofSeconds(60);
@@ -37,7 +37,7 @@ public final class DockerEngine {
     }
   }
 
-  /** An image that holds nothing but this program, its entry point: it has to be a static one. */
+  /** An image with only this program as its entry point. The program must be statically linked. */
   public static ImageFromDockerfile imageOf(RealProgram program) {
     require();
     return new ImageFromDockerfile()

@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * A program, not of this build, that a test talks to. It is looked for where its environment
- * variable says, then where {@code .ci/install-peers} puts it. The PATH is searched only for
- * programs of which any version will do: another version of the others lacks what a test needs. A
- * test that needs a missing program is skipped with the reason; with {@code
- * -Dpaceline.peers=required} it fails instead, so that CI cannot pass by testing nothing.
+ * An external program used by tests. It is located by its environment variable, then in the
+ * directory of {@code .ci/install-peers}. The PATH is searched only if any version will do; the
+ * other programs are pinned because tests need features of that version. A test that needs a
+ * missing program is skipped with the reason; with {@code -Dpaceline.peers=required} it fails
+ * instead, so that CI cannot pass by testing nothing.
  */
 public enum RealProgram {
   // the versions are those of .ci/install-peers
@@ -35,7 +35,9 @@ public enum RealProgram {
   HOST("host", "any", "HOST_BIN"),
   HAPROXY("haproxy", "any", "HAPROXY_BIN"),
   PROMTOOL("promtool", "any", "PROMTOOL_BIN"),
-  /** With those ways to find targets that Paceline offers; Debian's lacks Consul's. */
+  /**
+   * Built with the service discovery mechanisms that Paceline supports; Debian's lacks Consul's.
+   */
   PROMETHEUS("prometheus", "3.12.0", "PROMETHEUS_BIN"),
   CURL("curl", "any", "CURL_BIN"),
   CHROMIUM("chromium", "any", "CHROMIUM_BIN"),
@@ -74,7 +76,7 @@ public enum RealProgram {
     this.variable = variable;
   }
 
-  /** Where it is. Where it is not, the calling test ends here. */
+  /** The program's path. If it is missing, the calling test ends here. */
   public Path path() {
     String named = System.getenv(variable);
     return find()
@@ -86,16 +88,16 @@ public enum RealProgram {
                         : command
                             + " "
                             + version
-                            + " is not here: run .ci/install-peers, or set "
+                            + " is not installed: run .ci/install-peers, or set "
                             + variable));
   }
 
-  /** Whether it is here: for a test that knows another way where it is not. */
+  /** Whether it is installed, for tests that have a fallback. */
   public boolean isHere() {
     return find().isPresent();
   }
 
-  /** One that is asked for by name counts alone: another in its place would test something else. */
+  /** An explicitly configured path has no fallback, which would test a different program. */
   private Optional<Path> find() {
     String named = System.getenv(variable);
     List<Path> places = named != null ? List.of(Path.of(named)) : candidates();
@@ -121,7 +123,7 @@ public enum RealProgram {
     return named != null ? Path.of(named) : Path.of(System.getProperty("user.home"), ".cache");
   }
 
-  /** Ends the calling test, because it needs something of this machine that is not there. */
+  /** Ends the calling test if this machine lacks a capability that it needs. */
   public static void requireMachine(boolean able, String reason) {
     if (!able) {
       missing(reason);

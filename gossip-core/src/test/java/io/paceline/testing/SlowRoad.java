@@ -11,14 +11,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A UDP port whose datagrams reach the same port of another loopback address later. Streams do not
- * pass.
+ * Forwards UDP datagrams, with a delay, to the same port of another loopback address. TCP is not
+ * forwarded.
  */
 public final class SlowRoad implements AutoCloseable {
-  /** Where the road begins: what peers are told. */
+  /** The address that the slow member advertises. */
   public static final String BEGIN = "127.0.0.3";
 
-  /** Where it ends: what the slow member binds. */
+  /** The address that the slow member binds. */
   public static final String END = "127.0.0.2";
 
   private final Duration delay;
@@ -53,7 +53,7 @@ public final class SlowRoad implements AutoCloseable {
     try {
       socket.send(packet);
     } catch (IOException lost) {
-      // as on any road
+      // UDP may drop datagrams
     }
   }
 

@@ -1,4 +1,4 @@
-/** What the tests of several modules share; the others depend on it as gossip-core's test-jar. */
+/** Test utilities that other modules use through gossip-core's test-jar. */
 @NullMarked
 package io.paceline.testing;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A check as keys and values, for what has to outlive the process. */
+/** Converts a check to and from key-value pairs for storage. */
 final class CheckDefinition {
   private static final String HEADER = "header:";
 

@@ -3,25 +3,26 @@ package io.paceline.service.checks;
 import io.paceline.service.HealthStatus;
 
 /**
- * What one run of a check found.
+ * The result of one run of a check.
  *
- * @param output for people; it travels to every peer, cut to 512 bytes, so it must hold no secret
+ * @param output human-readable text; it is truncated to 512 bytes and replicated to every peer, so
+ *     it must not contain secrets
  */
 public record CheckResult(HealthStatus status, String output) {
-  /** All is well. */
+  /** A passing result without output. */
   public static final CheckResult PASSING = new CheckResult(HealthStatus.PASSING, "");
 
-  /** All is well, and this is what there is to say of it. */
+  /** A passing result with this output. */
   public static CheckResult passing(String output) {
     return new CheckResult(HealthStatus.PASSING, output);
   }
 
-  /** It works, and needs attention. */
+  /** A warning result: the service works but needs attention. */
   public static CheckResult warning(String output) {
     return new CheckResult(HealthStatus.WARNING, output);
   }
 
-  /** It does not work. */
+  /** A critical result: the service does not work. */
   public static CheckResult critical(String output) {
     return new CheckResult(HealthStatus.CRITICAL, output);
   }

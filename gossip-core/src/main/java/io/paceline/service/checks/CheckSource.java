@@ -13,7 +13,7 @@ interface CheckSource {
    */
   record Alias(String node, String serviceId) implements CheckSource {}
 
-  /** The same over TLS. */
+  /** A copy that uses TLS. */
   default CheckSource withTls(CheckTls tls) {
     throw new IllegalArgumentException("only HTTP, TCP, gRPC and H2PING checks can use TLS");
   }

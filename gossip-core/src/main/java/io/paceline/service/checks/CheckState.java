@@ -5,8 +5,8 @@ import io.paceline.service.HealthStatus;
 import java.util.Optional;
 
 /**
- * What a check has found so far: a status that changes only after enough results in a row on the
- * same side of it. It has no clock. The output is that of the newest run with that status.
+ * The current result of a check. The status changes only after enough consecutive better or worse
+ * results. The output comes from the latest run with that status. It has no clock.
  */
 final class CheckState {
   private final HealthCheck check;
@@ -18,7 +18,7 @@ final class CheckState {
   private int run;
 
   /**
-   * @param last the result to go on from
+   * @param last the initial result
    */
   CheckState(HealthCheck check, Check last) {
     this.check = check;
@@ -27,9 +27,9 @@ final class CheckState {
   }
 
   /**
-   * What a check says before its first run.
+   * The result of a check before its first run.
    *
-   * @param before the result of the check whose place it takes, if there was one
+   * @param before the result of the check that it replaces, if any
    */
   static Check first(HealthCheck check, Optional<Check> before) {
     return new Check(
@@ -46,7 +46,7 @@ final class CheckState {
   }
 
   /**
-   * Takes in the result of a run.
+   * Applies the result of a run.
    *
    * @return whether the status or the output changed
    */
@@ -65,7 +65,7 @@ final class CheckState {
     return run >= check.failuresBeforeWarning() && show(CheckResult.warning(result.output()));
   }
 
-  /** Takes in a result without regard to thresholds; false if it is what was known. */
+  /** Applies a result regardless of thresholds; false if nothing changed. */
   boolean set(CheckResult result) {
     run = 0;
     return show(result);

@@ -1,11 +1,11 @@
 package io.paceline.service.checks;
 
 /**
- * The time and the threads of health checks. What is scheduled and what is executed runs one at a
- * time, in order, on one thread: the timer's. Probes run elsewhere.
+ * The clock and threads of health checks. Scheduled and executed tasks run serially, in order, on
+ * the timer's thread. Probes run on other threads.
  */
 interface CheckTimer extends AutoCloseable {
-  /** Something that was asked for and may be called off. */
+  /** A scheduled task that can be cancelled. */
   @FunctionalInterface
   interface Pending {
     void cancel();
@@ -13,13 +13,13 @@ interface CheckTimer extends AutoCloseable {
 
   long nanoTime();
 
-  /** Soon, on the timer's thread; false, and lost, after {@link #close}. */
+  /** Runs a task on the timer's thread. After {@link #close}, drops it and returns false. */
   boolean execute(Runnable task);
 
-  /** Later, on the timer's thread. */
+  /** Runs a task on the timer's thread after a delay. */
   Pending schedule(long delayNanos, Runnable task);
 
-  /** At once, on a thread for tasks that block; false if all of them are busy. */
+  /** Runs a blocking task on a worker immediately; false if all workers are busy. */
   boolean block(Runnable task);
 
   @Override

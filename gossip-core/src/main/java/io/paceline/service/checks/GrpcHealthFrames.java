@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The bytes of a health check by gRPC: the request as HTTP/2 frames with headers in HPACK (RFC
- * 7541, only literals and the static table), and the answer's message. Messages have five bytes in
- * front: a flag for compression and the length.
+ * Encodes a gRPC health request and decodes its response. The request consists of HTTP/2 frames
+ * with HPACK headers (RFC 7541, only literals and the static table). Each message has a five-byte
+ * prefix: a compression flag and the length.
  */
 final class GrpcHealthFrames {
   private static final int STREAM = 1;
@@ -90,7 +90,7 @@ final class GrpcHealthFrames {
             .array());
   }
 
-  /** HPACK and protobuf agree on this one. */
+  /** HPACK and protobuf use the same encoding. */
   private static void varint(ByteArrayOutputStream out, int value) {
     int rest = value;
     while (rest >= 0x80) {
@@ -100,11 +100,11 @@ final class GrpcHealthFrames {
     out.write(rest);
   }
 
-  // The answer.
+  // The response.
 
   static byte[] joined(byte[] first, byte[] second) throws IOException {
     if (first.length + second.length > MESSAGE_BYTES_MAX) {
-      throw new IOException("an answer above " + MESSAGE_BYTES_MAX + " bytes");
+      throw new IOException("the response exceeds " + MESSAGE_BYTES_MAX + " bytes");
     }
     byte[] both = Arrays.copyOf(first, first.length + second.length);
     System.arraycopy(second, 0, both, first.length, second.length);
@@ -117,10 +117,10 @@ final class GrpcHealthFrames {
             >= Integer.toUnsignedLong(ByteBuffer.wrap(message).getInt(1));
   }
 
-  /** HealthCheckResponse: field 1, the status; protobuf leaves out one that is 0. */
+  /** HealthCheckResponse: field 1, the status; protobuf omits it if it is 0. */
   static int status(byte[] message) throws IOException {
     if (message[0] != 0) {
-      throw new IOException("a compressed answer, which was not asked for");
+      throw new IOException("the server sent an unexpected compressed response");
     }
     boolean hasStatus = message.length >= PREFIX_BYTES + 2 && message[PREFIX_BYTES] == 0x08;
     return hasStatus ? message[PREFIX_BYTES + 1] : 0;

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * in the clear with prior knowledge (RFC 9113 section 3.3). Passes on SERVING.
  *
  * <p>One call on one connection needs little of HTTP/2: frames with a length, one stream, no flow
- * control, since request and answer are far below the initial window. Headers of the answer are not
- * decoded: the status of a healthy server comes as data, and an answer without data is a failure
- * whatever its headers say. So a wrong service name and a server without health service look alike.
+ * control, since request and response are far below the initial window. Response headers are not
+ * decoded: a healthy server sends its status as data, and a response without data is always a
+ * failure. An unknown service name therefore looks the same as a missing health service.
  *
  * <p>[1] https://github.com/grpc/grpc/blob/master/doc/health-checking.md
  *
- * @param service the name asked for; empty for the server as a whole
+ * @param service the name to check; empty for the server as a whole
  */
 record GrpcProbe(HostAndPort target, String service, @Nullable CheckTls tls) implements Probe {
   private static final int SERVING = 1;
@@ -59,7 +59,7 @@ record GrpcProbe(HostAndPort target, String service, @Nullable CheckTls tls) imp
     };
   }
 
-  /** Reads frames until the status is there. */
+  /** Reads frames until the status arrives. */
   static int answer(Http2Connection connection) throws IOException {
     byte[] message = new byte[0];
     while (true) {
@@ -72,7 +72,7 @@ record GrpcProbe(HostAndPort target, String service, @Nullable CheckTls tls) imp
       }
       if (frame.endsStream()) {
         throw new IOException(
-            "no status in the answer: the server does not know this service, or has no health"
+            "no status in the response: the server does not know this service, or has no health"
                 + " service");
       }
     }

@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * How one instance is checked by the process that owns it. Immutable: each method gives a changed
- * copy, or throws {@link IllegalArgumentException} if the value does not fit the check.
+ * The definition of a health check, which runs in the process that owns the instance. Immutable:
+ * each method returns a modified copy, or throws {@link IllegalArgumentException} if the value is
+ * invalid for the check.
  *
  * <pre>{@code
  * HealthCheck.http("http://127.0.0.1:8080/healthz")
@@ -51,16 +52,16 @@ public final class HealthCheck {
   }
 
   /**
-   * The service reports by itself, at least this often; see {@link ServiceRegistry#report}. Without
-   * a report in time it is critical.
+   * A TTL check: the service must call {@link ServiceRegistry#report} at least this often, or the
+   * check becomes critical.
    */
   public static HealthCheck ttl(Duration ttl) {
     return new HealthCheck("ttl", new CheckSource.Ttl()).interval(ttl);
   }
 
   /**
-   * A GET, by HTTP or HTTPS with the JVM's trust. 2xx passes, 429 is a warning, all else critical.
-   * See {@link #request}, {@link #followRedirects} and {@link #tls}.
+   * An HTTP or HTTPS GET, using the JVM's trust store. 2xx passes, 429 is a warning, and any other
+   * status is critical. See {@link #request}, {@link #followRedirects} and {@link #tls}.
    */
   public static HealthCheck http(String url) {
     return http(url, Map.of());
@@ -81,7 +82,7 @@ public final class HealthCheck {
   /**
    * {@code grpc.health.v1.Health/Check}, in the clear unless {@link #tls} is set; SERVING passes.
    *
-   * @param service whose status; empty for the server as a whole
+   * @param service the gRPC service to check; empty for the server as a whole
    */
   public static HealthCheck grpc(String host, int port, String service) {
     if (service.length() > 255) {
@@ -102,7 +103,7 @@ public final class HealthCheck {
   }
 
   /**
-   * Has the health of another instance, and is critical while the catalog does not show it.
+   * Mirrors the health of another instance, and is critical while the catalog does not show it.
    *
    * @param node the instance's node; empty for the local one
    * @param serviceId the instance's id; empty for the health of the node as a whole
@@ -112,9 +113,9 @@ public final class HealthCheck {
   }
 
   /**
-   * Asks the process itself. An exception is critical, with its message as the output. The callback
-   * runs on one of the threads that all checks of a node share: when it takes longer than the
-   * timeout it is interrupted, and it is not called again before it has returned.
+   * Runs a callback in this process. An exception is critical, with its message as the output. The
+   * callback runs on a thread pool shared by the node's checks. It is interrupted after the
+   * timeout, and is not called again until it returns.
    */
   public static HealthCheck callback(Callable<CheckResult> callback) {
     return new HealthCheck("callback", (Probe) run -> callback.call());
@@ -132,7 +133,7 @@ public final class HealthCheck {
     return with(httpProbe().withRedirects(value));
   }
 
-  /** Makes a TCP, gRPC or H2PING check use TLS; sets how an HTTP check does for {@code https}. */
+  /** Enables TLS for a TCP, gRPC or H2PING check, or configures it for {@code https} URLs. */
   public HealthCheck tls(CheckTls value) {
     return with(source.withTls(value));
   }
@@ -147,21 +148,21 @@ public final class HealthCheck {
     return copy;
   }
 
-  /** For people. */
+  /** A display name. */
   public HealthCheck name(String value) {
     HealthCheck copy = copy();
     copy.name = value;
     return copy;
   }
 
-  /** For people. */
+  /** Free-form notes for operators. */
   public HealthCheck notes(String value) {
     HealthCheck copy = copy();
     copy.notes = value;
     return copy;
   }
 
-  /** From one run to the next, 10 s by default. A run that still goes on is not overtaken. */
+  /** The time between runs; 10 s by default. Runs never overlap. */
   public HealthCheck interval(Duration value) {
     HealthCheck copy = copy();
     copy.interval = requireTime("check interval", value, isTtl() ? TIME_MIN : INTERVAL_MIN);
@@ -176,8 +177,8 @@ public final class HealthCheck {
   }
 
   /**
-   * How far a run may be from its time, in percent of the interval, 0 to 50; 10 by default. It
-   * keeps many checks from meeting at one moment.
+   * The random variation of the interval in percent, 0 to 50; 10 by default. It keeps many checks
+   * from running at the same moment.
    */
   public HealthCheck jitterPercent(int value) {
     if (value < 0 || value > 50) {
@@ -188,7 +189,7 @@ public final class HealthCheck {
     return copy;
   }
 
-  /** Runs in a row with a better result before the status becomes better; 1 by default. */
+  /** The number of consecutive better results needed to improve the status; 1 by default. */
   public HealthCheck successesBeforePassing(int value) {
     HealthCheck copy = copy();
     copy.successesBeforePassing = requireThreshold(value);
@@ -196,8 +197,8 @@ public final class HealthCheck {
   }
 
   /**
-   * Runs in a row with a worse result before the status becomes worse; 1 by default. Raising it
-   * forgives single failures and finds a real one that many intervals later.
+   * The number of consecutive worse results needed to worsen the status; 1 by default. A higher
+   * value tolerates isolated failures, but each increment delays detection by one interval.
    */
   public HealthCheck failuresBeforeCritical(int value) {
     HealthCheck copy = copy();
@@ -226,7 +227,7 @@ public final class HealthCheck {
     return copy;
   }
 
-  /** What {@code report} names it by. */
+  /** The id, as passed to {@code report}. */
   public String id() {
     return id;
   }
@@ -244,12 +245,12 @@ public final class HealthCheck {
     return notes;
   }
 
-  /** From one run to the next; the TTL of a TTL check. */
+  /** The time between runs, or the TTL of a TTL check. */
   public Duration interval() {
     return interval;
   }
 
-  /** Of one run. */
+  /** The timeout of one run. */
   public Duration timeout() {
     return timeout;
   }
@@ -271,8 +272,8 @@ public final class HealthCheck {
   }
 
   /**
-   * What {@link #of} makes the same check from, for instance after a restart. It may hold secrets:
-   * the headers of an HTTP check. Absent for a callback, which is code.
+   * The definition from which {@link #of} recreates this check, for instance after a restart. It
+   * may contain secrets, such as HTTP headers. Absent for a callback, which cannot be stored.
    */
   public Optional<Map<String, String>> definition() {
     return CheckDefinition.of(this);
@@ -295,7 +296,7 @@ public final class HealthCheck {
     return deregisterAfter;
   }
 
-  /** Whether the service reports by itself. */
+  /** Whether this is a TTL check. */
   public boolean isTtl() {
     return source instanceof CheckSource.Ttl;
   }

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * The checks that run for the services of this process, by service and id. It changes no service:
- * it passes on what the checks find. Belongs to the timer's thread.
+ * Runs the checks of local services, indexed by service and id. It reports results and does not
+ * modify services. Confined to the timer's thread.
  */
 final class HealthChecks {
   /** Called on the timer's thread; must not block. */
@@ -20,7 +20,7 @@ final class HealthChecks {
     /**
      * The status or the output of a check changed.
      *
-     * @param urgent whether it is another status, or the first reason of a bad one
+     * @param urgent whether the status changed, or this is the first output of a failing check
      */
     void onResult(String serviceId, Check result, boolean urgent);
 
@@ -55,8 +55,8 @@ final class HealthChecks {
   }
 
   /**
-   * Runs the checks of a service from now on, and no others for it. Those that run already go on
-   * undisturbed; a TTL that is registered again begins again, as in Consul.
+   * Replaces the running checks of a service. Unchanged checks keep running; a TTL that is
+   * registered again restarts, as in Consul.
    *
    * @param atOnce whether new probes run now instead of at a random moment of their first interval
    */
@@ -79,7 +79,7 @@ final class HealthChecks {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // of two equal TTL checks, the later one begins again
+  @SuppressWarnings("ReferenceEquality") // an equal but new TTL check restarts the TTL
   private static boolean isSame(HealthCheck running, HealthCheck wanted) {
     return running == wanted
         || (!wanted.isTtl()

@@ -30,7 +30,7 @@ record Http2Frame(int type, int flags, int stream, Bytes payload) {
 
   private static final int HEADER_BYTES = 9;
 
-  /** What we announced by not announcing anything: SETTINGS_MAX_FRAME_SIZE's first value. */
+  /** The default of SETTINGS_MAX_FRAME_SIZE, which this client does not change. */
   private static final int PAYLOAD_BYTES_MAX = 16_384;
 
   static Http2Frame read(DataInputStream in) throws IOException {
@@ -63,7 +63,7 @@ record Http2Frame(int type, int flags, int stream, Bytes payload) {
     }
     int padding = bytes.length == 0 ? 0 : bytes[0] & 0xff;
     if (bytes.length < 1 + padding) {
-      throw new IOException("more padding than frame");
+      throw new IOException("the padding exceeds the frame's length");
     }
     return Arrays.copyOfRange(bytes, 1, bytes.length - padding);
   }

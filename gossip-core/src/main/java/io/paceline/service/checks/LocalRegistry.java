@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The registry of a node. One thread, that of the checks' timer, changes everything; it is started
- * when it is needed and never waits for the disk or the catalog.
+ * The registry of a node. All changes run on the check timer's thread, which starts on demand and
+ * never blocks on the disk or the catalog.
  *
  * <pre>
  * change -> draft -> room in the catalog? -> stored -> published -> the future is done
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * new output of a check -> shown by this registry at once -> published within 5 minutes
  * </pre>
  *
- * <p>What a check finds does not wait for the disk: a full or slow one must not hide that a service
- * is critical.
+ * <p>Check results are published before they are stored: a full or slow disk must not hide that a
+ * service is critical.
  */
 public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalRegistry.class);
@@ -53,15 +53,15 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   /** Replaced by the timer's thread, read by any. */
   private volatile RegistryState state = RegistryState.EMPTY;
 
-  // Of the timer's thread.
+  // Confined to the timer's thread.
 
-  /** Done when readers see all that was published so far; never fails. */
+  /** Completes when readers see everything published so far; never fails. */
   private CompletableFuture<Void> published = CompletableFuture.completedFuture(null);
 
   /**
    * An empty registry.
    *
-   * @param reachable which addresses checks may connect to; all addresses of a host are asked for
+   * @param reachable which addresses checks may connect to; all addresses of a host must be allowed
    */
   public LocalRegistry(
       String nodeName, RegistryOwner owner, Predicate<? super InetAddress> reachable) {
@@ -162,7 +162,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
             });
   }
 
-  /** The catalog had room when it was asked; results of checks have taken it since. */
+  /**
+   * Rolls back a change that no longer fits because check results grew after the capacity check.
+   */
   private void undo(
       Map<String, Optional<RegisteredService>> changes, RegistryBatch batch, Throwable failure) {
     replace(changes, false);
@@ -197,10 +199,10 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   // Restart.
 
   /**
-   * Takes up what a data directory kept; only for an empty registry. Each check has its last status
-   * and runs at once. What the catalog has no room for is logged and dropped.
+   * Restores stored services into an empty registry. Each check keeps its last status and runs
+   * immediately. Services that exceed the catalog's limits are logged and dropped.
    *
-   * @return done when every reader at this node sees the services
+   * @return completes when every reader at this node sees the services
    */
   public CompletableFuture<Void> restore(Map<String, RegisteredService> stored) {
     RegistryChange<Void> call = new RegistryChange<>(draft -> null);
@@ -254,7 +256,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     writer.storeResultsSoon();
   }
 
-  /** What the checks find. */
+  /** Receives check results. */
   private final class Results implements HealthChecks.Listener {
     @Override
     public void onResult(String id, Check result, boolean urgent) {
@@ -282,7 +284,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     }
   }
 
-  /** No thread of the registry is left when it returns. Idempotent. */
+  /** The registry's threads have ended when it returns. Idempotent. */
   @Override
   public synchronized void close() {
     timer.close();

@@ -1,12 +1,12 @@
 package io.paceline.service.checks;
 
-/** How to find out whether a service is well. Runs on a thread of its own and may block. */
+/** Tests the health of a service. Runs on a worker thread and may block. */
 @FunctionalInterface
 interface Probe extends CheckSource {
   /**
-   * Looks once. An exception is a critical result.
+   * Probes once. An exception is a critical result.
    *
-   * @param run knows when to give up
+   * @param run provides the timeout and cancellation
    */
   CheckResult look(ProbeRun run) throws Exception;
 }

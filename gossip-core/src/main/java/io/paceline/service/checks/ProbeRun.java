@@ -49,7 +49,9 @@ final class ProbeRun {
     }
   }
 
-  /** Looked up at each run, since a name may move; all addresses of the host must be allowed. */
+  /**
+   * Resolved on each run, since addresses may change; all addresses of the host must be allowed.
+   */
   List<InetAddress> resolve(String host) throws IOException {
     List<InetAddress> addresses = List.of(InetAddress.getAllByName(host));
     if (!addresses.stream().allMatch(reachable)) {

@@ -14,23 +14,23 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A service of this process as its registry holds it and a data directory keeps it. The node itself
- * is held as one, under {@link #NODE}: it has checks, and is not published.
+ * A local service, as held by the registry and stored in the data directory. The node itself is
+ * represented as a service under {@link #NODE}: it has checks but is not published.
  *
  * @param key the service's id
- * @param instance with the last result of each check, those of the node not among them
- * @param checks those that run here
- * @param restored kept by a data directory, and not registered since the start
+ * @param instance includes the last result of each check, except for node checks
+ * @param checks the checks that run locally
+ * @param restored whether it was loaded from the data directory and not registered again since
  */
 public record RegisteredService(
     String key, ServiceInstance instance, List<HealthCheck> checks, boolean restored) {
   /** Stands for the node where the id of a service is expected. */
   public static final String NODE = "";
 
-  /** Checks of a service that may run here; its record must have room for their results. */
+  /** The limit of local checks per service; their results must fit in its record. */
   public static final int CHECKS_MAX = 24;
 
-  /** Checks of the node that may run here: each is written into every service. */
+  /** The limit of local node checks; each is copied into every service. */
   public static final int NODE_CHECKS_MAX = 24;
 
   private static final String MAINTENANCE = "maintenance";
@@ -54,10 +54,11 @@ public record RegisteredService(
   // Checks that run here.
 
   /**
-   * The service as described here with these checks. One that takes the place of an earlier one
-   * goes on from its result.
+   * A copy with this description and these checks. A check that replaces another inherits its
+   * result.
    *
-   * @throws IllegalArgumentException if there are too many, two of one id, or one is too large
+   * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
+   *     check
    */
   RegisteredService with(ServiceInstance described, List<HealthCheck> wanted) {
     requireSensible(wanted);
@@ -104,13 +105,13 @@ public record RegisteredService(
         .sum();
   }
 
-  /** The result of a check that runs here, or is to take the place of one that does. */
+  /** The result of a local check, or of its replacement. */
   Check result(HealthCheck check) {
     boolean runs = checks.stream().anyMatch(known -> known.id().equals(check.id()));
     return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());
   }
 
-  /** The same with the results that its checks have had in the meantime. */
+  /** A copy with the latest results of its checks. */
   RegisteredService withResultsOf(RegisteredService latest) {
     ServiceInstance current = instance;
     for (HealthCheck check : checks) {
@@ -127,7 +128,7 @@ public record RegisteredService(
 
   // Maintenance.
 
-  /** The same under maintenance, as Consul shows it: by a critical check. */
+  /** A copy in maintenance mode, represented by a critical check as in Consul. */
   RegisteredService inMaintenance(String reason) {
     String what = isNode() ? "Node" : "Service";
     String noReason =
@@ -154,7 +155,7 @@ public record RegisteredService(
 
   // After a restart.
 
-  /** What a data directory kept, as it is true now. */
+  /** The stored services, adjusted for the restart. */
   static Map<String, RegisteredService> afterRestart(Map<String, RegisteredService> stored) {
     Map<String, RegisteredService> now = new LinkedHashMap<>();
     stored.forEach((id, service) -> now.put(id, service.afterRestart()));

@@ -19,7 +19,7 @@ final class RegistryBatch {
   private final boolean withResults;
 
   /**
-   * @param withResults whether results are among the services that were never stored
+   * @param withResults whether the services contain results that have not been stored yet
    */
   RegistryBatch(
       String nodeName, LongSupplier epochMillis, RegistryState before, boolean withResults) {
@@ -30,7 +30,7 @@ final class RegistryBatch {
     this.withResults = withResults;
   }
 
-  /** One that cannot be made changes nothing, and its caller is told why. */
+  /** An invalid change has no effect and fails its future. */
   void add(RegistryChange<?> change) {
     RegistryDraft draft = new RegistryDraft(nodeName, epochMillis, services);
     if (change.applyTo(draft)) {
@@ -40,7 +40,7 @@ final class RegistryBatch {
     }
   }
 
-  /** What the registry holds if all of them are made. */
+  /** The registry's state after all changes. */
   RegistryState next() {
     return new RegistryState(Collections.unmodifiableMap(services), Map.of());
   }

@@ -18,7 +18,7 @@ final class RegistryChange<T> {
     return done;
   }
 
-  /** Whether the change can be made; if not, its caller is told why. */
+  /** Applies the change. If it throws, fails its future and returns false. */
   boolean applyTo(RegistryDraft draft) {
     try {
       result = change.apply(draft);
@@ -29,7 +29,7 @@ final class RegistryChange<T> {
     }
   }
 
-  @SuppressWarnings("NullAway") // null is a result where T says so
+  @SuppressWarnings("NullAway") // null is a valid result if T is nullable
   void succeed() {
     done.completeAsync(() -> result);
   }

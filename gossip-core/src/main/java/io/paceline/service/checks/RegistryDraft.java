@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * What a registry is to hold after a change; nothing of it is published before all of it was
+ * The pending state of a registry during a change. Nothing is published until the whole change is
  * accepted. Only for use within {@link ServiceRegistry#change}.
  */
 public final class RegistryDraft {
@@ -66,7 +66,7 @@ public final class RegistryDraft {
 
   // Services.
 
-  /** See {@link ServiceRegistry#register(ServiceInstance, List)}. Maintenance goes on. */
+  /** See {@link ServiceRegistry#register(ServiceInstance, List)}. Maintenance mode is preserved. */
   public void register(ServiceInstance instance, List<HealthCheck> checks) {
     String id = instance.id();
     Optional<RegisteredService> old = service(id);
@@ -86,8 +86,9 @@ public final class RegistryDraft {
   }
 
   /**
-   * The node's name, and when the warm-up began: now, unless the service was registered since the
-   * start. What a data directory remembers does not count: the process is cold.
+   * Fills in the node's name and the start of the warm-up. The warm-up starts now, unless the
+   * service was already registered in this run. A stored start time is ignored, because the process
+   * is cold.
    */
   private ServiceInstance filledIn(ServiceInstance instance, Optional<RegisteredService> old) {
     ServiceInstance.Builder ours = instance.toBuilder().node(nodeName);
@@ -123,7 +124,7 @@ public final class RegistryDraft {
 
   // Checks and maintenance; of a service, or of the node.
 
-  /** Adds a check, in the place of the one with its id. */
+  /** Adds a check, or replaces the check with the same id. */
   public void putCheck(String serviceId, HealthCheck check) {
     RegisteredService old = require(serviceId);
     List<HealthCheck> checks = new ArrayList<>(old.checks());
@@ -134,7 +135,7 @@ public final class RegistryDraft {
     put(old.with(old.instance(), checks));
   }
 
-  /** Ends a check that runs here; tells whether it was there. */
+  /** Removes a local check; returns whether it existed. */
   public boolean removeCheck(String serviceId, String checkId) {
     Optional<RegisteredService> old = service(serviceId);
     List<HealthCheck> checks =
@@ -150,7 +151,7 @@ public final class RegistryDraft {
    * Begins maintenance: the service, or all services of the node, are critical until {@link
    * #endMaintenance}, also those that are registered later.
    *
-   * @param reason for people; empty for none
+   * @param reason shown to operators; empty for none
    */
   public void beginMaintenance(String serviceId, String reason) {
     put(require(serviceId).inMaintenance(reason));

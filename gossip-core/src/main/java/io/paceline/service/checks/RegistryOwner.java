@@ -12,28 +12,28 @@ public interface RegistryOwner {
   ServiceCatalog catalog();
 
   /**
-   * Checks whether these changes keep the limits together; changes nothing.
+   * Checks whether these changes together stay within the limits; changes nothing.
    *
    * @return fails with {@link IllegalArgumentException} naming the limit
    */
   CompletableFuture<Void> requireRoom(List<ServiceInstance> registered, List<String> deregistered);
 
   /**
-   * Stores the whole registry, where there is a place for it.
+   * Stores the whole registry, if there is a data directory.
    *
    * @param services never changed afterwards
-   * @return done when it survives a crash; else what was stored before is still there
+   * @return completes when the write is durable; on failure, the previous content remains
    */
   CompletableFuture<Void> store(Map<String, RegisteredService> services);
 
   /**
    * Publishes changes, in the order of the calls: all of one call, or none.
    *
-   * @return done when every reader at this node sees them
+   * @return completes when every reader at this node sees them
    */
   CompletableFuture<Void> publish(List<ServiceInstance> registered, List<String> deregistered);
 
-  /** What a change fails with once the registry is closed. */
+  /** The exception for changes after the registry is closed. */
   default IllegalStateException closed() {
     return new IllegalStateException("the node is closed");
   }

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param services by id, in the order of their first registration; the node among them if it has
  *     checks
- * @param checks those that run here, by id; the same object until one comes or goes
+ * @param checks the local checks by id; the same object until a check is added or removed
  */
 record RegistryState(Map<String, RegisteredService> services, Map<String, RegisteredCheck> checks) {
   static final RegistryState EMPTY = new RegistryState(Map.of(), Map.of());
 
-  /** Takes changes over; an empty one removes the service. */
+  /** Applies changes; an empty value removes the service. */
   static void apply(
       Map<String, RegisteredService> services, Map<String, Optional<RegisteredService>> changes) {
     changes.forEach(
@@ -51,7 +51,7 @@ record RegistryState(Map<String, RegisteredService> services, Map<String, Regist
     return service == null ? List.of() : service.checks();
   }
 
-  /** The same if there is no such service any more. */
+  /** Returns this state if the service no longer exists. */
   RegistryState withResult(String id, Check result) {
     RegisteredService service = services.get(id);
     if (service == null) {
@@ -72,7 +72,7 @@ record RegistryState(Map<String, RegisteredService> services, Map<String, Regist
     return shown(services.keySet());
   }
 
-  /** Those of these services that are there; all if the node is among them. */
+  /** The existing services with these ids; all services if the ids include the node. */
   List<ServiceInstance> shown(Collection<String> ids) {
     List<Check> ofNode = nodeChecks().stream().map(Check::ofNode).toList();
     Collection<String> wanted = ids.contains(RegisteredService.NODE) ? services.keySet() : ids;
@@ -93,7 +93,7 @@ record RegistryState(Map<String, RegisteredService> services, Map<String, Regist
     return instance.toBuilder().checks(all).build();
   }
 
-  /** Those of these services that are not there. */
+  /** The ids that have no service. */
   List<String> gone(Collection<String> ids) {
     return ids.stream().filter(id -> !id.isEmpty() && !services.containsKey(id)).toList();
   }

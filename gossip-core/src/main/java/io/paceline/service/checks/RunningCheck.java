@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One check that goes on until it is stopped: when it runs, what becomes of a result, and how long
- * it has been critical. Belongs to the timer's thread; only the probe runs elsewhere.
+ * Schedules one check until it is stopped, applies its results, and tracks how long it has been
+ * critical. Confined to the timer's thread; only the probe runs on a worker.
  */
 final class RunningCheck {
   /** Called on the timer's thread; must not block. */
@@ -41,18 +41,16 @@ final class RunningCheck {
   /** The run whose result is awaited; null if there is none. */
   private @Nullable ProbeRun awaited;
 
-  /** A thread still has to come back from a run, awaited or not. */
+  /** Whether a worker is still running the probe, even after a timeout. */
   private boolean busy;
 
-  /**
-   * Null while a check that begins as failing has not given its reason: peers need that at once.
-   */
+  /** Null until an initially failing check has an output, which peers need immediately. */
   private @Nullable HealthStatus announced;
 
   private boolean stopped;
 
   /**
-   * @param last the result to go on from
+   * @param last the initial result
    * @param reachable which addresses probes may connect to
    */
   RunningCheck(
@@ -96,7 +94,7 @@ final class RunningCheck {
 
   // TTL.
 
-  /** The service itself says how it is. */
+  /** Applies a TTL report and restarts the TTL. */
   void report(CheckResult result) {
     nextRun.cancel();
     nextRun = timer.schedule(check.interval().toNanos(), this::onNoReport);
@@ -114,7 +112,7 @@ final class RunningCheck {
     }
   }
 
-  /** Takes in a result without regard to thresholds. */
+  /** Applies a result regardless of thresholds. */
   void set(CheckResult result) {
     if (state.set(result)) {
       changed();
@@ -158,7 +156,7 @@ final class RunningCheck {
     boolean unused = timer.execute(() -> onCameBack(run, found)); // false after close
   }
 
-  /** What people need: the message, with the kind of exception where that says something. */
+  /** The exception's message, or its class name if it has none. */
   private static String reason(Throwable e) {
     String message = e.getMessage();
     return message == null ? e.getClass().getSimpleName() : message;
@@ -176,7 +174,7 @@ final class RunningCheck {
   private void onTimeout(ProbeRun run) {
     if (run.equals(awaited)) {
       abandon();
-      onResult(CheckResult.critical("no answer within " + text(check.timeout())));
+      onResult(CheckResult.critical("no response within " + text(check.timeout())));
     }
   }
 
@@ -195,7 +193,7 @@ final class RunningCheck {
     }
   }
 
-  // The end.
+  // Deregistration.
 
   private void changed() {
     awaitEnd();
@@ -203,9 +201,7 @@ final class RunningCheck {
     announced = state.status();
   }
 
-  /**
-   * From when it was found to be critical, until it is no longer; told again if nothing follows.
-   */
+  /** Runs the deregistration timer while the check is critical. The timer restarts after firing. */
   private void awaitEnd() {
     if (state.status() != HealthStatus.CRITICAL) {
       reaper.cancel();

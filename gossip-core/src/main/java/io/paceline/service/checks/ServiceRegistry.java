@@ -12,17 +12,18 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * The services that this process registers, with their checks: the one way to change them. Safe for
- * use by many threads.
+ * Registers and changes the services of this process and their checks. Safe for use by many
+ * threads.
  *
- * <p>A change is checked, then stored if there is a data directory, then published. If its future
- * fails, no member has seen any of it: with {@link IllegalArgumentException} if it breaks a rule or
- * a limit, with {@link java.io.IOException} if it could not be stored. When a future is done, every
- * reader at this node sees the change. Changes are made in the order of the calls.
+ * <p>A change is validated, stored if there is a data directory, and then published. Its future
+ * fails with {@link IllegalArgumentException} if it violates a rule or a limit, and with {@link
+ * java.io.IOException} if it could not be stored. No member sees any part of a failed change. When
+ * the future succeeds, every reader at this node sees the change. Changes are applied in call
+ * order.
  *
- * <p>A data directory keeps services, checks, their last results, maintenance and drain. After a
- * restart each check has its last status and runs at once; a TTL begins again. A callback is code
- * and cannot be kept: its service is critical until it is registered again.
+ * <p>A data directory stores services, checks, their last results, maintenance and drain. After a
+ * restart, each check keeps its last status and runs immediately; TTLs restart. A callback cannot
+ * be stored, so its service is critical until it is registered again.
  */
 public interface ServiceRegistry {
   /**
@@ -31,8 +32,8 @@ public interface ServiceRegistry {
   List<ServiceInstance> registrations();
 
   /**
-   * The checks that run here, by id; the same object until one comes or goes. Of checks with one id
-   * the first is shown.
+   * The local checks by id; the same object until a check is added or removed. If several checks
+   * share an id, the first is returned.
    */
   Map<String, RegisteredCheck> checks();
 
@@ -46,7 +47,7 @@ public interface ServiceRegistry {
   ServiceCatalog.Subscription watchNodeChecks(Runnable listener, Executor executor);
 
   /**
-   * Makes several changes as one: all of them, or none.
+   * Applies several changes atomically.
    *
    * @param change runs on another thread, must not block, and may run again; the future fails with
    *     what it throws
@@ -54,10 +55,10 @@ public interface ServiceRegistry {
   <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change);
 
   /**
-   * A service reports to one of its TTL checks, and has until the next TTL for the next report.
+   * Reports a result to a TTL check and restarts its TTL.
    *
    * @param id of the service; {@link RegisteredService#NODE} for the node
-   * @return done when every reader at this node sees the status; fails with {@link
+   * @return completes when every reader at this node sees the status; fails with {@link
    *     IllegalArgumentException} if there is no such check
    */
   CompletableFuture<Void> report(String id, String checkId, CheckResult result);
@@ -68,10 +69,10 @@ public interface ServiceRegistry {
   }
 
   /**
-   * Registers a service, or replaces the one with its id; its node's name is filled in, and the
-   * begin of its warm-up if it has one. These checks run from now on, in this process. One that the
-   * service had under the same id goes on from its last result; others end. Peers are told when a
-   * status changes, and of a new output alone within 5 minutes.
+   * Registers a service, or replaces the one with its id. The node's name and the start of any
+   * warm-up are filled in. The given checks run in this process and replace the previous ones; a
+   * check with the same id keeps its last result. Status changes are broadcast immediately,
+   * output-only changes within 5 minutes.
    *
    * @param checks at most {@value RegisteredService#CHECKS_MAX}, with different ids
    */
@@ -84,10 +85,10 @@ public interface ServiceRegistry {
   }
 
   /**
-   * Changes a service; its checks go on. Fails with {@link IllegalArgumentException} if there is
-   * none with this id.
+   * Changes a service; its checks keep running. Fails with {@link IllegalArgumentException} if no
+   * service has this id.
    *
-   * @param change gives the new description, under the same id; see {@link #change}
+   * @param change returns the new description, under the same id; see {@link #change}
    */
   default CompletableFuture<Void> update(String id, UnaryOperator<ServiceInstance> change) {
     return change(
@@ -98,15 +99,15 @@ public interface ServiceRegistry {
   }
 
   /**
-   * Asks callers to begin no new work at a service: it drains for this long. It is not deregistered
-   * then; do that when the work is done.
+   * Marks a service as draining for this long, so that callers send it no new work. It is not
+   * deregistered automatically; deregister it when its work is done.
    */
   default CompletableFuture<Void> drain(String id, Duration time) {
     long until = System.currentTimeMillis() + time.toMillis();
     return update(id, old -> old.toBuilder().drainingUntilEpochMillis(until).build());
   }
 
-  /** Removes a service and its checks; tells whether it was there. */
+  /** Removes a service and its checks; returns whether it existed. */
   default CompletableFuture<Boolean> deregister(String id) {
     return change(draft -> draft.deregister(id));
   }

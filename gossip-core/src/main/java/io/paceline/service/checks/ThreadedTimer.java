@@ -13,8 +13,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One thread that keeps the time and up to {@value #WORKERS_MAX} that run probes; all are daemons
- * and end when they are idle for a while. Safe for use by many threads.
+ * One timer thread and up to {@value #WORKERS_MAX} workers for probes; all are daemons and end when
+ * they are idle for a while. Safe for use by many threads.
  */
 final class ThreadedTimer implements CheckTimer {
   static final int WORKERS_MAX = 32;
@@ -32,7 +32,7 @@ final class ThreadedTimer implements CheckTimer {
     timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    // no queue: a probe that waited behind hanging ones would time out although its service is well
+    // no queue: behind hanging probes, the probe of a healthy service would time out
     workers =
         new ThreadPoolExecutor(
             0,

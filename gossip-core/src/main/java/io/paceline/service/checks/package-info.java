@@ -1,6 +1,6 @@
 /**
  * Health checks that run in the process that owns a service: TTL, HTTP, TCP, gRPC and callbacks.
- * Their results are the owner's own word about its instances; nobody else checks them.
+ * Only the owner checks its instances; peers trust its results.
  */
 @NullMarked
 package io.paceline.service.checks;

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The task that feeds one listener. It runs on the listener's executor after every wake-up, but
- * never twice at a time: wake-ups that come while it waits or runs are folded into one more run. So
+ * never concurrently: wake-ups that come while it waits or runs are coalesced into one more run. So
  * a slow executor costs one queued task.
  *
  * <p>If the executor rejects the task, the next wake-up submits it again. Safe for use by many

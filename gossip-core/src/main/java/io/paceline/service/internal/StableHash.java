@@ -23,7 +23,10 @@ public final class StableHash {
     return mix(hash * FNV_PRIME + number);
   }
 
-  /** The finalizer of MurmurHash3: each bit of the input flips each bit of the output by half. */
+  /**
+   * The finalizer of MurmurHash3: each bit of the input flips each bit of the output with
+   * probability 1/2.
+   */
   public static long mix(long value) {
     long x = value;
     x = (x ^ (x >>> 33)) * 0xff51afd7ed558ccdL;

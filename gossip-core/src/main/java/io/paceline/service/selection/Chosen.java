@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 
 /**
  * An instance that a {@link ServiceChooser} chose. All callers of one instance share one object.
- * Who chooses the least loaded says of each call when it begins and ends; other strategies do not
- * need it.
+ * With the least-loaded strategy, report the start and end of each call; other strategies do not
+ * need this.
  *
  * <pre>{@code
  * long begun = chosen.begin();
@@ -39,13 +39,13 @@ public final class Chosen {
     return entry;
   }
 
-  /** A call begins. Returns what {@link #end} wants; each begun call must end once. */
+  /** Records the start of a call. Pass the result to {@link #end} exactly once. */
   public long begin() {
     load.begin();
     return nanoTime.getAsLong();
   }
 
-  /** A call ended; one that failed counts as very late. */
+  /** Records the end of a call. A failed call counts as very slow. */
   public void end(long begun, boolean succeeded) {
     long now = nanoTime.getAsLong();
     load.end(now, now - begun, succeeded);

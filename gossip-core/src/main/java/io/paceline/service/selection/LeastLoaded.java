@@ -5,9 +5,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The power of two choices [1]: of two instances by chance the one whose load is smaller for its
- * share. Two are enough to keep the longest queue short, and callers that do not talk do not all
- * run to the one that is idle at the moment, as they would if each looked for the best of all.
+ * The power of two choices [1]: picks two instances at random and uses the one with less load
+ * relative to its share. Two are enough to keep the longest queue short. If each caller picked the
+ * least loaded of all, independent callers would overload the same idle instance.
  *
  * <p>[1] M. Mitzenmacher, "The power of two choices in randomized load balancing", IEEE
  * Transactions on Parallel and Distributed Systems 12(10), 2001.
@@ -38,7 +38,7 @@ final class LeastLoaded implements Strategy {
     return secondLoad < firstLoad ? second : first;
   }
 
-  /** By weight too; where one instance has nearly all of it, its neighbour after a few draws. */
+  /** Draws a second instance by weight. Falls back to the neighbour if the first keeps winning. */
   private static int another(int first, Selection selection, RandomGenerator draws) {
     for (int i = 0; i < DRAWS_MAX; i++) {
       int second = selection.at(draws.nextDouble());

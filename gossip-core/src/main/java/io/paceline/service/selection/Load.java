@@ -4,9 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What one caller observed of one instance: calls that are under way, and how long calls take. The
- * latency rises at once and falls slowly (a moving average that is sensitive to peaks), so that an
- * instance that stalls is avoided from its first late answer. Safe for use by many threads.
+ * The load of one instance as seen by one caller: calls in flight and latency. The latency estimate
+ * rises immediately and decays slowly (peak EWMA), so a stalling instance is avoided after its
+ * first slow response. Safe for use by many threads.
  */
 final class Load {
   /** How fast old observations lose their weight. */
@@ -40,7 +40,7 @@ final class Load {
   double cost(long nowNanos) {
     int calls = underWay.get();
     if (latencyNanos == 0) {
-      return calls * FAILURE_NANOS; // nothing is known: one call finds out, not a rush
+      return calls * FAILURE_NANOS; // latency unknown: measure it with one call, not a burst
     }
     return (calls + 1) * latencyNanos * weightOfThePast(nowNanos);
   }

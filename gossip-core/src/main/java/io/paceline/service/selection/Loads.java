@@ -1,10 +1,8 @@
 package io.paceline.service.selection;
 
-/** What a caller knows, from its own calls, of the instances of a {@link Selection}. */
+/** The load of the instances of a {@link Selection}, as observed by one caller. */
 @FunctionalInterface
 public interface Loads {
-  /**
-   * What one more call to the instance at this index costs, in no unit; 0 if it is idle and new.
-   */
+  /** The relative cost of one more call to the instance at this index; 0 if it is idle and new. */
   double cost(int index);
 }

@@ -1,11 +1,11 @@
 package io.paceline.service.selection;
 
-/** Which instances are near, and so get the work as long as enough of them are fit for it. */
+/** Defines which instances are near. They receive all traffic while enough of them are eligible. */
 public enum Locality {
-  /** All of them. */
+  /** All instances. */
   ANYWHERE,
-  /** Those in the caller's zone; all of them if the caller's zone is unknown. */
+  /** Instances in the caller's zone, or all instances if that zone is unknown. */
   SAME_ZONE,
-  /** Those whose estimated round trip is hardly longer than the shortest. */
+  /** Instances whose estimated round trip is within the policy's tolerance of the shortest. */
   SHORTEST_ROUND_TRIP
 }

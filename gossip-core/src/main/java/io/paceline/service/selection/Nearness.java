@@ -5,15 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Tells near instances from far ones. Where nothing is known of any, all are near. */
+/** Classifies instances as near or far. Without any locality data, all are near. */
 @FunctionalInterface
 interface Nearness {
   boolean isNear(ServiceEntry entry);
 
   /**
-   * By the policy's locality.
+   * Classifies by the policy's locality.
    *
-   * @param fit those that may be chosen: the nearest of them is the measure of round trips
+   * @param fit the eligible instances; the nearest one is the baseline for round trips
    */
   static Nearness of(
       List<ServiceEntry> all,

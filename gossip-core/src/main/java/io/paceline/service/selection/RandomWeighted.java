@@ -4,7 +4,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Draws lots by weight. */
+/** Weighted random selection. */
 final class RandomWeighted implements Strategy {
   private final Supplier<? extends RandomGenerator> random;
 

@@ -4,8 +4,9 @@ import io.paceline.service.ServiceEntry;
 import io.paceline.service.internal.StableHash;
 
 /**
- * Rendezvous hashing [1] with weights [2]: a key belongs to the instance with the highest score, so
- * an instance that comes or goes moves only its own keys, and all callers agree without talking.
+ * Rendezvous hashing [1] with weights [2]: a key belongs to the instance with the highest score.
+ * Adding or removing an instance moves only its own keys, and all callers agree without
+ * coordination.
  *
  * <p>[1] D. Thaler, C. Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM
  * Transactions on Networking 6(1), 1998. [2] J. Resch, "New hashing algorithms for data storage",
@@ -15,7 +16,7 @@ final class Rendezvous {
 
   private Rendezvous() {}
 
-  /** Identifies an instance by what does not change while it lives. */
+  /** Hashes the stable identity of an instance: its node and id. */
   static long hash(ServiceEntry entry) {
     return StableHash.mix(
         StableHash.of(entry.instance().node()) * 31 + StableHash.of(entry.instance().id()));

@@ -4,9 +4,9 @@ import io.paceline.service.internal.StableHash;
 import java.util.Collection;
 
 /**
- * Who acts first, without a word between the candidates: each computes the same order for a subject
- * from the names alone (rendezvous hashing, Thaler and Ravishankar 1998), and a candidate that is
- * gone changes nothing between the others.
+ * Decides which candidate acts first, without coordination. Each candidate computes the same order
+ * for a subject from the names alone (rendezvous hashing, Thaler and Ravishankar 1998). Removing a
+ * candidate does not change the order of the others.
  */
 public final class RendezvousRank {
   private RendezvousRank() {}

@@ -4,10 +4,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Takes turns. Where weights differ, the turns step through the shares by the golden ratio: a
- * sequence of low discrepancy, which visits each instance in proportion and evenly spread, without
- * any state but a number [1]. It begins anywhere, or else many callers that start together would
- * call the same instance first.
+ * Weighted round robin. If weights differ, it steps through the shares by the golden ratio. This
+ * low-discrepancy sequence visits instances evenly and in proportion, and needs only a counter [1].
+ * It starts at a random position, so that callers that start together do not all pick the same
+ * instance.
  *
  * <p>[1] L. Kuipers, H. Niederreiter, "Uniform distribution of sequences", 1974.
  */

@@ -7,19 +7,20 @@ import java.util.Map;
 
 /**
  * Estimates of the round trip from the caller to nodes, for instance by network coordinates. Must
- * be safe for use by many threads if what uses it is.
+ * be thread-safe if its user is shared between threads.
  */
 @FunctionalInterface
 public interface RoundTrips {
-  /** Nothing is known of any node. */
+  /** Has no estimate for any node. */
   RoundTrips UNKNOWN = node -> Double.NaN;
 
-  /** Seconds to the node of that name; {@link Double#NaN} if nothing is known. */
+  /** The round trip to this node in seconds; {@link Double#NaN} if unknown. */
   double seconds(String node);
 
   /**
-   * From the shortest to the longest, what is unknown last; as Consul's {@code near}. The order is
-   * for one sort: it asks for each node once, since estimates may change in the middle of it.
+   * Orders by ascending round trip with unknown nodes last, like Consul's {@code near}. Use the
+   * comparator for one sort only: it caches each estimate, because estimates may change during the
+   * sort.
    */
   default Comparator<ServiceEntry> nearestFirst() {
     Map<String, Double> asked = new HashMap<>();

@@ -8,11 +8,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * The instances that deserve new work and the share of each, as {@link Selector} found them at one
- * moment. Immutable, so safe for use by many threads.
+ * The instances eligible for new work and their shares, as computed by {@link Selector}. Immutable,
+ * so safe for use by many threads.
  */
 public final class Selection {
-  /** Nothing deserves any. */
+  /** A selection without instances. */
   public static final Selection EMPTY = new Selection(List.of(), new double[0], 0, Long.MAX_VALUE);
 
   private final List<ServiceEntry> entries;
@@ -43,17 +43,17 @@ public final class Selection {
     return sums;
   }
 
-  /** The instances: the near ones first, both in the order of the view. */
+  /** The near instances, then the far ones, each group in the order of the view. */
   public List<ServiceEntry> entries() {
     return entries;
   }
 
-  /** How many instances. */
+  /** The number of instances. */
   public int size() {
     return entries.size();
   }
 
-  /** Whether nothing deserves any work. */
+  /** Whether no instance is eligible. */
   public boolean isEmpty() {
     return entries.isEmpty();
   }
@@ -69,19 +69,19 @@ public final class Selection {
     return (cumulative[index] - below) / total();
   }
 
-  /** When drain and warm-up make a new selection needed though no view has changed. */
+  /** When this selection expires because of drain or warm-up, even if the view is unchanged. */
   public long validUntilEpochMillis() {
     return validUntilEpochMillis;
   }
 
   /**
-   * Different instances by chance, in the order in which to try them: one with twice the share is
-   * twice as likely to be first [1].
+   * Distinct instances in weighted random order, to be tried in sequence. An instance with twice
+   * the share is twice as likely to be first [1].
    *
    * <p>[1] P. Efraimidis, P. Spirakis, "Weighted random sampling with a reservoir", Information
    * Processing Letters 97(5), 2006.
    *
-   * @param max how many are wanted
+   * @param max the maximum number of instances
    */
   public List<ServiceEntry> shuffled(int max, RandomGenerator random) {
     record Ticket(double time, ServiceEntry entry) {}
@@ -98,7 +98,7 @@ public final class Selection {
     return uniform;
   }
 
-  /** The instance at a point between 0 (inclusive) and 1 (exclusive), where shares lie in a row. */
+  /** The instance at a point of the cumulative shares, from 0 (inclusive) to 1 (exclusive). */
   int at(double point) {
     if (uniform) {
       return (int) (point * size());

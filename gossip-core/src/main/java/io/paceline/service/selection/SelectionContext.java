@@ -1,18 +1,18 @@
 package io.paceline.service.selection;
 
 /**
- * Who asks, and when.
+ * The caller and the time of a selection.
  *
- * @param caller the name that the caller is known by among callers, such as its node's; it decides
- *     which subset of a large service is its own
+ * @param caller identifies the caller, for instance by its node's name; determines its subset of a
+ *     large service
  * @param zone the caller's zone; empty if unknown
- * @param roundTrips how far nodes are from the caller
- * @param nowEpochMillis the wall clock, against which drain and warm-up are held
+ * @param roundTrips estimated round trips from the caller to nodes
+ * @param nowEpochMillis the wall-clock time for evaluating drain and warm-up
  */
 public record SelectionContext(
     String caller, String zone, RoundTrips roundTrips, long nowEpochMillis) {
 
-  /** Of a caller of whom nothing is known. */
+  /** The context of an anonymous caller without locality data. */
   public static SelectionContext at(long nowEpochMillis) {
     return new SelectionContext("", "", RoundTrips.UNKNOWN, nowEpochMillis);
   }

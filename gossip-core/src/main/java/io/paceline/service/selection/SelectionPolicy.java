@@ -4,22 +4,23 @@ import io.paceline.service.HealthStatus;
 import java.time.Duration;
 
 /**
- * What makes an instance fit for new work. Immutable.
+ * The rules that make an instance eligible for new work. Immutable.
  *
- * @param worstHealth instances in worse health get nothing. {@link HealthStatus#WARNING} by
- *     default: those count with their warning weight
- * @param suspectsEjected whether instances whose owner two members suspect get nothing, as long as
- *     that takes less than half of the service. True by default; Consul's own names do without
+ * @param worstHealth instances in worse health are excluded. The default is {@link
+ *     HealthStatus#WARNING}; such instances use their warning weight
+ * @param suspectsEjected whether to exclude instances whose owner is suspected by two members,
+ *     provided they are less than half of the service. True by default; not used for Consul's DNS
+ *     names
  * @param locality which instances are near; anywhere by default
- * @param roundTripTolerance how much longer than the shortest a round trip may be and still count
- *     as near, 5 ms by default. Raising it spreads the load, and lengthens the median
- * @param spillBelowPercent how much of the near weight must be fit for use for all work to stay
- *     near, 0 to 100, 70 by default. Below, the near keep the proportion and the rest goes further:
- *     at 35 % and a threshold of 70, half of it. Raising it protects what is left of an ailing zone
- *     sooner; 0 lets work leave only if nothing near is fit at all
- * @param subsetMax of a service with more instances, each caller uses only this many (of the near
- *     and of the far each), chosen by rendezvous hash of its name; 0, the default, for all. It
- *     bounds the connections between many callers and many instances
+ * @param roundTripTolerance how far a round trip may exceed the shortest and still count as near; 5
+ *     ms by default. A higher value spreads the load but raises the median latency
+ * @param spillBelowPercent the percentage of the near weight that must be eligible for all work to
+ *     stay near, 0 to 100; 70 by default. Below it, work spills over proportionally: half of it at
+ *     35 % with a threshold of 70. A higher value relieves a degraded zone sooner; with 0, work
+ *     spills over only if no near instance is eligible
+ * @param subsetMax the limit of near instances, and of far instances, that each caller uses, chosen
+ *     by rendezvous hash of its name; 0, the default, for all. It bounds the connections between
+ *     many callers and many instances
  */
 public record SelectionPolicy(
     HealthStatus worstHealth,
@@ -28,7 +29,7 @@ public record SelectionPolicy(
     Duration roundTripTolerance,
     int spillBelowPercent,
     int subsetMax) {
-  /** Health, suspicion, weight, drain and warm-up, wherever an instance is. */
+  /** Considers health, suspicion, weight, drain and warm-up, but not locality. */
   public static final SelectionPolicy DEFAULT =
       new SelectionPolicy(
           HealthStatus.WARNING, true, Locality.ANYWHERE, Duration.ofMillis(5), 70, 0);
@@ -50,7 +51,7 @@ public record SelectionPolicy(
     }
   }
 
-  /** This policy without instances whose health is a warning, or with them. */
+  /** This policy with another {@link #worstHealth}: passing or warning. */
   public SelectionPolicy withWorstHealth(HealthStatus worst) {
     return new SelectionPolicy(
         worst, suspectsEjected, locality, roundTripTolerance, spillBelowPercent, subsetMax);

@@ -10,25 +10,25 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Says which instances of a service deserve new work, and what share each. A pure function of the
- * instances, the policy and the context.
+ * Computes which instances of a service are eligible for new work, and their shares. A pure
+ * function of the instances, the policy and the context.
  *
  * <ol>
- *   <li><em>Health</em>: instances in worse health than the policy allows get nothing.
- *   <li><em>Drain</em>: a draining instance gets nothing, unless all drain; one whose drain is over
- *       gets nothing in any case.
- *   <li><em>Suspicion</em>: instances whose owner two members suspect get nothing, unless that
- *       would take half of what is left or more: then the fault is more likely to be near us than
- *       at all of them, and the others would break under the whole load.
- *   <li><em>Weight</em>: the passing or the warning weight, times the progress of the warm-up.
- *       Weight 0 gets nothing, unless all have it.
- *   <li><em>Locality</em>: while enough of the near weight is fit, the near get everything; below,
- *       they keep a part in proportion and the rest spills over.
- *   <li><em>Subset</em>: of very many, each caller uses its own few.
+ *   <li><em>Health</em>: instances in worse health than the policy allows are excluded.
+ *   <li><em>Drain</em>: draining instances are excluded unless all are draining. An instance whose
+ *       drain has ended is always excluded.
+ *   <li><em>Suspicion</em>: instances whose owner is suspected by two members are excluded, unless
+ *       they are at least half of those remaining. In that case the fault is probably local, and
+ *       the other instances would be overloaded.
+ *   <li><em>Weight</em>: the passing or warning weight, times the progress of the warm-up.
+ *       Instances with weight 0 are excluded unless all have weight 0.
+ *   <li><em>Locality</em>: near instances get all work while enough of their weight is eligible.
+ *       Below that threshold, work spills over proportionally.
+ *   <li><em>Subset</em>: each caller uses its own subset of a large service.
  * </ol>
  */
 public final class Selector {
-  /** How long an order by round trips is good for: as long as an estimate is. */
+  /** How long a selection by round trips is valid: the lifetime of an estimate. */
   private static final long ROUND_TRIPS_MILLIS = 1_000;
 
   private final SelectionPolicy policy;
@@ -40,10 +40,10 @@ public final class Selector {
   }
 
   /**
-   * The selection among some instances of one service.
+   * Selects among the instances of one service.
    *
-   * @param entries all of them, whatever their health: how much of a zone is unfit decides how much
-   *     spills over
+   * @param entries all instances, including unhealthy ones, which determine how much work spills
+   *     over from a zone
    */
   public static Selection select(
       List<ServiceEntry> entries, SelectionPolicy policy, SelectionContext context) {
@@ -67,7 +67,7 @@ public final class Selector {
     return new Selection(chosen, weights, near.size(), validUntil(all));
   }
 
-  // Who gets anything.
+  // Eligibility.
 
   private List<ServiceEntry> healthy(List<ServiceEntry> entries) {
     return entries.stream()
@@ -114,7 +114,7 @@ public final class Selector {
     return entries.stream().filter(chosen::contains).toList(); // in the order of the view
   }
 
-  // How much.
+  // Shares.
 
   /** The part of all work that stays near. */
   private double nearShare(List<ServiceEntry> all, List<ServiceEntry> fit, Nearness nearness) {
@@ -143,7 +143,7 @@ public final class Selector {
     }
   }
 
-  /** Those of weight 0 are only asked if there are no others, and are then equal. */
+  /** Instances with weight 0 are used only if there are no others, and then share equally. */
   private double weight(ServiceInstance instance) {
     int configured = Math.max(1, configuredWeight(instance));
     return configured * WarmUp.factor(instance, context.nowEpochMillis());

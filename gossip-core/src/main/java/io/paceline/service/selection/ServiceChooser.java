@@ -17,15 +17,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses instances of one service. It looks at the catalog at each choice, so there is nothing to
- * subscribe to and nothing to close; as long as the service's view is the same object, a choice
- * costs a few reads and allocates nothing. Safe for use by many threads.
+ * Chooses instances of one service (client-side load balancing). It reads the catalog on each
+ * choice, so it needs no subscription and no closing. While the service's view is unchanged, a
+ * choice costs a few reads and allocates nothing. Safe for use by many threads.
  *
- * <p>Keep one for as long as the service is used: it remembers the place of round robin and the
- * loads that callers reported.
+ * <p>Reuse one chooser per service: it holds the round-robin position and the reported loads.
  */
 public final class ServiceChooser {
-  /** What follows from one view; replaced as a whole. */
+  /** The state derived from one view; replaced as a whole. */
   private record State(ServiceView view, Selection selection, List<Chosen> chosen)
       implements Loads {
     @Override
@@ -58,17 +57,17 @@ public final class ServiceChooser {
         keep == null ? null : new LastKnownGood(service, keep, settings.left, settings.nanoTime);
   }
 
-  /** A chooser of the least loaded, with the default policy, unless told otherwise. */
+  /** A builder that defaults to the least-loaded strategy and the default policy. */
   public static Builder of(ServiceCatalog catalog, String service) {
     return new Builder(catalog, service);
   }
 
-  /** An instance for the next piece of work; absent if none deserves any. */
+  /** An instance for the next request; absent if none is eligible. */
   public Optional<Chosen> choose() {
     return choose("");
   }
 
-  /** An instance for work about this key; see {@link Strategy#rendezvousHash}. */
+  /** An instance for a request with this key; see {@link Strategy#rendezvousHash}. */
   public Optional<Chosen> choose(String key) {
     State now = state();
     if (now.selection.isEmpty()) {
@@ -77,14 +76,12 @@ public final class ServiceChooser {
     return now.chosen.get(strategy.choose(now.selection, now, key)).present;
   }
 
-  /** All that deserve work at the moment, and the share of each. */
+  /** The currently eligible instances and their shares. */
   public Selection selection() {
     return state().selection;
   }
 
-  /**
-   * How old the oldest instance is that is only shown as last known good; zero if there is none.
-   */
+  /** How long the oldest last-known-good instance has been retained; zero if there is none. */
   public Duration lastKnownGoodAge() {
     state();
     return lastKnownGood == null ? Duration.ZERO : lastKnownGood.age();
@@ -104,7 +101,7 @@ public final class ServiceChooser {
     return lastKnownGood == null ? snapshot.service(service) : lastKnownGood.view(snapshot);
   }
 
-  /** A missing service gives a new empty view at each look. */
+  /** Each lookup of a missing service returns a new empty view. */
   @SuppressWarnings("ReferenceEquality") // a view is replaced only when something changed
   private boolean isCurrent(State last, ServiceView view) {
     long validUntil = last.selection.validUntilEpochMillis();
@@ -125,7 +122,7 @@ public final class ServiceChooser {
     return renewed;
   }
 
-  /** An instance that was there before keeps what is known of it. */
+  /** Instances of the previous selection keep their load statistics. */
   private List<Chosen> withLoads(Selection selection, @Nullable State last) {
     Map<Identity, Load> loads = new HashMap<>();
     if (last != null) {
@@ -141,7 +138,7 @@ public final class ServiceChooser {
     return List.copyOf(chosen);
   }
 
-  /** Collects how to choose; everything has a default. Not safe for use by many threads. */
+  /** Builds a chooser. Every setting has a default. Not thread-safe. */
   public static final class Builder {
     private final ServiceCatalog catalog;
     private final String service;
@@ -180,20 +177,21 @@ public final class ServiceChooser {
       return new SelectionContext(caller, zone, roundTrips, clock.millis());
     }
 
-    /** One object for each chooser. */
+    /** The strategy; least loaded by default. Use a separate object for each chooser. */
     public Builder strategy(Strategy value) {
       strategy = value;
       return this;
     }
 
-    /** Who is fit and near; {@link SelectionPolicy#DEFAULT} by default. */
+    /** Which instances are eligible and near; {@link SelectionPolicy#DEFAULT} by default. */
     public Builder policy(SelectionPolicy value) {
       policy = value;
       return this;
     }
 
     /**
-     * Only instances that pass, for instance a tag; see {@link io.paceline.service.ServiceFilter}.
+     * Restricts the choice to matching instances, for example by tag; see {@link
+     * io.paceline.service.ServiceFilter}.
      */
     public Builder filter(Predicate<? super ServiceEntry> value) {
       filter = value;
@@ -218,13 +216,13 @@ public final class ServiceChooser {
       return this;
     }
 
-    /** Goes on using instances that vanished without proof; see {@link LastKnownGood}. */
+    /** Keeps using instances of failed nodes for a while; see {@link LastKnownGood}. */
     public Builder lastKnownGood(LastKnownGood.Policy value) {
       keep = value;
       return this;
     }
 
-    /** Whether a node is known to have left on purpose, for {@link #lastKnownGood}. */
+    /** Whether a node is known to have left gracefully, for {@link #lastKnownGood}. */
     public Builder left(Predicate<String> value) {
       left = value;
       return this;
@@ -236,13 +234,13 @@ public final class ServiceChooser {
       return this;
     }
 
-    /** What measures latencies and ages: {@link System#nanoTime} by default. */
+    /** The clock for latencies and ages: {@link System#nanoTime} by default. */
     public Builder nanoTime(LongSupplier value) {
       nanoTime = value;
       return this;
     }
 
-    /** The chooser; later changes of this builder do not reach it. */
+    /** Builds the chooser; later changes to this builder do not affect it. */
     public ServiceChooser build() {
       return new ServiceChooser(this);
     }

@@ -3,12 +3,12 @@ package io.paceline.service.selection;
 import io.paceline.service.ServiceInstance;
 
 /**
- * The ramp of a weight after a start: linear, in steps, from one step up to the whole. A JVM that
- * gets its full share at once compiles under load and answers late.
+ * Ramps up an instance's weight after its start, linearly and in steps. A JVM that receives its
+ * full share immediately compiles under load and responds slowly.
  *
- * <p>The start is the owner's wall clock and the present the reader's. A difference of less than
- * the warm-up shortens or lengthens the ramp by that much; a start further ahead is a clock that is
- * wrong, and the instance counts as warm.
+ * <p>The start time comes from the owner's wall clock, the current time from the reader's. Clock
+ * skew below the warm-up time shortens or lengthens the ramp by that much. A start further in the
+ * future indicates a wrong clock, and the instance counts as warm.
  */
 final class WarmUp {
   /** Coarse, since each step makes a new selection. */
@@ -41,7 +41,7 @@ final class WarmUp {
     return Math.max(0, (int) (elapsed * STEPS / warmUp)) + 1;
   }
 
-  /** A year is long enough, and far from an overflow. */
+  /** Capped at one year to prevent overflow. */
   private static long millis(ServiceInstance instance) {
     return Math.min(instance.warmUp().toSeconds(), 31_536_000L) * 1_000
         + instance.warmUp().toMillisPart();

@@ -103,7 +103,7 @@ class CheckTlsTest {
         .isEqualTo(HealthStatus.WARNING);
   }
 
-  /** Of the check as a restart brings it back. */
+  /** The status of the check after it is recreated from its definition, as after a restart. */
   private static HealthStatus status(HealthCheck check, CheckTls tls) throws Exception {
     HealthCheck restored = HealthCheck.of(check.tls(tls).definition().orElseThrow());
     return ProbesTest.look(restored, Duration.ofSeconds(60)).status();

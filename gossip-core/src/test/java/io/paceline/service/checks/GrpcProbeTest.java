@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The gRPC probe against grpc-java's own server, and against servers that are none. */
+/** The gRPC probe against grpc-java's own server, and against non-gRPC servers. */
 class GrpcProbeTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
@@ -107,7 +107,7 @@ class GrpcProbeTest {
       socket.shutdownOutput();
       socket.getInputStream().transferTo(java.io.OutputStream.nullOutputStream());
     } catch (IOException e) {
-      // the other side may be gone first
+      // the client may close first
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
-/** When checks run and what becomes of their results; the time is virtual. */
+/** The scheduling of checks and the handling of their results, in virtual time. */
 class HealthChecksTest {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
@@ -46,7 +46,7 @@ class HealthChecksTest {
           new Random(seed),
           address -> true);
 
-  /** What the callback answers next. */
+  /** The callback's next result. */
   private CheckResult answer = CheckResult.PASSING;
 
   private int runs;
@@ -224,13 +224,13 @@ class HealthChecksTest {
   }
 
   @Test
-  void a_run_that_takes_too_long_is_critical_and_its_late_result_is_not_believed() {
+  void a_run_that_times_out_is_critical_and_its_late_result_is_ignored() {
     timer.holds = true;
     run("web", passingFirst(callback));
     timer.pass(INTERVAL);
     Runnable late = timer.held.isEmpty() ? null : timer.held.get(0);
     timer.pass(Duration.ofSeconds(2));
-    assertThat(told).as("seed %s", seed).containsExactly("web c CRITICAL no answer within 2 s");
+    assertThat(told).as("seed %s", seed).containsExactly("web c CRITICAL no response within 2 s");
     if (late != null) {
       late.run();
     }
@@ -239,7 +239,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void a_run_that_does_not_come_back_is_not_overtaken_by_others() {
+  void no_run_starts_while_the_previous_one_hangs() {
     timer.holds = true;
     List<Runnable> all = new ArrayList<>();
     run("web", passingFirst(callback));
@@ -249,7 +249,7 @@ class HealthChecksTest {
     }
     assertThat(all).as("seed %s", seed).hasSize(1);
     timer.holds = false;
-    all.get(0).run(); // it comes back at last
+    all.get(0).run(); // the run finally returns
     timer.pass(INTERVAL);
     assertThat(told).endsWith("web c PASSING ");
   }
@@ -298,7 +298,7 @@ class HealthChecksTest {
     assertThat(told).as("seed %s", seed).hasSize(1);
   }
 
-  // The end.
+  // Deregistration.
 
   @Test
   void a_changing_output_does_not_postpone_the_deregistration() {
@@ -310,7 +310,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void a_service_that_is_critical_for_too_long_is_to_go() {
+  void a_service_that_is_critical_for_too_long_is_reported_for_deregistration() {
     Duration after = Duration.ofMinutes(1);
     run("web", passingFirst(callback).deregisterAfter(after));
     answer = CheckResult.critical("down");
@@ -324,7 +324,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void a_recovery_begins_the_time_again() {
+  void a_recovery_resets_the_deregistration_timer() {
     run("web", passingFirst(callback).deregisterAfter(Duration.ofSeconds(35)));
     for (int i = 0; i < 5; i++) {
       run(CheckResult.critical("down"));
@@ -335,7 +335,7 @@ class HealthChecksTest {
   }
 
   @Test
-  void other_checks_take_the_place_of_the_old_ones_and_none_ends_them() {
+  void new_checks_replace_the_old_ones_and_an_empty_list_stops_them() {
     run("web", callback);
     timer.pass(INTERVAL);
     run("web", HealthCheck.ttl(INTERVAL).deregisterAfter(INTERVAL));

@@ -183,7 +183,7 @@ class ProbesTest {
   }
 
   @Test
-  void headers_are_sent_and_neither_they_nor_credentials_nor_the_query_are_told() throws Exception {
+  void headers_are_sent_and_the_output_omits_headers_credentials_and_query() throws Exception {
     int port = server(200, Map.of());
     String url = "http://user:secret@127.0.0.1:" + port + "/healthz?token=secret";
     HealthCheck check = HealthCheck.http(url, Map.of("X-Token", "secret"));
@@ -201,14 +201,14 @@ class ProbesTest {
   }
 
   @Test
-  void what_is_no_http_is_critical() throws Exception {
+  void a_non_http_response_is_critical() throws Exception {
     int port = server("SSH-2.0-OpenSSH_9.6\r\n").getLocalPort();
     assertThatThrownBy(() -> look(HealthCheck.http(url(port, "/")), LONG))
         .hasMessage("the server sent no HTTP response");
   }
 
   @Test
-  void a_run_that_is_aborted_ends_though_its_server_goes_on_saying_nothing() throws Exception {
+  void an_aborted_run_ends_although_its_server_stays_silent() throws Exception {
     ServerSocket server = silentServer();
     ProbeRun run = new ProbeRun(LONG, address -> true);
     CountDownLatch connected = new CountDownLatch(1);
@@ -255,7 +255,7 @@ class ProbesTest {
     return "http://127.0.0.1:" + port + path;
   }
 
-  /** A server that answers everything by one code. */
+  /** A server that responds to every request with this status code. */
   private int server(int code, Map<String, String> headers) throws IOException {
     HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     server.createContext(
@@ -284,7 +284,7 @@ class ProbesTest {
     return server;
   }
 
-  /** A server that says one thing to its first caller and closes. */
+  /** A server that sends a greeting to its first client and closes. */
   private ServerSocket server(String greeting) throws IOException {
     ServerSocket server = silentServer();
     Thread thread =

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Time that passes when the test says so. What blocks runs at once in the test's thread, against
- * real sockets if that is what it does, unless the test holds it back.
+ * A timer with virtual time, advanced by the test. Blocking tasks, including those that use real
+ * sockets, run immediately on the test's thread unless the test holds them back.
  */
 final class VirtualTimer implements CheckTimer {
   private static final class Task {
@@ -30,7 +30,7 @@ final class VirtualTimer implements CheckTimer {
   private long order;
   private boolean closed;
 
-  /** Whether what blocks waits in {@link #held} instead of running. */
+  /** Whether blocking tasks wait in {@link #held} instead of running. */
   boolean holds;
 
   /** Whether all workers are busy. */
@@ -50,7 +50,7 @@ final class VirtualTimer implements CheckTimer {
     now = end;
   }
 
-  /** What waits in the timer and was not called off. */
+  /** The number of scheduled tasks that are not cancelled. */
   long waiting() {
     return tasks.stream().filter(task -> !task.cancelled).count();
   }

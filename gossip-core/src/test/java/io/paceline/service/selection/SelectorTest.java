@@ -154,7 +154,7 @@ class SelectorTest {
   // Locality.
 
   @Test
-  void as_long_as_the_own_zone_is_well_nothing_leaves_it() {
+  void traffic_stays_in_the_local_zone_while_it_is_healthy() {
     List<ServiceEntry> entries =
         List.of(inZone("far", "a"), inZone("near", "b"), inZone("near", "c"));
     Selection selection = inZoneNear(entries);

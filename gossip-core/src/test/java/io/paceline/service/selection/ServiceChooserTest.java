@@ -30,7 +30,7 @@ class ServiceChooserTest {
       snapshot = builder.snapshot();
     }
 
-    /** Its node with all its services, as when it is believed dead. */
+    /** Removes a node with all its services, as when it is declared dead. */
     void fail(String node) {
       builder.removeNode(node);
       builder.remove("web", node, "web");
@@ -49,7 +49,7 @@ class ServiceChooserTest {
 
     @Override
     public Subscription watch(String service, ServiceListener listener, Executor executor) {
-      throw new UnsupportedOperationException("nobody watches here");
+      throw new UnsupportedOperationException("watches are not supported");
     }
 
     @Override
@@ -160,7 +160,7 @@ class ServiceChooserTest {
   }
 
   @Test
-  void a_key_is_what_rendezvous_hashes() {
+  void rendezvous_hashing_uses_the_given_key() {
     for (int i = 0; i < 10; i++) {
       catalog.put(on("n" + i));
     }
@@ -199,7 +199,7 @@ class ServiceChooserTest {
     chosen.end(begun, succeeds);
   }
 
-  /** Asks until chance gives that node. */
+  /** Chooses repeatedly until this node is picked. */
   private static Chosen chosen(ServiceChooser chooser, String node) {
     for (int i = 0; i < 10_000; i++) {
       Chosen chosen = chooser.choose("").orElseThrow();

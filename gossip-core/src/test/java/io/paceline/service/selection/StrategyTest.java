@@ -32,7 +32,7 @@ class StrategyTest {
   }
 
   @Test
-  void round_robin_by_weight_keeps_everybody_near_its_share_in_every_run_of_choices() {
+  void weighted_round_robin_keeps_each_instance_near_its_share_in_any_sequence() {
     Selection selection = select(List.of(weighing(1, "a"), weighing(2, "b"), weighing(7, "c")));
     Strategy turns = new RoundRobin(random.nextInt(1_000_000));
     int[] count = new int[3];
@@ -64,7 +64,7 @@ class StrategyTest {
   }
 
   @Test
-  void load_is_held_against_the_share() {
+  void load_is_compared_relative_to_the_share() {
     Selection selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
     assertThat(choices(new LeastLoaded(() -> random), selection, i -> i == 0 ? 2 : 4)[0]).isZero();
     assertThat(choices(new LeastLoaded(() -> random), selection, i -> i == 0 ? 2 : 12)[1]).isZero();

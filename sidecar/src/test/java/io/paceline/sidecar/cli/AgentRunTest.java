@@ -122,7 +122,7 @@ class AgentRunTest {
   void a_missing_address_is_not_a_usage_error(String line) {
     assertThatThrownBy(() -> config(line))
         .isInstanceOf(BindException.class)
-        .hasMessageContainingAll(line.split(" ")[0] + ": ", "no address, interface or name");
+        .hasMessageContainingAll(line.split(" ")[0] + ": ", "not an address, interface or name");
   }
 
   @ParameterizedTest
@@ -131,7 +131,7 @@ class AgentRunTest {
       textBlock =
           """
           --bind 127.0.0.256          | --bind: address "127.0.0.256" cannot be used
-          --bind [::1/64]:1           | must not have bits set behind its prefix
+          --bind [::1/64]:1           | must not have bits set after its prefix
           --advertise 10.0.0.1:x      | --advertise: address "10.0.0.1:x" cannot be used
           --dns 127.0.0.1:70000       | --dns: address "127.0.0.1:70000" cannot be used
           --http 8500                 | --http: address "8500" cannot be used: a port alone

@@ -66,7 +66,7 @@ class MistakesIT {
 
   @Test
   void address_that_this_host_does_not_have_is_3() {
-    assertFailure(agent("--http", "240.0.0.0/4"), 3, "--http: \"240.0.0.0/4\" is no address");
+    assertFailure(agent("--http", "240.0.0.0/4"), 3, "--http: \"240.0.0.0/4\" is not an address");
     assertFailure(agent("--dns", "192.0.2.1:0"), 3, "192.0.2.1:0 (TCP): this host does not have");
   }
 
