@@ -206,7 +206,7 @@ final class CatalogCodec {
         case Digest.KIND -> digest();
         case Summary.KIND -> new Summary(sender, ranges, states);
         case Request.KIND -> new Request(sender, states);
-        default -> new Blocks(blocks, kind == Blocks.RUMOUR_KIND);
+        default -> new Blocks(blocks, kind == Blocks.BROADCAST_KIND);
       };
     }
 

@@ -63,11 +63,11 @@ sealed interface CatalogMessage {
    */
   record Blocks(List<LogBlock> blocks, boolean broadcast) implements CatalogMessage {
     static final int ANSWER_KIND = 4;
-    static final int RUMOUR_KIND = 5;
+    static final int BROADCAST_KIND = 5;
 
     @Override
     public int kind() {
-      return broadcast ? RUMOUR_KIND : ANSWER_KIND;
+      return broadcast ? BROADCAST_KIND : ANSWER_KIND;
     }
   }
 

@@ -37,7 +37,7 @@ final class OwnerLog {
     void onChange(@Nullable ServiceInstance before, @Nullable ServiceInstance after);
   }
 
-  private static final ChangeListener NOBODY = (before, after) -> {};
+  private static final ChangeListener NO_LISTENER = (before, after) -> {};
 
   private final String owner;
   private final long hash;
@@ -55,7 +55,7 @@ final class OwnerLog {
 
   private boolean foldIsCurrent;
   private Runnable foldWatcher = () -> {};
-  private ChangeListener listener = NOBODY;
+  private ChangeListener listener = NO_LISTENER;
 
   OwnerLog(String owner, LogId life) {
     this.owner = owner;

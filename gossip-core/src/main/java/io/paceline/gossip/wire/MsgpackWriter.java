@@ -14,7 +14,7 @@ public final class MsgpackWriter {
   private static final int FIXRAW_LENGTH_MAX = 31;
   private static final int FIXCOUNT_MAX = 15;
 
-  /** Empty forever in a writer that only counts. */
+  /** Always empty in a writer that only counts. */
   private byte[] out;
 
   private final boolean counting;

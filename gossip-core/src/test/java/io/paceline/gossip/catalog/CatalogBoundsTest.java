@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What one owner and all owners may store: it is told, and the others count what they refuse. */
+/** Storage limits per owner and in total: the owner gets an error, and peers count rejections. */
 class CatalogBoundsTest {
   private static final Duration SETTLED = Duration.ofSeconds(30);
   private static final int ENOUGH = 10_000;
@@ -127,7 +127,7 @@ class CatalogBoundsTest {
   }
 
   @Test
-  void the_own_services_need_no_room_among_those_of_the_others() {
+  void local_services_do_not_count_against_the_total_limit() {
     cluster.startMany(1);
     Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, THREE));
     cluster.announce(small);

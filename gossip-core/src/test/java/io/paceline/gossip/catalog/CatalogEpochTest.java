@@ -86,7 +86,7 @@ class CatalogEpochTest {
     assertThat(again.epochs).containsExactly(1L);
     cluster.loss = 0;
     cluster.runFor(SETTLED);
-    // whose boot id happens to be the higher one may never hear of the old life, and need not
+    // a run with the higher boot id may never learn of the previous one, and need not
     assertThat(again.epochs).as("seed %s", seed).isIn(List.of(1L), List.of(1L, 2L));
     cluster
         .running()
@@ -119,7 +119,7 @@ class CatalogEpochTest {
   }
 
   @Test
-  void a_part_of_a_later_life_hides_nothing_until_the_whole_that_it_makes_us_ask_for_is_there() {
+  void a_partial_block_of_a_later_epoch_hides_nothing_until_the_whole_log_arrives() {
     cluster.startMany(2);
     cluster.node("n1").register("web", "w1");
     cluster.node("n1").register("web", "w2");

@@ -85,7 +85,8 @@ class CatalogProtocolTest {
   }
 
   @Test
-  void services_of_a_dead_member_vanish_at_once_and_return_without_a_transfer_when_it_was_a_lie() {
+  void
+      services_of_a_dead_member_vanish_at_once_and_return_without_a_transfer_after_a_false_failure() {
     cluster.startMany(3);
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
@@ -98,7 +99,7 @@ class CatalogProtocolTest {
   }
 
   @Test
-  void what_a_member_registered_while_it_was_taken_for_dead_is_repaired_afterwards() {
+  void what_a_member_registered_while_it_was_declared_dead_is_repaired_afterwards() {
     cluster.startMany(4);
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
@@ -256,7 +257,7 @@ class CatalogProtocolTest {
   }
 
   @Test
-  void what_a_piggyback_carries_arrives_like_any_rumour() {
+  void a_piggybacked_change_arrives_like_any_broadcast() {
     cluster.startMany(2);
     cluster.runFor(SETTLED);
     cluster.loss = 1;
@@ -269,7 +270,7 @@ class CatalogProtocolTest {
   }
 
   @Test
-  void a_digest_rides_on_a_packet_that_leaves_anyway_and_repairs_like_any_other() {
+  void a_piggybacked_digest_repairs_like_any_other() {
     cluster.startMany(2);
     cluster.runFor(SETTLED);
     cluster.loss = 1;
@@ -292,7 +293,7 @@ class CatalogProtocolTest {
   }
 
   @Test
-  void a_rumour_about_a_member_that_is_not_known_yet_is_shown_once_it_is() {
+  void a_broadcast_about_a_member_that_is_not_known_yet_is_shown_once_it_is() {
     cluster.startMany(2);
     Node late = cluster.start("late", 0);
     late.register("web", "w1");
@@ -320,7 +321,7 @@ class CatalogProtocolTest {
             List.of(new CatalogRecord("w1", 1, body, null)));
     cluster.inject(
         node("n2"), node("n1").address, CatalogCodec.encode(new Blocks(List.of(block), true)));
-    cluster.runFor(Duration.ofMillis(10)); // before n1 hears of what it never said, and objects
+    cluster.runFor(Duration.ofMillis(10)); // before n1 receives the forged record and refutes it
     assertThat(node("n3").shown()).containsExactly("web/n1/w1:31");
     assertThat(hex(node("n3").received)).contains(HexFormat.of().formatHex(body.toByteArray()));
   }

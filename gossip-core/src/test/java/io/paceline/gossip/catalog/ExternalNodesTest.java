@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes without a member, which members speak for. */
+/** Nodes without a member, which members register. */
 class ExternalNodesTest {
   private static final Duration SETTLED = Duration.ofSeconds(30);
 
@@ -54,7 +54,7 @@ class ExternalNodesTest {
   }
 
   @Test
-  void it_vanishes_with_the_member_that_speaks_for_it() {
+  void it_vanishes_with_the_member_that_registered_it() {
     node("n1").register(db("rds", "rds/db", 1));
     cluster.runFor(SETTLED);
     cluster.tellDown("n1");
@@ -63,7 +63,7 @@ class ExternalNodesTest {
   }
 
   @Test
-  void of_two_members_that_speak_for_the_same_service_all_believe_the_first_by_name() {
+  void the_first_member_by_name_wins_if_two_register_the_same_service() {
     node("n3").register(db("rds", "rds/db", 3));
     node("n2").register(db("rds", "rds/db", 2));
     cluster.runFor(SETTLED);

@@ -44,7 +44,7 @@ class MixedVersionsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void members_are_upgraded_and_taken_back_one_by_one_and_no_record_is_lost(long seed) {
+  void members_are_upgraded_and_rolled_back_one_by_one_and_no_record_is_lost(long seed) {
     VirtualCatalogs cluster = new VirtualCatalogs(seed);
     cluster.loss = 0.1;
     cluster.startMany(MEMBERS);

@@ -55,7 +55,7 @@ class OwnerLogTest {
   }
 
   @Test
-  void a_replica_behind_the_floor_does_not_believe_a_part_and_is_healed_by_the_whole() {
+  void a_replica_behind_the_floor_ignores_partial_blocks_and_is_repaired_by_the_whole_log() {
     put(owner, "a", 1);
     put(owner, "b", 1);
     replica.merge(owner.block(0, 2));
@@ -109,7 +109,7 @@ class OwnerLogTest {
   }
 
   @Test
-  void a_later_life_replaces_everything() {
+  void a_later_generation_replaces_everything() {
     put(owner, "a", 1);
     replica.merge(owner.wholeBlock());
     OwnerLog again = new OwnerLog("n1", new LogId(2, 7));

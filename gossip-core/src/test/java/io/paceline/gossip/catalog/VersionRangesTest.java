@@ -22,7 +22,7 @@ class VersionRangesTest {
   }
 
   @Test
-  void a_known_range_is_no_news() {
+  void adding_a_known_range_changes_nothing() {
     ranges.add(0, 5);
     ranges.add(7, 9);
     assertThat(ranges.add(1, 4)).isFalse();

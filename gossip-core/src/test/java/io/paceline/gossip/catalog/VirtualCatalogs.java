@@ -256,9 +256,9 @@ final class VirtualCatalogs {
     }
   }
 
-  void tellUp(Node whom, Node of, boolean suspect) {
-    if (whom.capable && whom.running) {
-      whom.catalog.onMemberUp(now, of.peer(suspect));
+  void tellUp(Node observer, Node of, boolean suspect) {
+    if (observer.capable && observer.running) {
+      observer.catalog.onMemberUp(now, of.peer(suspect));
     }
   }
 

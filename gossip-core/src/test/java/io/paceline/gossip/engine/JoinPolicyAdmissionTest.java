@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** What the hooks are shown, and what their answers mean. */
+/** The arguments of the hooks, and the effects of their results. */
 final class JoinPolicyAdmissionTest {
   private static Alive claim(String ip, Bytes meta) throws UnknownHostException {
     PeerAddress address = new PeerAddress(InetAddress.getByName(ip), 7946);
@@ -69,7 +69,7 @@ final class JoinPolicyAdmissionTest {
   }
 
   @Test
-  void a_hook_that_throws_has_refused() throws Exception {
+  void an_exception_in_a_hook_counts_as_a_rejection() throws Exception {
     JoinPolicyAdmission rules =
         admissionBy(
             new JoinPolicy(

@@ -31,13 +31,13 @@ class LayeredEngineTest {
   void a_registered_service_is_seen_everywhere_and_vanishes_when_it_is_deregistered() {
     awaitCluster();
     b.command(new Command.Register(web()));
-    net.until(() -> everybodySees(List.of("b/web")), 5);
+    net.until(() -> allNodesSee(List.of("b/web")), 5);
     b.command(new Command.Deregister("web"));
-    net.until(() -> everybodySees(List.of()), 5);
+    net.until(() -> allNodesSee(List.of()), 5);
   }
 
   @Test
-  void a_service_that_was_registered_before_the_join_is_seen_by_those_who_come_later() {
+  void a_service_that_was_registered_before_the_join_is_seen_by_members_that_join_later() {
     awaitCluster();
     a.command(new Command.Register(web()));
     EngineNet.Node late = net.start("late", "c");
@@ -48,7 +48,7 @@ class LayeredEngineTest {
   void the_services_of_a_crashed_node_vanish_when_it_is_declared_failed() {
     awaitCluster();
     b.command(new Command.Register(web()));
-    net.until(() -> everybodySees(List.of("b/web")), 5);
+    net.until(() -> allNodesSee(List.of("b/web")), 5);
     net.crash(b);
     net.until(() -> a.sees("b") == MemberStatus.FAILED, 30);
     assertThat(a.instances("web")).isEmpty();
@@ -56,10 +56,10 @@ class LayeredEngineTest {
   }
 
   @Test
-  void a_crashed_nodes_services_are_first_doubted_by_one_then_by_two_and_then_gone() {
+  void a_crashed_nodes_services_are_suspected_then_confirmed_then_removed() {
     awaitCluster();
     b.command(new Command.Register(web()));
-    net.until(() -> everybodySees(List.of("b/web")), 5);
+    net.until(() -> allNodesSee(List.of("b/web")), 5);
     net.crash(b);
     net.until(() -> suspicionAt(a) == Suspicion.SUSPECTED, 30);
     net.until(() -> suspicionAt(a) == Suspicion.CONFIRMED, 30);
@@ -74,7 +74,7 @@ class LayeredEngineTest {
   void a_graceful_leave_is_shown_as_left_and_takes_the_services_along() {
     awaitCluster();
     b.command(new Command.Register(web()));
-    net.until(() -> everybodySees(List.of("b/web")), 5);
+    net.until(() -> allNodesSee(List.of("b/web")), 5);
     b.command(new Command.Leave());
     net.until(() -> b.told.contains(new EngineEvent.LeaveFinished()), 15);
     assertThat(a.sees("b")).isEqualTo(MemberStatus.LEFT);
@@ -113,7 +113,7 @@ class LayeredEngineTest {
   }
 
   @Test
-  void a_seed_that_was_reached_is_told_to_the_owner() {
+  void a_seed_that_was_reached_is_reported_to_the_owner() {
     net.until(() -> b.told.contains(new EngineEvent.SeedTried("a", a.address, "", 0)), 1);
   }
 
@@ -125,7 +125,7 @@ class LayeredEngineTest {
     return ServiceInstance.builder("web").port(8080).build();
   }
 
-  private boolean everybodySees(List<String> instances) {
+  private boolean allNodesSee(List<String> instances) {
     return List.of(a, b, c).stream().allMatch(n -> n.instances("web").equals(instances));
   }
 

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** How a node without a seed finds those that it remembers from its last life. */
+/** How a node without a seed finds the peers of its previous run. */
 class RejoinerTest {
   private static DiallingEngine remembering(long seed, int peers) {
     DiallingEngine a = new DiallingEngine(seed);

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** How a node comes to its seeds, and back to them. */
+/** Joining and rejoining through seeds. */
 class SeedJoinerTest {
   private static final PeerAddress SEED = address(2);
 
@@ -245,7 +245,7 @@ class SeedJoinerTest {
   }
 
   @Test
-  void a_host_name_that_still_lists_the_address_is_believed_when_no_cache_can_be_old() {
+  void a_host_name_that_still_lists_the_address_is_trusted_after_dns_caches_expire() {
     DiallingEngine a = lost("seed");
     a.appears("successor", SEED, "others");
     a.pass(Duration.ofSeconds(10));

@@ -78,7 +78,7 @@ class SerfLayerTest {
   }
 
   @Test
-  void a_query_reaches_only_those_that_its_filters_mean() {
+  void a_query_reaches_only_members_that_match_its_filters() {
     QueryFilter filter = new QueryFilter.Tag("role", "^[bc]$");
     Finished result =
         ask(new QueryRequest("who", QUESTION, List.of(filter), true, 0, Optional.empty()));

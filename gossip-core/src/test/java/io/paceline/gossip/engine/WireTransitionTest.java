@@ -40,7 +40,7 @@ final class WireTransitionTest {
   // ---- from plain to encrypted ----
 
   @Test
-  void a_plain_cluster_becomes_an_encrypted_one_in_three_steps_without_a_doubt() {
+  void a_plain_cluster_becomes_an_encrypted_one_in_three_steps_without_a_suspicion() {
     for (String name : NAMES) {
       start(name, WireOptions.plain());
     }
@@ -54,7 +54,7 @@ final class WireTransitionTest {
   }
 
   @Test
-  void without_the_steps_a_node_that_insists_is_cut_off() {
+  void without_the_steps_a_node_that_requires_encryption_is_cut_off() {
     for (String name : NAMES) {
       start(name, WireOptions.plain());
     }
@@ -78,7 +78,7 @@ final class WireTransitionTest {
   // ---- from one key to another ----
 
   @Test
-  void a_key_is_replaced_by_another_in_three_steps_without_a_doubt() {
+  void a_key_is_replaced_by_another_in_three_steps_without_a_suspicion() {
     Map<String, Keyring> rings = startWithOldKey();
     for (Keyring ring : rings.values()) {
       ring.add(NEW);

@@ -93,7 +93,7 @@ final class FaultsOfMemberlistInteropTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
-  void a_death_at_the_last_incarnation_is_believed_by_agents_only(RealProgram serf)
+  void a_death_at_the_last_incarnation_is_accepted_by_agents_only(RealProgram serf)
       throws Exception {
     try (MixedCluster cluster = new MixedCluster(serf, folder)) {
       Trio trio = Trio.start(cluster);
@@ -108,7 +108,7 @@ final class FaultsOfMemberlistInteropTest {
 
   /** Both versions in one cluster: this takes as long as agents remember the dead, 15 seconds. */
   @Test
-  void a_node_that_agents_took_for_dead_for_good_is_back_after_their_purge() throws Exception {
+  void a_node_that_agents_declared_dead_irrefutably_is_back_after_their_purge() throws Exception {
     try (MixedCluster cluster = new MixedCluster(RealProgram.SERF, folder);
         MixedCluster old = new MixedCluster(RealProgram.SERF_OLD, folder)) {
       SerfAgent newAgent = cluster.agent("new");
@@ -164,7 +164,7 @@ final class FaultsOfMemberlistInteropTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
-  void a_stale_alive_raises_the_dead_at_agents_only(RealProgram serf) throws Exception {
+  void a_stale_alive_revives_a_dead_member_at_agents_only(RealProgram serf) throws Exception {
     try (MixedCluster cluster = new MixedCluster(serf, folder)) {
       Trio trio = Trio.start(cluster);
       PeerAddress home = trio.address("victim");

@@ -52,7 +52,7 @@ final class MemberlistPeer implements AutoCloseable {
     await(part, () -> logLines().stream().anyMatch(line -> line.contains(part)));
   }
 
-  /** Waits until these, in order, are all that it takes for members. */
+  /** Waits until its member list equals these names, in order. */
   void awaitMembers(String... names) {
     String wanted = MEMBERS + String.join(" ", names);
     await(

@@ -75,7 +75,7 @@ final class SerfAgent implements AutoCloseable {
     return gossip.substring(0, gossip.lastIndexOf(':'));
   }
 
-  /** What a run of the tool came to. */
+  /** The result of a run of the tool. */
   record Output(int exitCode, String text) {}
 
   /** Runs {@code serf COMMAND} against this agent. */
@@ -93,7 +93,7 @@ final class SerfAgent implements AutoCloseable {
     }
   }
 
-  /** The same, and the output if the tool is content. */
+  /** The same, and the output if the tool succeeds. */
   String runSuccessfully(String command, String... arguments) throws IOException {
     Output output = run(command, arguments);
     assertThat(output.exitCode()).as(output.text()).isZero();

@@ -92,7 +92,9 @@ final class SerfInteropTest {
     }
   }
 
-  /** The node looks who has the seed's address now, by a push/pull that names no member. */
+  /**
+   * The node checks which process has the seed's address now, by a push/pull that names no member.
+   */
   @ParameterizedTest
   @EnumSource(names = "SERF")
   void the_successor_of_a_killed_seed_is_joined_under_its_new_name(RealProgram serf)
@@ -111,7 +113,7 @@ final class SerfInteropTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
-  void a_node_that_closes_without_a_word_is_shown_failed_there(RealProgram serf) throws Exception {
+  void a_node_that_closes_without_leaving_is_shown_failed_there(RealProgram serf) throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent agent = cluster.agent("agent");
       GossipNode node = cluster.node("node");
@@ -153,7 +155,8 @@ final class SerfInteropTest {
       leaves.awaitStatus("leaving", "alive");
       awaitStatus(leaving, "leaves", MemberStatus.ALIVE);
       awaitStatus(node, "leaves", MemberStatus.ALIVE);
-      awaitStatus(node, "leaving", MemberStatus.ALIVE); // a rumour may take until a push/pull
+      awaitStatus(
+          node, "leaving", MemberStatus.ALIVE); // a missed broadcast arrives with a push/pull
 
       leaves.leave();
       awaitStatus(node, "leaves", MemberStatus.LEFT);
@@ -168,7 +171,7 @@ final class SerfInteropTest {
   /** Three of each; one of each is killed and another one leaves. */
   @ParameterizedTest
   @EnumSource(names = {"SERF", "SERF_OLD"})
-  void three_agents_and_three_nodes_agree_on_who_failed_and_who_left(RealProgram serf)
+  void three_agents_and_three_nodes_agree_on_failed_and_left_members(RealProgram serf)
       throws Exception {
     try (MixedCluster cluster = cluster(serf)) {
       SerfAgent stays = cluster.agent("agent-1");
@@ -185,7 +188,7 @@ final class SerfInteropTest {
       awaitAll(stays, nodeStays, "alive");
       awaitAll(killed, nodeKilled, "alive");
 
-      // before the kills: news that Serf's agents gossip to the dead are lost to the living
+      // before the kills: Serf's agents waste transmissions on dead members
       leaves.leave();
       expect(stays, nodeStays, "agent-3", "left");
 

@@ -56,7 +56,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(names = {"SERF", "SERF_OLD"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(OrderAnnotation.class) // the deaths last: they cost agents' rumours transmissions
+@TestMethodOrder(OrderAnnotation.class) // failures last: they use up transmissions
 @Timeout(300)
 @SuppressWarnings("NullAway.Init") // every run begins with start()
 final class SerfOperationsInteropTest {
@@ -138,7 +138,10 @@ final class SerfOperationsInteropTest {
    * fails immediately.
    */
 
-  /** Asks until all are heard that the query is meant for; what {@code serf query} prints then. */
+  /**
+   * Repeats the query until all addressed members respond; returns the output of {@code serf
+   * query}.
+   */
   private JsonObject ask(Set<String> meant, String... options) {
     boolean acked = !List.of(options).contains("-no-ack");
     return await()
@@ -177,7 +180,7 @@ final class SerfOperationsInteropTest {
   }
 
   @Test
-  void serf_query_reaches_us_only_if_its_filters_mean_us() {
+  void serf_query_reaches_us_only_if_its_filters_match() {
     ask(Set.of("other", "node"), "-tag", "role=^w.b$");
     ask(Set.of("node"), "-node=node", "-relay-factor=2");
     ask(Set.of("agent"), "-node=agent");
@@ -194,7 +197,7 @@ final class SerfOperationsInteropTest {
     return QueryRequest.toAll("who", Bytes.utf8("are you")).withTimeout(Duration.ofSeconds(2));
   }
 
-  /** Asks until all are heard that the query is meant for. */
+  /** Repeats the query until all addressed members respond. */
   private Finished query(Set<String> meant, QueryRequest request) {
     return await()
         .atMost(PATIENCE)
@@ -216,7 +219,7 @@ final class SerfOperationsInteropTest {
   }
 
   @Test
-  void our_query_reaches_only_agents_that_its_filters_mean_and_not_all_need_acknowledge() {
+  void our_query_reaches_only_agents_that_its_filters_match_and_not_all_need_acknowledge() {
     query(Set.of("agent"), request().onlyWhere("role", "^d"));
     Finished quiet = query(Set.of("other"), request().onlyTo("other").withAck(false));
     assertThat(quiet.acknowledged()).isEmpty();
@@ -231,14 +234,14 @@ final class SerfOperationsInteropTest {
   // ---- events ----
 
   @Test
-  void events_that_may_be_folded_reach_us_and_agents_as_the_latest() throws Exception {
+  void events_that_may_be_coalesced_reach_us_and_agents_as_the_latest() throws Exception {
     BlockingQueue<UserEvent> received = new LinkedBlockingQueue<>();
     Subscription listening = node.listen(new Events(received), executor);
     for (int i = 1; i <= 4; i++) {
       agent.runSuccessfully("event", "-coalesce=true", "fold", "v" + i);
     }
     await().atMost(PATIENCE).until(() -> received.stream().anyMatch(isFold("v4")));
-    // one that also comes by push/pull has lost the word that it may be folded
+    // an event that arrives by push/pull has no coalesce flag
     assertThat(received).filteredOn(UserEvent::coalesce).as("folded").hasSizeLessThan(4);
     listening.close();
 
@@ -297,7 +300,7 @@ final class SerfOperationsInteropTest {
     assertThat(untilHeard(() -> node.keyring().list()).keyCounts()).containsOnlyKeys(KEY_TEXT);
   }
 
-  /** Operations on keys are queries; said again, they change nothing where they were heard. */
+  /** Key operations are queries, and are safe to repeat. */
   private String keys(String operation, String expected) {
     Pattern pattern = Pattern.compile(expected);
     return await()
@@ -347,8 +350,8 @@ final class SerfOperationsInteropTest {
     node.forceLeave("second", false).join();
     agent.awaitStatus("second", "left");
 
-    // Said again until it is heard: nothing repairs a lost prune, and agents waste transmissions on
-    // the dead.
+    // Repeated until it takes effect: nothing repairs a lost prune, and agents waste transmissions
+    // on the dead.
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofSeconds(1))

@@ -154,7 +154,7 @@ final class NettyDriverTest {
     driver.awaitFault("odd nack");
   }
 
-  /** A process that stood still must not accuse members whose acks wait in its socket. */
+  /** A paused process must not suspect members whose acks wait in its socket. */
   @ParameterizedTest
   @EnumSource
   void after_a_stall_all_waiting_packets_are_read_before_the_deadline(EventLoops.Io io)

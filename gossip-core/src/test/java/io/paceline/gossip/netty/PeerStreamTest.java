@@ -193,9 +193,9 @@ final class PeerStreamTest {
   @Test
   void a_stream_to_a_closed_port_fails() throws IOException {
     RunningDriver driver = driver();
-    PeerAddress nobody = freeAddress();
+    PeerAddress closedPort = freeAddress();
 
-    driver.act(() -> driver.engine.out.openStream(OUTGOING, nobody, ping(1)));
+    driver.act(() -> driver.engine.out.openStream(OUTGOING, closedPort, ping(1)));
 
     driver.awaitInput(new Closed(OUTGOING, CloseReason.CONNECT_FAILED)::equals);
   }

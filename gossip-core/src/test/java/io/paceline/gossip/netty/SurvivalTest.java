@@ -99,7 +99,7 @@ final class SurvivalTest {
     try (Socket socket = node.connect()) {
       socket.getOutputStream().write(stream);
     } catch (SocketException refused) {
-      // it closed before all was written: its right
+      // the node may close before all bytes are written
     }
   }
 
@@ -181,7 +181,7 @@ final class SurvivalTest {
         "0683a44a6f696ec3a54e6f646573ce7fffffffac55736572537461746554656e00",
         "0881aa557365724d73674c656ece7fffffff"
       })
-  void a_promise_of_much_takes_no_memory(String hex) throws IOException {
+  void a_large_announced_length_allocates_no_memory(String hex) throws IOException {
     for (WireOptions wire : List.of(WireOptions.plain(), keyed())) {
       RunningEngine node = node(wire, SHORT);
       for (Socket socket : connect(node, 100)) {

@@ -19,8 +19,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine beneath, as far as the Serf layer sees it: a table of members that the test moves, and
- * a record of what was asked of it.
+ * A fake SWIM layer: a member table that the test controls, and a record of the Serf layer's calls.
  */
 final class FakeSwim implements SwimView {
   record Dialled(PeerAddress peer, boolean join) {}
@@ -88,7 +87,7 @@ final class FakeSwim implements SwimView {
     delegate().onDown(nowNanos, member);
   }
 
-  /** The local incarnation rises without a word to the delegate, as in a refutation. */
+  /** The local incarnation rises without notifying the delegate, as in a refutation. */
   void refute() {
     SwimMember local = local();
     members.put(localName, moved(local, local.meta(), local.state(), local.stateSinceNanos()));

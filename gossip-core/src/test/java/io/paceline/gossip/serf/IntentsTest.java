@@ -164,7 +164,7 @@ class IntentsTest {
   }
 
   @Test
-  void a_join_at_the_time_of_a_leave_is_of_a_later_life() {
+  void a_join_at_the_time_of_a_leave_comes_from_a_later_run() {
     a.knows("b").receive(leave(7, "b"));
     a.receive(new JoinIntent(7, "b"));
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
@@ -262,15 +262,15 @@ class IntentsTest {
     a.serf.forceLeave(a.nowNanos, "b", true);
     a.up("b");
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
-    a.receive(new LeaveIntent(1, "b", true)); // the same word once more
+    a.receive(new LeaveIntent(1, "b", true)); // the same intent again
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
   }
 
-  /** Nothing repairs it where the word got lost. */
+  /** Nothing else repairs a lost prune. */
   @Test
   void what_is_forgotten_here_can_be_pruned_once_more_elsewhere() {
     a.serf.forceLeave(a.nowNanos, "b", true);
-    a.receive(new LeaveIntent(1, "b", false)); // older, or the same word come back
+    a.receive(new LeaveIntent(1, "b", false)); // older, or an echo of the same intent
     assertThat(a.spread()).containsExactly(new LeaveIntent(1, "b", true));
     a.up("b");
     assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);

@@ -100,7 +100,7 @@ class KeyQueriesTest {
   }
 
   @Test
-  void what_the_keyring_refuses_is_told_with_the_reason() {
+  void a_keyring_error_is_reported_with_its_reason() {
     assertThat(ask("_serf_use-key", key(9)))
         .isEqualTo(new KeyResponse(false, "the key is not in the keyring", List.of(), ""));
   }

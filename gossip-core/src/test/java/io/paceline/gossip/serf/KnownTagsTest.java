@@ -16,7 +16,7 @@ class KnownTagsTest {
   private final KnownTags tags = new KnownTags();
 
   @Test
-  void members_that_say_the_same_share_one_map_up_to_what_users_see() {
+  void members_with_equal_tags_share_one_map_in_the_public_api() {
     Map<String, String> one = tags.of(SerfCodec.encodeTags(Map.of("role", "web")));
     Map<String, String> other = tags.of(SerfCodec.encodeTags(Map.of("role", "web")));
     assertThat(one).isEqualTo(Map.of("role", "web")).isSameAs(other);
@@ -24,7 +24,7 @@ class KnownTagsTest {
   }
 
   @Test
-  void however_many_differ_each_is_read_rightly() {
+  void many_distinct_tag_sets_are_all_decoded_correctly() {
     for (int round = 0; round < 2; round++) {
       for (int i = 0; i < 1_000; i++) {
         Map<String, String> said = Map.of("number", "" + i);
@@ -34,7 +34,7 @@ class KnownTagsTest {
   }
 
   @Test
-  void what_cannot_be_read_is_no_tags() {
+  void malformed_tags_are_read_as_empty() {
     assertThat(tags.of(Bytes.wrap(new byte[] {-1, 1, 2, 3}))).isEmpty();
   }
 

@@ -13,7 +13,7 @@ class LeaveSequenceTest {
   private final TestSerf a = new TestSerf().knows("b");
 
   @Test
-  void the_intent_is_spread_before_the_engine_says_that_we_are_gone() {
+  void the_intent_is_broadcast_before_the_swim_leave() {
     a.receive(new JoinIntent(9, "b"));
     a.spread();
     a.serf.leave(a.nowNanos);
@@ -37,7 +37,7 @@ class LeaveSequenceTest {
   }
 
   @Test
-  void the_leave_is_finished_a_second_after_the_last_word_was_spread() {
+  void the_leave_finishes_a_second_after_the_swim_leave_was_broadcast() {
     a.serf.leave(a.nowNanos);
     a.spread();
     a.pass(Duration.ofSeconds(1));
@@ -75,7 +75,7 @@ class LeaveSequenceTest {
   }
 
   @Test
-  void to_leave_twice_is_to_leave_once() {
+  void leaving_is_idempotent() {
     a.serf.leave(a.nowNanos);
     a.serf.leave(a.nowNanos);
     assertThat(a.spread()).hasSize(1);

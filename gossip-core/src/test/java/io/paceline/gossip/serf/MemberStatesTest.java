@@ -187,7 +187,7 @@ class MemberStatesTest {
   }
 
   @Test
-  void an_accused_member_is_suspect_until_it_is_cleared() {
+  void a_member_stays_suspect_until_it_is_cleared() {
     a.knows("b");
     a.swim.suspect(a.nowNanos, "b");
     assertThat(a.member("b").suspect()).isTrue();

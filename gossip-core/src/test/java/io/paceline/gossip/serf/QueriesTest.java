@@ -59,7 +59,7 @@ class QueriesTest {
   // ---- answering ----
 
   @Test
-  void a_query_is_handed_to_the_application_and_its_answer_to_the_asker() {
+  void a_query_is_handed_to_the_application_and_its_response_to_the_originator() {
     a.receive(asked.message());
     long deadline = a.nowNanos + asked.timeout.toNanos();
     assertThat(a.events.queries)
@@ -69,14 +69,14 @@ class QueriesTest {
   }
 
   @Test
-  void a_query_is_acknowledged_at_once_if_the_asker_wants_it() {
+  void a_query_is_acked_immediately_on_request() {
     asked.flags = QueryMessage.FLAG_ACK;
     a.receive(asked.message());
     assertThat(a.sentTo(TestSerf.B)).containsExactly(response(asked.message(), "a", true));
   }
 
   @Test
-  void a_query_is_heeded_once_and_passed_on_byte_for_byte() {
+  void a_query_is_handled_once_and_passed_on_byte_for_byte() {
     Bytes body = SerfCodec.encode(asked.message());
     a.receive(body);
     a.receive(body);
@@ -105,7 +105,7 @@ class QueriesTest {
   }
 
   @Test
-  void a_query_that_is_too_old_to_know_is_ignored() {
+  void a_query_that_is_too_old_to_deduplicate_is_ignored() {
     asked.lTime = 2000;
     a.receive(asked.message());
     asked.lTime = 2001 - 513;
@@ -137,7 +137,7 @@ class QueriesTest {
   }
 
   @Test
-  void nothing_is_sent_to_an_address_that_is_no_members() {
+  void nothing_is_sent_to_an_address_that_belongs_to_no_member() {
     asked.source = TestSerf.address("x");
     asked.flags = QueryMessage.FLAG_ACK;
     a.receive(asked.message());
@@ -177,7 +177,7 @@ class QueriesTest {
   // ---- relays ----
 
   @Test
-  void an_answer_goes_by_relays_as_well_if_the_asker_wants_it() {
+  void a_response_is_also_relayed_on_request() {
     asked.flags = QueryMessage.FLAG_ACK;
     asked.relayFactor = 2;
     a.receive(asked.message());
@@ -287,7 +287,7 @@ class QueriesTest {
   }
 
   @Test
-  void our_own_query_that_comes_back_is_not_heeded_again() {
+  void our_own_query_that_comes_back_is_not_handled_again() {
     QueryMessage query = ask(QueryRequest.toAll("load", QUESTION));
     a.receive(query);
     assertThat(a.events.queries).hasSize(1);

@@ -29,7 +29,7 @@ class SerfProtocolTest {
   }
 
   @Test
-  void each_piece_of_news_is_sent_as_often_as_the_cluster_is_large() {
+  void the_retransmit_limit_depends_on_the_cluster_size() {
     a.knows("b");
     a.receive(new JoinIntent(3, "b"));
     int packets = 0;
@@ -41,7 +41,7 @@ class SerfProtocolTest {
   }
 
   @Test
-  void whatever_bytes_come_the_layer_lives_on() {
+  void the_layer_survives_arbitrary_bytes() {
     long seed = System.nanoTime();
     RandomGenerator random = new SplittableRandom(seed);
     for (int i = 0; i < 20_000; i++) {

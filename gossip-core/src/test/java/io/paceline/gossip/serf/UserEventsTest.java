@@ -54,7 +54,7 @@ class UserEventsTest {
   }
 
   @Test
-  void an_event_that_is_too_old_to_know_is_refused() {
+  void an_event_that_is_too_old_to_deduplicate_is_rejected() {
     a.receive(event(2000, "new"));
     a.receive(event(2001 - 513, "old"));
     a.receive(event(2001 - 512, "just not old"));
@@ -130,7 +130,7 @@ class UserEventsTest {
   }
 
   @Test
-  void events_from_before_our_join_are_not_ours() {
+  void events_from_before_our_join_are_ignored() {
     a.serf.join(a.nowNanos, TestSerf.B);
     a.merge(state(10, at(4, "first"), at(9, "second")), true);
     a.serf.onPushPullDone(a.nowNanos, TestSerf.B, true, "");
@@ -156,7 +156,7 @@ class UserEventsTest {
     assertThat(replaying.events.userEventNames()).containsExactly("before");
   }
 
-  // ---- folding ----
+  // ---- coalescing ----
 
   private void burst(long lTime, String name) {
     a.receive(new UserEventMessage(lTime, name, PAYLOAD, true));
@@ -196,14 +196,14 @@ class UserEventsTest {
   }
 
   @Test
-  void events_that_may_not_be_folded_overtake_those_that_may() {
+  void events_that_may_not_be_coalesced_overtake_those_that_may() {
     burst(5, "deploy");
     a.receive(event(6, "alarm"));
     assertThat(a.events.userEventNames()).containsExactly("alarm");
   }
 
   @Test
-  void all_that_is_held_back_is_delivered_at_once_when_it_becomes_too_much() {
+  void all_pending_events_are_flushed_at_the_limit() {
     for (int i = 0; i <= EventCoalescer.NAMES_MAX; i++) {
       burst(5 + i / 60, "n" + i);
     }

@@ -108,7 +108,7 @@ class VivaldiTest {
   }
 
   @Test
-  void round_trips_that_cannot_be_are_ignored() {
+  void impossible_round_trips_are_ignored() {
     assertThat(vivaldi.update("b", PEER, -1)).isFalse();
     assertThat(vivaldi.update("b", PEER, millis(10_001))).isFalse();
     assertThat(vivaldi.coordinate()).isEqualTo(Vivaldi.ORIGIN);
@@ -116,7 +116,7 @@ class VivaldiTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY})
-  void coordinates_with_numbers_that_are_none_are_ignored(double bad) {
+  void non_finite_coordinates_are_ignored(double bad) {
     Vector zeros = Vivaldi.ORIGIN.vector();
     Vector vector = Vector.of(0, 0, 0, bad, 0, 0, 0, 0);
     assertThat(vivaldi.update("b", new Coordinate(vector, 1, 0, 0), millis(1))).isFalse();

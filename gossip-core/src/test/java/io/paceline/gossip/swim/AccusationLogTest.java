@@ -17,7 +17,7 @@ class AccusationLogTest {
   }
 
   @Test
-  void the_members_in_doubt_longest_ago_are_forgotten_first() {
+  void the_least_recently_suspected_members_are_evicted_first() {
     log.add("first", suspected(1));
     log.add("second", suspected(1));
     log.add("first", suspected(2));

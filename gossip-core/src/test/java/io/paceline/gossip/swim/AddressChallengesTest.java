@@ -15,7 +15,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.service.Bytes;
 import org.junit.jupiter.api.Test;
 
-/** Who may come back at another address (wire reference, section 6.7). */
+/** When a member may return at another address (wire reference, section 6.7). */
 class AddressChallengesTest {
   private static final PeerAddress ELSEWHERE = TestEngine.address("z");
 
@@ -32,7 +32,7 @@ class AddressChallengesTest {
   }
 
   @Test
-  void a_member_restarted_elsewhere_is_believed_once_its_old_address_fails_a_probe() {
+  void a_member_restarted_elsewhere_is_accepted_once_its_old_address_fails_a_probe() {
     a.knows("b");
     a.receive(ELSEWHERE, elsewhere());
     a.pass(999);

@@ -19,7 +19,7 @@ import io.paceline.service.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who is asked about, when, and what follows from a no. */
+/** When the policy is consulted, and the effects of a rejection. */
 class AdmissionPolicyTest {
   private static final PeerAddress ELSEWHERE = TestEngine.address("z");
   private static final StreamId INCOMING = new StreamId(false, 1);
@@ -27,7 +27,7 @@ class AdmissionPolicyTest {
   private final TestEngine a = new TestEngine();
 
   @Test
-  void a_refused_member_is_neither_taken_up_nor_passed_on() {
+  void a_rejected_member_is_neither_added_nor_rebroadcast() {
     a.knows("c");
     a.admission.admits = false;
     a.receive(C, alive(1, "b"));
@@ -68,7 +68,7 @@ class AdmissionPolicyTest {
   }
 
   @Test
-  void a_refused_join_sees_no_state_hears_why_and_changes_nothing() {
+  void a_rejected_join_receives_an_error_and_no_state_and_changes_nothing() {
     a.admission.admitsMerge = false;
     a.swim.onStream(a.nowNanos, INCOMING, join());
     assertThat(a.out.replies).hasSize(1);
@@ -79,7 +79,7 @@ class AdmissionPolicyTest {
   }
 
   @Test
-  void a_join_of_ours_that_we_refuse_ourselves_fails() {
+  void an_outgoing_join_fails_if_the_local_policy_rejects_it() {
     a.admission.admitsMerge = false;
     a.swim.pushPull(a.nowNanos, B, true);
     a.swim.onStream(a.nowNanos, a.out.opened.get(0).stream(), join());

@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The order and the end of news (wire reference, section 6.6). */
+/** The order and retransmit limit of broadcasts (wire reference, section 6.6). */
 class BroadcastQueueTest {
   private final MessageSizer sizer = new TestEngine.TestSizer();
   private final BroadcastQueue queue = new BroadcastQueue(sizer, 100);
 
   @Test
-  void each_piece_of_news_is_sent_as_often_as_its_limit_and_no_more() {
+  void each_broadcast_is_sent_exactly_up_to_its_limit() {
     BroadcastQueue.Broadcast broadcast = queue.add("b", new Suspect(1, "b", "c"));
     assertThat(fill(3)).hasSize(1);
     assertThat(fill(3)).hasSize(1);
@@ -32,7 +32,7 @@ class BroadcastQueueTest {
   }
 
   @Test
-  void news_about_a_member_replace_older_news_about_it() {
+  void a_broadcast_replaces_the_older_one_about_the_same_member() {
     BroadcastQueue.Broadcast older = queue.add("b", new Suspect(1, "b", "c"));
     queue.add("b", new Dead(1, "b", "c"));
     assertThat(older.isFinished()).isTrue();
@@ -40,7 +40,7 @@ class BroadcastQueueTest {
   }
 
   @Test
-  void news_sent_least_go_first_then_the_longest_then_the_newest() {
+  void broadcasts_sent_least_go_first_then_the_longest_then_the_newest() {
     Message sentOnce = new Suspect(1, "once", "x");
     queue.add(null, sentOnce);
     fill(5);
@@ -54,7 +54,7 @@ class BroadcastQueueTest {
   }
 
   @Test
-  void what_does_not_fit_is_left_for_the_next_packet_and_shorter_news_take_its_place() {
+  void a_broadcast_that_does_not_fit_waits_and_a_shorter_one_takes_its_place() {
     queue.add(null, alive(900));
     queue.add(null, alive(800));
     queue.add(null, new Suspect(1, "b", "c"));
@@ -63,7 +63,7 @@ class BroadcastQueueTest {
   }
 
   @Test
-  void news_that_fit_no_packet_are_refused_at_the_source() {
+  void a_broadcast_that_fits_no_packet_is_rejected() {
     assertThatThrownBy(() -> queue.add("b", alive(1347)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("1397");

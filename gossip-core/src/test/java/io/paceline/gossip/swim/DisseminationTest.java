@@ -15,12 +15,12 @@ import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.Suspect;
 import org.junit.jupiter.api.Test;
 
-/** How news travel (SWIM section 4.1; wire reference, section 6.6). */
+/** How broadcasts spread (SWIM section 4.1; wire reference, section 6.6). */
 class DisseminationTest {
   private final TestEngine a = new TestEngine();
 
   @Test
-  void news_ride_on_an_ack_that_leaves_anyway() {
+  void broadcasts_are_piggybacked_on_acks() {
     a.receive(B, alive(1, "b"));
     a.receive(B, new Ping(7, "a", "b", null));
     RecordingOutbox.Packet packet = a.out.packets.get(0);
@@ -29,7 +29,7 @@ class DisseminationTest {
   }
 
   @Test
-  void news_after_a_silence_are_gossiped_at_once() {
+  void the_first_broadcast_after_an_idle_period_is_sent_immediately() {
     a.knows("b");
     a.passAcking(30_000);
     a.out.clear();
@@ -39,7 +39,7 @@ class DisseminationTest {
   }
 
   @Test
-  void news_that_come_up_soon_after_others_wait_until_half_an_interval_or_one_and_a_half_later() {
+  void a_closely_following_broadcast_waits_half_to_one_and_a_half_intervals() {
     a.knows("b");
     a.passAcking(30_000);
     a.out.clear();
@@ -63,7 +63,7 @@ class DisseminationTest {
   }
 
   @Test
-  void each_piece_of_news_leaves_at_most_as_often_as_the_retransmit_limit() {
+  void each_broadcast_is_sent_at_most_as_often_as_the_retransmit_limit() {
     a.receive(B, alive(1, "b"));
     a.pass(30_000);
     long sent = a.out.messages(Alive.class).stream().filter(m -> m.node().equals("b")).count();
@@ -71,7 +71,7 @@ class DisseminationTest {
   }
 
   @Test
-  void without_news_no_gossip_leaves() {
+  void no_gossip_is_sent_without_broadcasts() {
     a.knows("b");
     a.pass(30_000);
     a.out.clear();
@@ -80,7 +80,7 @@ class DisseminationTest {
   }
 
   @Test
-  void the_recently_dead_are_told_so_that_they_can_refute_but_those_who_left_are_not() {
+  void gossip_goes_to_recently_dead_members_but_not_to_left_ones() {
     a.knows("b", "c");
     a.receive(C, new Dead(1, "b", "c"));
     a.receive(C, new Dead(1, "c", "c"));
@@ -91,7 +91,7 @@ class DisseminationTest {
 
   /** Its address may have been given to a member of another cluster. */
   @Test
-  void a_suspect_or_dead_member_hears_only_what_is_said_about_itself() {
+  void a_suspect_or_dead_member_receives_only_its_own_state() {
     a.knows("b", "c", "d");
     a.receive(B, new Suspect(1, "c", "b"));
     a.receive(B, new Dead(1, "d", "b"));
@@ -115,7 +115,7 @@ class DisseminationTest {
   }
 
   @Test
-  void a_suspect_that_pings_under_its_name_hears_everything() {
+  void a_suspect_that_pings_under_its_name_receives_all_broadcasts() {
     a.knows("b", "c");
     a.receive(B, new Suspect(1, "c", "b"));
     a.receive(B, alive(1, "d"));

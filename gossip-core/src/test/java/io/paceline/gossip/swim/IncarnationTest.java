@@ -17,7 +17,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.service.Bytes;
 import org.junit.jupiter.api.Test;
 
-/** What is believed in which order: incarnations, up to the last one. */
+/** Precedence by incarnation, up to the maximum. */
 class IncarnationTest {
   private static final PeerAddress ELSEWHERE = TestEngine.address("z");
 
@@ -50,9 +50,9 @@ class IncarnationTest {
     assertThat(a.swim.member("c")).isNull();
   }
 
-  /** Whatever one engine believes, another can override with something that the first believes. */
+  /** Any claim that one engine accepts can be refuted by a message that it also accepts. */
   @Test
-  void the_highest_accusation_that_is_believed_can_still_be_refuted() {
+  void the_highest_accepted_suspicion_can_still_be_refuted() {
     a.knows("b");
     a.receive(B, new Dead(0xffff_fffdL, "a", "b"));
     assertThat(a.swim.local().incarnation()).isEqualTo(0xffff_fffeL);
@@ -106,9 +106,9 @@ class IncarnationTest {
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 
-  /** memberlist keeps incarnation 1 here, and alive(2) raises the dead. */
+  /** memberlist keeps incarnation 1 here, and alive(2) revives the member. */
   @Test
-  void what_is_heard_of_a_dead_member_still_counts_against_a_stale_alive() {
+  void messages_about_a_dead_member_still_count_against_a_stale_alive() {
     a.knows("b", "d");
     a.receive(C, new Dead(1, "b", "c"));
     a.receive(C, new Dead(3, "b", "c"));
@@ -124,7 +124,7 @@ class IncarnationTest {
   }
 
   @Test
-  void a_suspect_is_not_cleared_by_what_a_later_accusation_has_outdated() {
+  void a_suspect_is_not_cleared_by_an_alive_older_than_the_latest_suspicion() {
     a.knows("b", "c", "d");
     a.receive(C, new Suspect(1, "b", "c"));
     a.receive(D, new Suspect(4, "b", "d"));
@@ -169,9 +169,9 @@ class IncarnationTest {
     assertThat(a.delegate.told).containsExactly("down b DEAD", "joined b");
   }
 
-  /** It began at 1 again; who hears 5 of itself and says 1 answers with 6. */
+  /** It restarted at incarnation 1. When it learns of incarnation 5, it refutes with 6. */
   @Test
-  void a_member_that_came_back_elsewhere_hears_how_far_its_incarnation_once_was() {
+  void a_member_that_returns_at_another_address_learns_its_previous_incarnation() {
     a.knows("b", "c");
     a.receive(B, new Dead(5, "b", "b"));
     a.receive(ELSEWHERE, elsewhere());

@@ -8,7 +8,7 @@ import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.PushPull;
 import org.junit.jupiter.api.Test;
 
-/** Who sees several members come at once looks for more of them. */
+/** A burst of joins triggers an early push/pull. */
 class JoinBurstsTest {
   private static final int SPREAD_MILLIS = 1_200; // six gossip intervals on a LAN
 
@@ -24,7 +24,7 @@ class JoinBurstsTest {
     a.receive(B, alive(1, "c"));
     a.receive(B, alive(1, "d"));
     a.passAcking(SPREAD_MILLIS / 2 - 1);
-    assertThat(exchanges()).as("the rumours are under way").isZero();
+    assertThat(exchanges()).as("the broadcasts are under way").isZero();
     a.passAcking(SPREAD_MILLIS + 1);
     assertThat(exchanges()).isEqualTo(1);
   }
@@ -41,7 +41,7 @@ class JoinBurstsTest {
   }
 
   @Test
-  void names_without_end_no_more_than_double_what_is_exchanged_anyway() {
+  void a_flood_of_names_at_most_doubles_the_push_pulls() {
     a.knows("b");
     int intervals = 20;
     for (int i = 0; i < 10 * 30 * intervals; i++) {

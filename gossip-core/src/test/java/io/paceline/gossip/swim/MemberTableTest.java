@@ -35,7 +35,7 @@ class MemberTableTest {
   }
 
   @Test
-  void where_few_pass_each_is_told_once() {
+  void each_member_is_selected_once_if_few_pass_the_filter() {
     put("a", SwimState.ALIVE);
     put("b", SwimState.ALIVE);
     assertThat(table.inTurn(3, member -> true)).hasSize(2).doesNotHaveDuplicates();

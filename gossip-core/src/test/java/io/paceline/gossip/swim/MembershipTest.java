@@ -42,7 +42,7 @@ class MembershipTest {
   }
 
   @Test
-  void an_accused_member_becomes_suspect_and_the_accusation_is_passed_on() {
+  void a_suspect_message_makes_the_member_suspect_and_is_rebroadcast() {
     a.knows("b", "c");
     a.receive(C, new Suspect(1, "b", "c"));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
@@ -52,7 +52,7 @@ class MembershipTest {
   }
 
   @Test
-  void an_accusation_of_an_older_incarnation_is_old_news() {
+  void a_suspicion_of_an_older_incarnation_is_ignored() {
     a.knows("b");
     a.receive(B, alive(5, "b"));
     a.receive(C, new Suspect(4, "b", "c"));
@@ -60,14 +60,14 @@ class MembershipTest {
   }
 
   @Test
-  void accusations_of_unknown_members_are_ignored() {
+  void suspicions_of_unknown_members_are_ignored() {
     a.receive(C, new Suspect(1, "x", "c"));
     a.receive(C, new Dead(1, "x", "c"));
     assertThat(a.swim.member("x")).isNull();
   }
 
   @Test
-  void a_second_accuser_confirms_a_suspicion_once_even_where_no_confirmation_is_waited_for() {
+  void a_second_peer_confirms_a_suspicion_once_even_if_no_confirmation_is_expected() {
     a.knows("b", "c", "d");
     a.delegate.told.clear();
     a.receive(C, new Suspect(1, "b", "c"));
@@ -99,7 +99,7 @@ class MembershipTest {
   }
 
   @Test
-  void refutation_jumps_past_the_accused_incarnation() {
+  void refutation_jumps_past_the_suspected_incarnation() {
     a.knows("b");
     a.receive(B, new Dead(8, "a", "b"));
     assertThat(a.swim.local().incarnation()).isEqualTo(9);
@@ -107,7 +107,7 @@ class MembershipTest {
   }
 
   @Test
-  void old_accusations_of_the_local_member_need_no_refutation() {
+  void stale_suspicions_of_the_local_member_need_no_refutation() {
     a.knows("b");
     a.receive(B, new Dead(8, "a", "b"));
     a.receive(B, new Suspect(8, "a", "b"));
@@ -115,7 +115,7 @@ class MembershipTest {
   }
 
   @Test
-  void refuting_makes_the_member_doubt_its_own_health() {
+  void refuting_degrades_local_health() {
     a.knows("b");
     a.receive(B, new Suspect(1, "a", "b"));
     assertThat(a.swim.healthScore()).isEqualTo(1);
@@ -138,7 +138,7 @@ class MembershipTest {
   }
 
   @Test
-  void dead_by_its_own_word_means_left() {
+  void a_dead_message_from_the_member_itself_means_left() {
     a.knows("b", "c");
     a.receive(B, new Dead(1, "b", "b"));
     a.receive(B, new Dead(1, "c", "b"));
@@ -156,7 +156,7 @@ class MembershipTest {
   }
 
   @Test
-  void why_a_member_was_declared_dead_can_be_told() {
+  void the_history_shows_why_a_member_was_declared_dead() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
     a.receive(D, new Suspect(1, "b", "d"));
@@ -225,7 +225,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_lonely_member_leaves_at_once() {
+  void a_member_without_peers_leaves_immediately() {
     a.swim.leave(a.nowNanos);
     assertThat(a.swim.isLeaveSpread()).isTrue();
   }

@@ -51,9 +51,9 @@ class ProbeCycleTest {
   }
 
   /**
-   * How many of the next eight probes go to who has been silent for longest.
+   * How many of the next eight probes go to the member that has been silent for longest.
    *
-   * @param before happens before each, and is given who may be next, the most silent first
+   * @param before runs before each probe with the candidates, the longest silent first
    */
   private int probesOfTheMostSilent(Consumer<List<String>> before) {
     List<String> bySilence = new ArrayList<>();
@@ -71,7 +71,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void who_has_been_silent_for_longest_is_probed_and_a_ping_breaks_the_silence() {
+  void the_longest_silent_member_is_probed_and_a_ping_counts_as_contact() {
     a.knows("b", "c", "d");
     int found =
         probesOfTheMostSilent(
@@ -80,7 +80,7 @@ class ProbeCycleTest {
               a.receive(address(next), new Ping(7, "a", next, null));
               bySilence.add(next);
             });
-    assertThat(found).isGreaterThanOrEqualTo(6); // one of four goes round
+    assertThat(found).isGreaterThanOrEqualTo(6); // one in four is round-robin
   }
 
   @Test
@@ -97,7 +97,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_ping_from_elsewhere_in_the_name_of_a_member_breaks_no_silence() {
+  void a_ping_from_elsewhere_in_the_name_of_a_member_does_not_count_as_contact() {
     a.knows("b", "c", "d");
     int found =
         probesOfTheMostSilent(
@@ -127,7 +127,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void without_an_ack_after_the_timeout_others_are_asked_and_tcp_is_tried() {
+  void indirect_and_tcp_pings_follow_the_probe_timeout() {
     a.knows("b", "c", "d");
     Ping ping = a.passUntilPing();
     a.pass(499);
@@ -188,7 +188,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_failed_round_without_helpers_makes_us_doubt_ourselves_and_probe_more_slowly() {
+  void a_failed_round_without_helpers_degrades_local_health_and_slows_probing() {
     a.knows("b");
     a.passUntilPing();
     a.pass(999);
@@ -211,7 +211,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_member_that_a_peer_accuses_is_probed_before_its_turn() {
+  void a_member_that_a_peer_suspects_is_probed_before_its_turn() {
     a.knows("b", "c", "d", "e", "f");
     Ping first = a.passUntilPing();
     a.ack(first); // its turn has just been
@@ -220,7 +220,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void an_accusation_of_our_own_needs_no_probe_before_its_turn() {
+  void a_local_suspicion_triggers_no_early_probe() {
     a.knows("b", "c", "d", "e", "f");
     Ping failed = a.passUntilPing();
     Ping next = a.passUntilPing();
@@ -229,7 +229,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_flood_of_accusations_leaves_every_second_probe_to_the_others() {
+  void a_flood_of_suspicions_takes_at_most_every_second_probe() {
     a.knows("b", "c", "d", "e", "f");
     Set<String> others = new TreeSet<>();
     for (long incarnation = 1; incarnation < 16; incarnation++) {
@@ -243,7 +243,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void helpers_that_sent_nacks_speak_for_our_own_health() {
+  void nacks_preserve_local_health() {
     a.knows("b", "c");
     Ping ping = a.passUntilPing();
     a.pass(600);
@@ -254,7 +254,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void helpers_that_sent_nothing_speak_against_our_own_health() {
+  void missing_nacks_degrade_local_health() {
     a.knows("b", "c", "d");
     a.passUntilPing();
     a.pass(1_000);
@@ -270,10 +270,10 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_suspect_is_told_of_the_accusation_together_with_its_ping() {
+  void a_ping_to_a_suspect_carries_the_suspicion() {
     a.knows("b");
     a.receive(C, new Suspect(1, "b", "c"));
-    a.pass(2_000); // the accusation itself has been gossiped
+    a.pass(2_000); // the suspicion itself has been gossiped
     a.out.clear();
     Ping ping = a.passUntilPing();
     RecordingOutbox.Packet packet =
@@ -391,7 +391,7 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_process_that_was_stopped_doubts_its_own_health_before_it_accuses() {
+  void a_pause_degrades_local_health_before_any_peer_is_suspected() {
     a.knows("b");
     a.nowNanos += 3_000_000_000L;
     a.swim.onDeadline(a.nowNanos);

@@ -55,7 +55,7 @@ class PushPullExchangeTest {
   }
 
   @Test
-  void a_state_that_is_the_same_as_ours_still_counts_as_one_more_accusation() {
+  void a_state_that_is_the_same_as_ours_still_counts_as_a_confirmation() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
     a.swim.pushPull(a.nowNanos, C, false);
@@ -67,7 +67,7 @@ class PushPullExchangeTest {
   }
 
   @Test
-  void a_left_report_is_believed() {
+  void a_left_report_is_accepted() {
     a.knows("b");
     a.swim.onStream(a.nowNanos, INCOMING, state(node("b", 1, SwimState.LEFT)));
     assertThat(a.stateOf("b")).isEqualTo(SwimState.LEFT);
@@ -106,7 +106,7 @@ class PushPullExchangeTest {
   }
 
   @Test
-  void a_failed_exchange_is_told_with_its_reason() {
+  void a_failed_push_pull_is_reported_with_its_reason() {
     a.swim.pushPull(a.nowNanos, B, true);
     a.swim.pushPull(a.nowNanos, C, false);
     a.delegate.told.clear();

@@ -5,7 +5,7 @@ import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A layer above SWIM that has nothing to say and notes what it is told, one line each. */
+/** A delegate that sends nothing and records each call as one line. */
 final class RecordingDelegate implements SwimDelegate {
   final List<String> told = new ArrayList<>();
   final List<String> rememberedDead = new ArrayList<>();

@@ -41,7 +41,7 @@ class StaleSuspicionRepliesTest {
   }
 
   @Test
-  void a_stranger_is_told_nothing() {
+  void a_non_member_gets_no_reply() {
     a.knows("b");
     a.receive(B, alive(7, "b"));
     a.out.clear();
@@ -51,7 +51,7 @@ class StaleSuspicionRepliesTest {
   }
 
   @Test
-  void a_flood_of_outdated_accusations_is_answered_within_a_bound() {
+  void replies_to_stale_suspicions_are_rate_limited() {
     a.knows("b", "c");
     a.receive(B, alive(7, "b"));
     a.out.clear();
@@ -90,7 +90,7 @@ class StaleSuspicionRepliesTest {
   }
 
   @Test
-  void a_late_confirmation_leaves_time_for_a_few_calls() {
+  void a_late_confirmation_leaves_time_for_a_few_reminders() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
     a.passAcking(8_000);

@@ -38,16 +38,16 @@ class StrangersTest {
         .toList();
   }
 
-  private void rumour() {
-    a.receive(B, alive(5, "b")); // something that would ride along
+  private void queueBroadcast() {
+    a.receive(B, alive(5, "b")); // a broadcast to piggyback
   }
 
   // ---- acks ----
 
   @Test
-  void a_stranger_gets_a_bare_ack_without_payload_or_news() {
+  void a_stranger_gets_a_bare_ack_without_payload_or_broadcasts() {
     a.knows("b");
-    rumour();
+    queueBroadcast();
     a.receive(STRANGER, new Ping(7, "a", "s", null));
     assertThat(packetsTo(STRANGER)).containsExactly(List.of(new Ack(7, Bytes.EMPTY)));
   }
@@ -60,9 +60,9 @@ class StrangersTest {
   }
 
   @Test
-  void a_stranger_who_names_a_member_as_the_source_uses_up_no_news() {
+  void a_ping_with_a_forged_source_uses_up_no_transmissions() {
     a.knows("b", "c");
-    rumour();
+    queueBroadcast();
     a.receive(STRANGER, new Ping(7, "a", "c", C));
     assertThat(packetsTo(C)).containsExactly(List.of(new Ack(7, Bytes.utf8("payload"))));
   }
@@ -72,7 +72,7 @@ class StrangersTest {
   @Test
   void sixteen_indirect_pings_per_second_are_carried_out_for_strangers() {
     a.knows("b");
-    rumour();
+    queueBroadcast();
     IntStream.range(0, 17)
         .forEach(i -> a.receive(STRANGER, new IndirectPing(i, VICTIM, "v", true, "s", STRANGER)));
     assertThat(a.out.messagesTo(VICTIM, Ping.class)).hasSize(16);
@@ -102,7 +102,7 @@ class StrangersTest {
   }
 
   @Test
-  void who_names_a_member_as_the_requester_is_still_a_stranger() {
+  void naming_a_member_as_the_requester_does_not_bypass_the_limit() {
     a.knows("b", "c");
     IntStream.range(0, 17)
         .forEach(i -> a.receive(STRANGER, new IndirectPing(i, C, "c", false, "b", B)));
@@ -113,7 +113,7 @@ class StrangersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0.0.0.0", "224.0.0.1", "255.255.255.255", "ff02::1", "::"})
-  void an_address_that_is_not_one_hosts_is_never_written_to(String ip) throws UnknownHostException {
+  void nothing_is_sent_to_an_address_that_is_not_unicast(String ip) throws UnknownHostException {
     a.knows("b");
     PeerAddress many = new PeerAddress(InetAddress.getByName(ip), 7946);
     a.receive(B, new Alive(1, "x", many, Bytes.EMPTY, Versions.SERF));

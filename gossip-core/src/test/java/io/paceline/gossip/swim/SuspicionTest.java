@@ -9,12 +9,12 @@ import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import org.junit.jupiter.api.Test;
 
-/** How long an accused member may take to refute (wire reference, section 6.5), LAN timing. */
+/** How long a suspect may take to refute (wire reference, section 6.5), LAN timing. */
 class SuspicionTest {
   private final TestEngine a = new TestEngine();
 
   @Test
-  void without_confirmation_the_longest_time_passes_before_the_verdict() {
+  void an_unconfirmed_suspicion_lasts_for_the_maximum_timeout() {
     a.knows("b", "c", "d");
     a.receive(C, new Suspect(1, "b", "c"));
     a.passAcking(23_900);
@@ -38,7 +38,7 @@ class SuspicionTest {
   }
 
   @Test
-  void the_same_accuser_twice_is_no_confirmation() {
+  void a_repeated_suspicion_from_one_peer_is_not_a_confirmation() {
     a.knows("b", "c", "d", "e");
     a.receive(C, new Suspect(1, "b", "c"));
     a.receive(C, new Suspect(1, "b", "c"));

@@ -14,19 +14,19 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a member does when one that it does not know counts it as a member. */
+/** How a node reacts to pings from members that it does not know. */
 class UnknownPingersTest {
   private static final PeerAddress X = address("x");
   private static final long GRACE_MILLIS = 1_000; // five gossip intervals on a LAN
-  private static final long NEWS_SPREAD_MILLIS = 2_000; // nothing rides on acks any more
+  private static final long BROADCAST_MILLIS = 2_000; // nothing rides on acks any more
 
   private final TestEngine a = new TestEngine();
 
-  /** One that joined a while ago: several at once would be a reason of their own to ask. */
+  /** A member that joined a while ago; a burst of joins would itself trigger a push/pull. */
   @BeforeEach
   void know_a_member() {
     a.knows("b");
-    a.passAcking(NEWS_SPREAD_MILLIS);
+    a.passAcking(BROADCAST_MILLIS);
   }
 
   private void probedBy(String name) {
@@ -42,7 +42,7 @@ class UnknownPingersTest {
   }
 
   @Test
-  void a_known_member_is_asked_who_it_is_that_probes_us() {
+  void an_unknown_pinger_triggers_a_push_pull_with_a_known_member() {
     probedBy("x");
     a.passAcking(GRACE_MILLIS - 1);
     assertThat(asked()).as("the news may be under way").isEmpty();
@@ -68,7 +68,7 @@ class UnknownPingersTest {
   }
 
   @Test
-  void a_pretender_no_more_than_doubles_what_is_exchanged_anyway() {
+  void forged_pings_at_most_double_the_push_pulls() {
     int intervals = 20;
     for (int i = 0; i < 10 * 30 * intervals; i++) {
       probedBy("x");
@@ -79,7 +79,7 @@ class UnknownPingersTest {
   }
 
   @Test
-  void who_was_forgotten_is_asked_for_promptly_again_once_one_was_found() {
+  void the_backoff_is_reset_once_an_unknown_pinger_is_found() {
     probedBy("x");
     a.passAcking(GRACE_MILLIS);
     a.receive(B, alive(1, "x"));
@@ -91,10 +91,10 @@ class UnknownPingersTest {
   }
 
   @Test
-  void one_that_is_held_for_dead_is_told_so_and_can_refute() {
+  void a_dead_pinger_is_notified_and_can_refute() {
     a.knows("x");
     a.receive(B, new Dead(3, "x", "b"));
-    a.passAcking(NEWS_SPREAD_MILLIS);
+    a.passAcking(BROADCAST_MILLIS);
     a.out.clear();
     probedBy("x");
     assertThat(a.out.messagesTo(X, Dead.class)).containsExactly(new Dead(3, "x", "a"));
@@ -106,10 +106,10 @@ class UnknownPingersTest {
   }
 
   @Test
-  void one_that_is_held_for_left_is_told_that_it_left() {
+  void a_left_pinger_is_notified_that_it_left() {
     a.knows("x");
     a.receive(B, new Dead(3, "x", "x"));
-    a.passAcking(NEWS_SPREAD_MILLIS);
+    a.passAcking(BROADCAST_MILLIS);
     a.out.clear();
     probedBy("x");
     assertThat(a.out.messagesTo(X, Dead.class)).containsExactly(new Dead(3, "x", "x"));
@@ -119,7 +119,7 @@ class UnknownPingersTest {
   void other_senders_are_not_notified_and_notifications_are_rate_limited() {
     a.knows("x");
     a.receive(B, new Dead(3, "x", "b"));
-    a.passAcking(NEWS_SPREAD_MILLIS);
+    a.passAcking(BROADCAST_MILLIS);
     a.out.clear();
     a.receive(address("z"), new Ping(7, "a", "x", X));
     assertThat(a.out.messages(Dead.class)).isEmpty();

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a member is told that its peers cannot reach at the address that it advertises. */
+/** How a member learns that peers cannot reach its advertised address. */
 class UnreachableAddressTest {
   private static final PeerAddress OUTSIDE = TestEngine.address("z");
 

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Who becomes a member where nothing is encrypted. */
+/** Verification of new members in an unencrypted cluster. */
 class UnverifiedMembersTest {
   private static final PeerAddress NOWHERE = address("z");
 
@@ -64,7 +64,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void a_new_name_is_asked_at_once_and_is_a_member_once_it_answers() {
+  void a_new_name_is_pinged_immediately_and_becomes_a_member_when_it_acks() {
     a.receive(B, alive(1, "b"));
     assertThat(a.swim.size()).isEqualTo(1);
     assertThat(a.out.messagesTo(B, Ping.class)).extracting(Ping::node).containsExactly("b");
@@ -102,7 +102,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void two_hundred_new_names_are_asked_per_second_and_the_next_one_is_refused() {
+  void two_hundred_new_names_are_pinged_per_second_and_the_next_one_is_rejected() {
     flood(0, 200);
     assertThat(a.out.messages(Ping.class)).hasSize(200);
     assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isZero();
@@ -118,14 +118,14 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void saying_a_name_again_costs_nothing() {
+  void a_repeated_claim_costs_nothing() {
     IntStream.range(0, 1_000).forEach(i -> flood(0, 1));
     assertThat(a.out.messages(Ping.class)).hasSize(1);
     assertThat(a.swim.counters().count(SwimCounter.NEWCOMERS_REFUSED)).isZero();
   }
 
   @Test
-  void the_latest_claim_of_one_that_is_asked_is_what_counts() {
+  void the_latest_claim_during_verification_wins() {
     a.receive(B, alive(3, "b"));
     a.receive(B, alive(7, "b"));
     a.receive(B, alive(5, "b"));
@@ -142,7 +142,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void no_more_are_asked_at_once_than_memory_is_meant_for() {
+  void concurrent_verifications_are_limited() {
     SwimConfig lan = SwimConfig.lan();
     SwimConfig.Probe slow =
         new SwimConfig.Probe(Duration.ofMinutes(10), Duration.ofMinutes(5), 3, true, 8);
@@ -170,7 +170,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void only_the_number_that_was_sent_to_the_newcomer_is_its_answer() {
+  void only_an_ack_with_the_sent_sequence_number_verifies_a_member() {
     a.receive(B, alive(1, "b"));
     long number = pingTo(B).seqNo();
     a.receive(B, new Ack(number + 1, Bytes.EMPTY));
@@ -179,7 +179,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void a_newcomer_whose_datagrams_get_lost_is_asked_by_way_of_members_and_over_tcp() {
+  void verification_falls_back_to_indirect_and_tcp_pings() {
     letIn("c");
     a.receive(C, alive(1, "b"));
     long number = pingTo(B).seqNo();
@@ -195,7 +195,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void an_answer_over_tcp_lets_a_newcomer_in() {
+  void a_tcp_ack_verifies_a_member() {
     a.receive(C, alive(1, "b"));
     a.pass(500);
     RecordingOutbox.Opened opened = a.out.opened.get(0);
@@ -208,7 +208,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void the_way_round_is_taken_for_sixteen_newcomers_per_second() {
+  void the_fallback_is_limited_to_sixteen_members_per_second() {
     letIn("b");
     flood(0, 200);
     a.pass(500);
@@ -252,7 +252,7 @@ class UnverifiedMembersTest {
   }
 
   @Test
-  void who_comes_back_elsewhere_has_to_answer_there() {
+  void a_member_that_returns_at_another_address_must_ack_there() {
     letIn("b");
     a.receive(C, new Dead(1, "b", "c"));
     a.receive(C, claim("b", NOWHERE));

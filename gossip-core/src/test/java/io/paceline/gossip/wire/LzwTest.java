@@ -158,7 +158,7 @@ class LzwTest {
   }
 
   @Test
-  void a_bomb_goes_off_at_the_limit() throws Exception {
+  void a_decompression_bomb_is_stopped_at_the_limit() throws Exception {
     byte[] compressed = encoder.encode(new byte[1 << 20], 0, 1 << 20);
     assertThat(compressed.length).isLessThan(4_096);
     assertThat(decoder.decode(compressed, 0, compressed.length, 1 << 20)).hasSize(1 << 20);

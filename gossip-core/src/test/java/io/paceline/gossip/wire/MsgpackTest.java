@@ -150,13 +150,13 @@ class MsgpackTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a261", "dbffffffff61", "da00", "c6ffffffff", "d9"})
-  void a_length_is_not_believed_beyond_the_bytes_that_are_there(String hex) {
+  void a_length_is_not_trusted_beyond_the_bytes_that_are_there(String hex) {
     assertFails(Reason.TRUNCATED, () -> reader(hex).bytes());
     assertFails(Reason.TRUNCATED, () -> reader(hex).skip());
   }
 
   @Test
-  void a_count_is_not_believed_beyond_the_bytes_that_are_there() throws Exception {
+  void a_count_is_not_trusted_beyond_the_bytes_that_are_there() throws Exception {
     assertFails(Reason.TRUNCATED, () -> reader("ddffffffff00").arrayHeader());
     assertFails(Reason.TRUNCATED, () -> reader("dfffffffff0000").mapHeader());
     assertFails(Reason.TRUNCATED, () -> reader("8200").mapHeader());

@@ -5,7 +5,7 @@ import java.util.Random;
 
 /** Damages bytes in the ways that find faults in decoders. */
 final class Mutations {
-  /** First bytes of msgpack values that promise much. */
+  /** First bytes of msgpack values that announce large lengths. */
   private static final int[] GREEDY = {0xdf, 0xdd, 0xdb, 0xc6, 0xde, 0xdc, 0xda, 0xff, 0x00, 0xc0};
 
   private final Random random;

@@ -34,7 +34,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes valid messages of all kinds, with a liking for the edges of each field. */
+/** Makes valid messages of all kinds, biased towards the boundary values of each field. */
 final class RandomMessages {
   private static final String[] ALPHABET = {"a", "Z", "-", " ", "é", "€", "😀"};
 

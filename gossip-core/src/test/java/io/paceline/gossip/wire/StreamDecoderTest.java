@@ -190,7 +190,7 @@ class StreamDecoderTest {
   }
 
   @Test
-  void a_promised_length_is_waited_for_without_room_for_it() throws Exception {
+  void an_announced_length_is_not_allocated_in_advance() throws Exception {
     StreamDecoder decoder = decoder(PLAIN);
     assertThat(decoder.feed(HexFormat.of().parseHex("0881aa557365724d73674c656ece01400000")))
         .isNull(); // 20 MiB are promised
