@@ -20,6 +20,7 @@ final class AllServices implements CatalogPart {
 
   private String datacenter = "";
   private Set<String> listed = Set.of();
+  private boolean defaultDeny; // as of the last response
   private boolean warned;
 
   AllServices(ConsulServers servers, SnapshotPublisher publisher, ConsulNames names) {
@@ -38,7 +39,8 @@ final class AllServices implements CatalogPart {
       throws ConsulException {
     try {
       NodeDump dump = new NodeDump(datacenter(server, cancellation), publisher.current());
-      ConsulResponse response = servers.stream(server, request.toWire(), cancellation, into(dump));
+      ConsulResponse response = servers.stream(server, toWire(request), cancellation, into(dump));
+      defaultDeny = response.headers().defaultDeny();
       if (!response.isSuccess()) {
         throw ConsulServers.refusal(server, request, response);
       }
@@ -59,6 +61,19 @@ final class AllServices implements CatalogPart {
     }
   }
 
+  /**
+   * Consul reports filtering by ACLs only if the request has a token, so the anonymous one is sent.
+   * Not under a default policy of deny: reading may depend on the server's default token there.
+   */
+  private WireRequest toWire(ConsulRequest request) {
+    WireRequest wire = request.toWire();
+    return hasToken() || defaultDeny ? wire : wire.withToken(ConsulToken.ANONYMOUS);
+  }
+
+  private boolean hasToken() {
+    return servers.config().token().isPresent();
+  }
+
   private ResponseReader<ConsulResponse> into(NodeDump dump) {
     int bytesMax = servers.config().bodyBytesMax();
     return (status, headers, body) -> {
@@ -76,7 +91,9 @@ final class AllServices implements CatalogPart {
     if (datacenter.isEmpty()) {
       ConsulRequest request =
           ConsulRequest.get(servers.requestDeadline(), "catalog", "datacenters");
-      JsonArray all = Json.array(servers.at(server, request, cancellation).json());
+      ConsulResponse response = servers.at(server, request, cancellation);
+      defaultDeny = response.headers().defaultDeny();
+      JsonArray all = Json.array(response.json());
       datacenter = all.isEmpty() ? "" : Json.text(all.get(0));
     }
     return datacenter;
@@ -94,6 +111,8 @@ final class AllServices implements CatalogPart {
     listed.forEach(names::add);
     if (result.headers().filteredByAcls()) {
       warn("the token may not read all services and nodes");
+    } else if (!hasToken() && result.headers().defaultDeny()) {
+      warn("ACLs deny by default and may hide services; configure a token");
     } else {
       names.onWholeList(listed);
       warned = false;

@@ -27,6 +27,7 @@ record ConsulResponse(int status, String body, Headers headers) {
    * @param knownLeader whether the server knew a leader; trust it for stale reads only
    * @param lastContactMillis how long ago the server heard from the leader
    * @param filteredByAcls whether ACLs filtered the results
+   * @param defaultDeny whether ACLs deny what no rule allows
    * @param retryAfterSeconds when to retry
    */
   record Headers(
@@ -34,12 +35,14 @@ record ConsulResponse(int status, String body, Headers headers) {
       Optional<Boolean> knownLeader,
       OptionalLong lastContactMillis,
       boolean filteredByAcls,
+      boolean defaultDeny,
       OptionalLong retryAfterSeconds) {
     static final Headers NONE =
         new Headers(
             OptionalLong.empty(),
             Optional.empty(),
             OptionalLong.empty(),
+            false,
             false,
             OptionalLong.empty());
 
@@ -49,6 +52,7 @@ record ConsulResponse(int status, String body, Headers headers) {
           Optional.ofNullable(header.apply("X-Consul-KnownLeader")).map("true"::equals),
           number(header.apply("X-Consul-LastContact")),
           "true".equals(header.apply("X-Consul-Results-Filtered-By-ACLs")),
+          "deny".equals(header.apply("X-Consul-Default-Acl-Policy")),
           number(header.apply("Retry-After")));
     }
 

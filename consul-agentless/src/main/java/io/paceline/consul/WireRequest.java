@@ -21,4 +21,8 @@ record WireRequest(
     Optional<ConsulToken> token,
     Bytes body,
     Duration deadline,
-    Pool pool) {}
+    Pool pool) {
+  WireRequest withToken(ConsulToken other) {
+    return new WireRequest(method, target, headers, Optional.of(other), body, deadline, pool);
+  }
+}

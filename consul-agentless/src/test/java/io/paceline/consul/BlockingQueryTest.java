@@ -55,6 +55,7 @@ final class BlockingQueryTest {
         Optional.of(leader),
         OptionalLong.of(lastContact),
         filtered,
+        false,
         OptionalLong.empty());
   }
 

@@ -99,6 +99,7 @@ final class FakeConsul implements BufferedTransport {
             Optional.of(true),
             OptionalLong.of(0),
             false,
+            false,
             OptionalLong.empty()));
   }
 
