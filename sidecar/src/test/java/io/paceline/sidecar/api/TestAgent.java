@@ -14,7 +14,6 @@ import io.paceline.sidecar.http.HttpReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -36,9 +35,12 @@ final class TestAgent implements AutoCloseable {
   }
 
   TestAgent(String name, Function<GossipNode, ServiceCatalog> catalog) {
-    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    this(GossipConfig.lan(name).bind("127.0.0.1", 0).build(), catalog);
+  }
+
+  TestAgent(GossipConfig config, Function<GossipNode, ServiceCatalog> catalog) {
     try {
-      node = GossipNode.start(GossipConfig.lan(name).bind(anyPort).build());
+      node = GossipNode.start(config);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -47,7 +49,7 @@ final class TestAgent implements AutoCloseable {
             node,
             catalog.apply(node),
             "dc1",
-            anyPort.getAddress(),
+            InetAddress.getLoopbackAddress(),
             "consul",
             "test",
             member -> roundTrips.apply(member),
