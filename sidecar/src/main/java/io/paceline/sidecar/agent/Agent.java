@@ -78,6 +78,7 @@ public final class Agent implements AutoCloseable {
       agent.startDns(config.dns(), checked.dns);
       agent.startHttp(config, checked.http);
       agent.startMdns(config);
+      agent.registerInConsul();
       agent.startGossip(config);
       return agent;
     } catch (IOException | RuntimeException e) {
@@ -210,6 +211,13 @@ public final class Agent implements AutoCloseable {
       parts.add(MdnsBridge.start(config.mdns().get(), node));
     } else {
       MdnsBridge.forget(node.services());
+    }
+  }
+
+  /** After all ports are bound, so that a failed start leaves nothing in Consul's catalog. */
+  private void registerInConsul() {
+    if (consul != null) {
+      consul.register();
     }
   }
 

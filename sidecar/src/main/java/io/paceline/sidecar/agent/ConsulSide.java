@@ -43,9 +43,10 @@ final class ConsulSide implements AutoCloseable {
   private final Parts parts = new Parts();
 
   private @Nullable ConsulCatalog catalog;
-  private @Nullable AgentlessRegistration registration;
-  private @Nullable DeadPeerReaper reaper;
-  private @Nullable CatalogMirror mirror;
+  private volatile @Nullable AgentlessRegistration registration;
+  private volatile @Nullable DeadPeerReaper reaper;
+  private @Nullable CatalogMirror mirror; // guarded by this
+  private boolean left; // guarded by this
   private ServiceCatalog shown;
 
   private ConsulSide(GossipNode node, AgentConfig config, ConsulSettings settings) {
@@ -57,16 +58,13 @@ final class ConsulSide implements AutoCloseable {
     this.shown = node.services();
   }
 
-  /** Starts without waiting for a server. */
+  /** Starts reading, without waiting for a server. Nothing is written before {@link #register}. */
   static ConsulSide start(GossipNode node, AgentConfig config, ConsulSettings settings) {
     ConsulSide side = new ConsulSide(node, config, settings);
     try {
       side.parts.add(ServerDiscovery.start(side.servers));
       if (settings.needsCatalog()) {
         side.read();
-      }
-      if (settings.register()) {
-        side.register();
       }
       return side;
     } catch (RuntimeException e) {
@@ -98,7 +96,11 @@ final class ConsulSide implements AutoCloseable {
     }
   }
 
-  private void register() {
+  /** Starts all writes to Consul, unless they are turned off or the agent has left already. */
+  synchronized void register() {
+    if (!settings.register() || left) {
+      return;
+    }
     RegistrationConfig.Builder own =
         RegistrationConfig.builder(node.name(), node.address().getAddress().getHostAddress())
             .cluster(config.cluster());
@@ -182,7 +184,8 @@ final class ConsulSide implements AutoCloseable {
   }
 
   /** Takes this agent's node out of Consul; blocks for at most 5 s. */
-  void leave() {
+  synchronized void leave() {
+    left = true;
     CatalogMirror carrying = mirror;
     if (carrying != null) {
       carrying.close(); // it would otherwise write to the removed node
