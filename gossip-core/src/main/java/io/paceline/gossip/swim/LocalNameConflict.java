@@ -192,7 +192,9 @@ final class LocalNameConflict {
         "the process at {} also has the name \"{}\"; this node keeps the name because {}",
         asked.other,
         core.localName(),
-        asked.isUndecided() ? "it was started first" : "the members know it by that name");
+        asked.isUndecided()
+            ? "that process is not known to be older"
+            : "the members know it by that name");
     end(nowNanos);
   }
 

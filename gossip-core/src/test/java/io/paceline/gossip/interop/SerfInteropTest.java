@@ -312,4 +312,19 @@ final class SerfInteropTest {
           .until(() -> "queue".equals(node.member("agent").orElseThrow().tags().get("role")));
     }
   }
+
+  /** The agent loses its own vote, so a node that gave up the name would leave no process. */
+  @ParameterizedTest
+  @EnumSource(names = {"SERF", "SERF_OLD"})
+  void a_node_keeps_its_name_against_a_lone_agent_because_that_exits(RealProgram serf)
+      throws Exception {
+    try (MixedCluster cluster = cluster(serf)) {
+      SerfAgent first = cluster.agent("twin");
+      GossipNode second = cluster.node("twin", config -> config.seeds(first.seed()));
+
+      await().atMost(PATIENCE).until(() -> !first.isRunning());
+
+      assertThat(second.nameKeeper()).isEmpty();
+    }
+  }
 }
