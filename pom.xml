@@ -600,6 +600,7 @@
                   <exclude>META-INF/*.RSA</exclude>
                   <exclude>META-INF/MANIFEST.MF</exclude>
                   <exclude>META-INF/INDEX.LIST</exclude>
+                  <exclude>META-INF/io.netty.versions.properties</exclude>
                   <exclude>META-INF/maven/**</exclude>
                   <exclude>module-info.class</exclude>
                   <!-- Phonetic rules and the public suffix list. -->
