@@ -180,7 +180,9 @@ final class Recursor {
       Channel old = channel;
       channel = null;
       if (old != null) {
-        old.close();
+        // Not from within a read: Netty's epoll datagram channel would read again from the closed
+        // descriptor, which another thread may have been given for a new socket.
+        loop.execute(old::close);
       }
     }
 

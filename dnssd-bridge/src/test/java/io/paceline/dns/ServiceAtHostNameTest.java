@@ -130,6 +130,15 @@ class ServiceAtHostNameTest {
         .contains("alias.node.example. A 192.0.2.1");
   }
 
+  /** A new connection gets the file descriptor of the socket that just queried the resolver. */
+  @Test
+  void connection_that_follows_a_lookup_is_answered() throws IOException {
+    for (int i = 0; i < 500; i++) {
+      register("lost", "host-" + i + ".node.example");
+      assertThat(ask("lost.service.consul", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+    }
+  }
+
   @Test
   void target_without_such_a_record_is_no_data_and_one_that_does_not_exist_is_nxdomain()
       throws IOException {
