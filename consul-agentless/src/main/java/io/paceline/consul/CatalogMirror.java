@@ -4,14 +4,14 @@ import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceCatalog.Subscription;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.service.internal.CoalescedTask;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,15 +27,14 @@ import org.slf4j.LoggerFactory;
 public final class CatalogMirror implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(CatalogMirror.class);
 
-  /** The polling interval for membership and tag changes. Catalogs report their own changes. */
-  private static final long TICK_MILLIS = 1_000;
-
   private final Cluster cluster;
   private final AgentlessRegistration registration;
   private final @Nullable ConsulCatalog source;
   private final MirrorConfig config;
-  private final ScheduledExecutorService loop =
-      Executors.newSingleThreadScheduledExecutor(Threads.daemons("paceline-consul-mirror"));
+  private final ExecutorService loop =
+      Executors.newSingleThreadExecutor(Threads.daemons("paceline-consul-mirror"));
+  private final CoalescedTask update =
+      new CoalescedTask("the mirror to Consul", () -> this.update.call(this::reconcile), loop);
   private final List<Subscription> watches = new ArrayList<>();
 
   // owned by the loop
@@ -78,13 +77,12 @@ public final class CatalogMirror implements AutoCloseable {
 
   private static CatalogMirror start(CatalogMirror mirror) {
     mirror.recover();
+    mirror.watches.add(mirror.cluster.listen(member -> mirror.update.wake(), mirror.loop));
     mirror.watches.add(
-        mirror.cluster.catalog().watchAll(snapshot -> mirror.reconcile(), mirror.loop));
+        mirror.cluster.catalog().watchAll(snapshot -> mirror.update.wake(), mirror.loop));
     if (mirror.source != null) {
-      mirror.watches.add(mirror.source.watchAll(snapshot -> mirror.reconcile(), mirror.loop));
+      mirror.watches.add(mirror.source.watchAll(snapshot -> mirror.update.wake(), mirror.loop));
     }
-    mirror.loop.scheduleWithFixedDelay(
-        mirror::reconcileSafely, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     return mirror;
   }
 
@@ -94,14 +92,6 @@ public final class CatalogMirror implements AutoCloseable {
       if (Origin.isFromConsul(instance)) {
         imported.put(instance.id(), instance.toBuilder().node("").build());
       }
-    }
-  }
-
-  private void reconcileSafely() {
-    try {
-      reconcile();
-    } catch (RuntimeException e) {
-      log.error("mirroring failed; retrying", e); // an exception would end the schedule
     }
   }
 
@@ -163,6 +153,7 @@ public final class CatalogMirror implements AutoCloseable {
   @Override
   public void close() {
     watches.forEach(Subscription::close);
+    update.close();
     loop.shutdown();
   }
 }
