@@ -14,7 +14,7 @@
   <description>Ecwid's ConsulClient without a Consul agent</description>
 
   <properties>
-    <module.name>io.paceline.consul.ecwid</module.name>
+    <module.name>io.paceline.consulapi</module.name>
   </properties>
 
   <dependencies>
