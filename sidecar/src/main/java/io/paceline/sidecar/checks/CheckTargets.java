@@ -17,6 +17,10 @@ import java.util.stream.Collectors;
 public record CheckTargets(List<Cidr> blocks) {
   public static final CheckTargets THIS_HOST = new CheckTargets(List.of());
 
+  /** For an application that registers its own checks: it can connect to any address itself. */
+  public static final CheckTargets ANYWHERE =
+      new CheckTargets(List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")));
+
   public CheckTargets {
     blocks = List.copyOf(blocks);
   }

@@ -6,7 +6,6 @@ import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulProxy;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.RegistrationConfig;
-import io.paceline.gossip.Cidr;
 import io.paceline.service.Bytes;
 import io.paceline.service.checks.LocalRegistry;
 import io.paceline.sidecar.api.PassThrough;
@@ -27,10 +26,6 @@ import java.util.function.Function;
  * Thread-safe.
  */
 final class InProcessAgent implements AutoCloseable {
-  /** The application defines its own checks, so they need no restriction. */
-  private static final CheckTargets ANYWHERE =
-      new CheckTargets(List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")));
-
   /** The node of local checks. The catalog's node has no name before the first service. */
   private static final String LOCAL = "local";
 
@@ -48,9 +43,10 @@ final class InProcessAgent implements AutoCloseable {
     servers = ConsulServers.of(config);
     proxy = ConsulProxy.to(servers);
     node = new CatalogNode(servers, nodeForService);
-    registry = new LocalRegistry(LOCAL, node, ANYWHERE::admits);
+    registry = new LocalRegistry(LOCAL, node, CheckTargets.ANYWHERE::admits);
     Router.Builder routes = Router.builder();
-    new RegistryApi(registry, LOCAL, "", ANYWHERE).addTo(routes); // the library reads no datacenter
+    new RegistryApi(registry, LOCAL, "", CheckTargets.ANYWHERE)
+        .addTo(routes); // the library reads no datacenter
     HttpReply unsupported = HttpReply.text(501, "this client has no agent to administer");
     local = routes.any("/v1/agent/", call -> CompletableFuture.completedStage(unsupported)).build();
   }

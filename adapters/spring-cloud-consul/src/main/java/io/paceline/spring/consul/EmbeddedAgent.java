@@ -1,7 +1,6 @@
 package io.paceline.spring.consul;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.paceline.gossip.Cidr;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.Bytes;
 import io.paceline.sidecar.agent.AgentConfig;
@@ -33,10 +32,6 @@ import org.springframework.http.client.ClientHttpResponse;
  * without a socket (ADR 41). Thread-safe.
  */
 final class EmbeddedAgent implements ClientHttpRequestInterceptor {
-  /** Only the application registers checks, and it can connect to any address itself. */
-  private static final CheckTargets ANY_ADDRESS =
-      new CheckTargets(List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")));
-
   private final HttpApi api;
 
   EmbeddedAgent(GossipNode node) {
@@ -54,7 +49,9 @@ final class EmbeddedAgent implements ClientHttpRequestInterceptor {
             /* metrics= */ List::of,
             /* onReload= */ () -> CompletableFuture.completedFuture(List.of()),
             node::leave);
-    api = new HttpApi(agent, ANY_ADDRESS, /* diagnostics= */ false, /* consul= */ Optional.empty());
+    api =
+        new HttpApi(
+            agent, CheckTargets.ANYWHERE, /* diagnostics= */ false, /* consul= */ Optional.empty());
   }
 
   @Override
