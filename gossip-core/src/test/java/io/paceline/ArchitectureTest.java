@@ -21,7 +21,7 @@ import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.StreamDecoder;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -53,14 +53,18 @@ final class ArchitectureTest {
 
   private static List<Row> readTable() {
     try {
-      return Files.readAllLines(Path.of("..", "docs", "ARCHITECTURE.md")).stream()
+      // Surefire discovers the rules in Maven's own process, which has another working directory.
+      Path testClasses =
+          Path.of(
+              ArchitectureTest.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      return Files.readAllLines(testClasses.resolve("../../../docs/ARCHITECTURE.md")).stream()
           .dropWhile(line -> !line.startsWith("| package |"))
           .takeWhile(line -> line.startsWith("|"))
           .skip(2)
           .map(Row::parse)
           .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    } catch (IOException | URISyntaxException e) {
+      throw new IllegalStateException("could not read the table of packages", e);
     }
   }
 
