@@ -30,8 +30,8 @@ import java.util.List;
  * @param members the cluster size, including this node
  * @param failureKnownHalf median time until all members know of a crash
  * @param failureKnown95 95th percentile of that time
- * @param membershipNews time until all members know of a join, a leave or a tag change
- * @param serviceNews time until all members know of a registration, excluding network delay
+ * @param membershipBroadcasts time until all members know of a join, a leave or a tag change
+ * @param serviceBroadcasts time until all members know of a registration, excluding network delay
  * @param packetsPerSecond packets sent by an idle member; it receives as many
  * @param bytesPerSecond uncompressed bytes sent by an idle member in packets and streams, including
  *     UDP, TCP and IPv4 headers
@@ -40,8 +40,8 @@ public record ClusterForecast(
     int members,
     Duration failureKnownHalf,
     Duration failureKnown95,
-    Duration membershipNews,
-    Duration serviceNews,
+    Duration membershipBroadcasts,
+    Duration serviceBroadcasts,
     double packetsPerSecond,
     double bytesPerSecond) {
   /**
@@ -80,8 +80,8 @@ public record ClusterForecast(
         members,
         failureKnown(swim, members, FIRST_PROBE_HALF),
         failureKnown(swim, members, FIRST_PROBE_95),
-        membershipNews(swim, members),
-        serviceNews(catalog, members),
+        membershipBroadcasts(swim, members),
+        serviceBroadcasts(catalog, members),
         2 * probes + digests,
         probes * probeBytes(config)
             + digests * (DIGEST_BYTES + HEADER_BYTES)
@@ -99,7 +99,7 @@ public record ClusterForecast(
   }
 
   /** In each gossip interval, every member that has the broadcast sends it to random peers. */
-  private static Duration membershipNews(SwimConfig swim, int members) {
+  private static Duration membershipBroadcasts(SwimConfig swim, int members) {
     double unaware = members - 1.0;
     int ticks = 0;
     while (unaware >= 0.5) {
@@ -111,7 +111,7 @@ public record ClusterForecast(
   }
 
   /** The first round takes only the network delay; each retransmission reaches most of the rest. */
-  private static Duration serviceNews(CatalogConfig catalog, int members) {
+  private static Duration serviceBroadcasts(CatalogConfig catalog, int members) {
     double missed = 0.5;
     for (int i = 0; i < 50; i++) { // fraction not reached: e^(-fanOut × (1 - missed))
       missed = Math.exp(-catalog.fanOut() * (1 - missed));

@@ -3,7 +3,7 @@ package io.paceline.simulator;
 import io.paceline.gossip.engine.Command;
 import io.paceline.service.ServiceInstance;
 import io.paceline.simulator.check.Agreement;
-import io.paceline.simulator.check.NobodyDiesWithoutFault;
+import io.paceline.simulator.check.NoFalseFailures;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class CalmRun {
    * @return whether all nodes agree at the end
    */
   boolean run() {
-    simulation.watch(new NobodyDiesWithoutFault(simulation));
+    simulation.watch(new NoFalseFailures(simulation));
     measure("start", this::start);
     registerServices();
     measure("steady", () -> simulation.run(duration));

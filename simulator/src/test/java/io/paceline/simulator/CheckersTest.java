@@ -27,7 +27,7 @@ import io.paceline.simulator.check.DeathNeedsSuspicion;
 import io.paceline.simulator.check.EventsTellTheView;
 import io.paceline.simulator.check.IncarnationsNeverDecrease;
 import io.paceline.simulator.check.InvariantBroken;
-import io.paceline.simulator.check.NobodyDiesWithoutFault;
+import io.paceline.simulator.check.NoFalseFailures;
 import io.paceline.simulator.check.PacketsFit;
 import io.paceline.simulator.check.ServicesStay;
 import io.paceline.simulator.check.TrafficIsBounded;
@@ -117,7 +117,7 @@ class CheckersTest {
 
   @Test
   void an_accusation_in_a_run_without_faults_is_seen() {
-    watch(NobodyDiesWithoutFault::new);
+    watch(NoFalseFailures::new);
     broken(() -> say(new MembershipEvent.SuspicionChanged(b(ALIVE, true, 1))), "without a fault");
   }
 

@@ -7,7 +7,7 @@ import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.MessageType;
 import io.paceline.simulator.check.Agreement;
 import io.paceline.simulator.check.Checker;
-import io.paceline.simulator.check.NobodyDiesWithoutFault;
+import io.paceline.simulator.check.NoFalseFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ class ConvergedStartTest {
 
   @BeforeEach
   void start() {
-    simulation.watch(new NobodyDiesWithoutFault(simulation));
+    simulation.watch(new NoFalseFailures(simulation));
     simulation.watch(
         new Checker() {
           @Override

@@ -64,8 +64,8 @@ final class PlanCommand implements Callable<Integer> {
     json.addProperty("Instances", instances);
     json.addProperty("FailureKnownSeconds", seconds(forecast.failureKnownHalf()));
     json.addProperty("FailureKnown95Seconds", seconds(forecast.failureKnown95()));
-    json.addProperty("MembershipNewsSeconds", seconds(forecast.membershipNews()));
-    json.addProperty("ServiceNewsSeconds", seconds(forecast.serviceNews()));
+    json.addProperty("MembershipNewsSeconds", seconds(forecast.membershipBroadcasts()));
+    json.addProperty("ServiceNewsSeconds", seconds(forecast.serviceBroadcasts()));
     json.addProperty("PacketsPerSecond", forecast.packetsPerSecond());
     json.addProperty("BytesPerSecond", Math.round(forecast.bytesPerSecond()));
     json.addProperty("CatalogHeapBytes", heap);
@@ -92,8 +92,8 @@ final class PlanCommand implements Callable<Integer> {
         instances,
         text(forecast.failureKnownHalf()),
         text(forecast.failureKnown95()),
-        text(forecast.membershipNews()),
-        text(forecast.serviceNews()),
+        text(forecast.membershipBroadcasts()),
+        text(forecast.serviceBroadcasts()),
         forecast.packetsPerSecond(),
         forecast.bytesPerSecond() / 1e3,
         heap / 1e6);

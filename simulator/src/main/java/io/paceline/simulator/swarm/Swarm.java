@@ -6,7 +6,7 @@ import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
 import io.paceline.simulator.check.Checkers;
 import io.paceline.simulator.check.InvariantBroken;
-import io.paceline.simulator.check.NobodyDiesWithoutFault;
+import io.paceline.simulator.check.NoFalseFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -74,7 +74,7 @@ public final class Swarm {
   private Duration phases(Simulation simulation, SwarmPlan plan, SeededRandom random) {
     Checkers.all(simulation).forEach(simulation::watch);
     if (plan.isFaultFree()) {
-      simulation.watch(new NobodyDiesWithoutFault(simulation));
+      simulation.watch(new NoFalseFailures(simulation));
     }
     Workload workload = new Workload(simulation, random.split(), plan.workEvery());
     Consumer<VirtualNode> start =

@@ -8,10 +8,10 @@ import io.paceline.simulator.VirtualNode;
  * No member is suspected or declared dead while the network is lossless and every process runs.
  * Only for runs without faults.
  */
-public final class NobodyDiesWithoutFault implements Checker {
+public final class NoFalseFailures implements Checker {
   private final Simulation simulation;
 
-  public NobodyDiesWithoutFault(Simulation simulation) {
+  public NoFalseFailures(Simulation simulation) {
     this.simulation = simulation;
   }
 
