@@ -5,7 +5,7 @@
 dockerd=$1 folder=$2
 
 # The default bridge, its addresses and the rules of the firewall belong to the machine's own engine, if there is one. The
-# addresses are those for benchmarks (RFC 2544), which no network uses. Whoever makes a bridge first has its number.
+# addresses are those for benchmarks (RFC 2544), which no network uses. The engine takes the first free number.
 n=1
 until ip link add "paceline-$n" type bridge; do
   n=$((n + 1))
