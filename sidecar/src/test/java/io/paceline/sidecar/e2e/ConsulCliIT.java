@@ -50,7 +50,8 @@ class ConsulCliIT {
       maintenance(agent, token);
       ok(agent, token, "services", "deregister", "-id=db");
       assertThat(ok(agent, token, "catalog", "services")).isEqualTo("consul\nweb\n");
-      assertThat(run(agent, token, "kv", "put", "a", "b").err()).contains("no key/value store");
+      assertThat(run(agent, token, "kv", "put", "a", "b").err())
+          .contains("501", "start the agent with --consul");
       assertThat(ok(agent, token, "leave")).contains("Graceful leave complete");
       assertThat(agent.awaitEnd()).isZero();
       assertThat(agent.log()).doesNotContain("correct-horse");
