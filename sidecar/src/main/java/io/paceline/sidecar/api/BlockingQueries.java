@@ -7,7 +7,7 @@ import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import java.time.Duration;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,8 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +43,7 @@ final class BlockingQueries {
   private final Executor executor;
   private final ResponseCache cache;
   private final QueryIndexes indexes = new QueryIndexes();
-  private final Set<Held> held = ConcurrentHashMap.newKeySet(); // at most one for each connection
+  private final Map<Awaited, Group> held = new ConcurrentHashMap<>(); // at most one per connection
 
   /**
    * Holds no query yet.
@@ -65,7 +63,9 @@ final class BlockingQueries {
    */
   CompletionStage<HttpReply> answer(
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
-    Function<HttpCall, HttpReply> indexed = asked -> indexes.indexed(asked, read.apply(asked));
+    // With all its headers, so that a cached response is not copied for each client.
+    Function<HttpCall, HttpReply> indexed =
+        asked -> HttpApi.withAclPolicy(indexes.indexed(asked, read.apply(asked)));
     long index = index(call);
     String seen =
         index == NEXT_CHANGE
@@ -91,89 +91,107 @@ final class BlockingQueries {
       Function<HttpCall, HttpReply> read,
       Function<CatalogSnapshot, Object> inputs) {
     Duration wait = wait(call);
-    Predicate<HttpReply> isSeen = reply -> seen.equals(reply.headers().get(header));
     Response current = cache.get(call, read, inputs);
-    if (!isSeen.test(current.reply())) {
+    if (!seen.equals(current.reply().headers().get(header))) {
       return CompletableFuture.completedStage(current.reply());
     }
-    Held query = new Held(call, read, inputs, isSeen, current);
-    held.add(query);
-    call.caller().onDisconnect(query::abandon);
-    if (query.isOutdated()) { // a change since the read did not find it in the map
-      readAgain(List.of(query));
-    }
-    return query.await(wait);
+    var query = new Query();
+    Group group =
+        held.compute(
+            new Awaited(QueryKey.of(call), header, seen),
+            (key, known) -> {
+              Group joined = known == null ? new Group(key, call, read, inputs, current) : known;
+              joined.queries.add(query);
+              return joined;
+            });
+    call.caller().onDisconnect(() -> group.abandon(query));
+    group.wakeIfChanged(); // a change since the read did not find this query
+    return group.await(query, wait);
   }
 
   /** Answers the held queries whose response has changed. To be called after any input changes. */
   void onChange() {
-    held.stream()
-        .filter(Held::isOutdated)
-        .collect(Collectors.groupingBy(query -> QueryKey.of(query.call)))
-        .values()
-        .forEach(BlockingQueries::readAgain);
+    held.values().forEach(Group::wakeIfChanged);
   }
 
-  /** Equal queries share one response, also one that the cache does not keep. */
-  private static void readAgain(List<Held> equal) {
-    try {
-      Response response = equal.get(0).current();
-      equal.forEach(query -> query.offer(response));
-    } catch (RuntimeException e) {
-      equal.forEach(query -> query.changed.completeExceptionally(e));
-    }
+  /** A read, and the header value of the response that its clients already have. */
+  private record Awaited(QueryKey query, String header, String seen) {}
+
+  private static final class Query {
+    /** Empty if the wait is over first. */
+    private final CompletableFuture<Optional<HttpReply>> changed = new CompletableFuture<>();
   }
 
-  private final class Held {
+  /** Equal queries: a change costs one read for all of them. */
+  private final class Group {
+    private final Awaited key;
     private final HttpCall call;
     private final Function<HttpCall, HttpReply> read;
     private final Function<CatalogSnapshot, Object> inputs;
-    private final Predicate<HttpReply> isSeen;
-    private final CompletableFuture<Optional<HttpReply>> changed = new CompletableFuture<>();
     private volatile @Nullable Object checkedInputs;
 
-    Held(
+    /** Changed only inside a {@code compute} of the map, and so never after the group's removal. */
+    private final Set<Query> queries = new HashSet<>();
+
+    Group(
+        Awaited key,
         HttpCall call,
         Function<HttpCall, HttpReply> read,
         Function<CatalogSnapshot, Object> inputs,
-        Predicate<HttpReply> isSeen,
         Response current) {
+      this.key = key;
       this.call = call;
       this.read = read;
       this.inputs = inputs;
-      this.isSeen = isSeen;
       this.checkedInputs = current.inputs();
     }
 
-    CompletionStage<HttpReply> await(Duration wait) {
-      return changed
+    CompletionStage<HttpReply> await(Query query, Duration wait) {
+      return query
+          .changed
           .completeOnTimeout(Optional.empty(), wait.toNanos(), TimeUnit.NANOSECONDS)
-          .whenComplete((reply, failure) -> held.remove(this))
           .thenCompose(
               reply ->
                   reply.isPresent()
                       ? CompletableFuture.completedFuture(reply.get())
-                      : CompletableFuture.supplyAsync(() -> current().reply(), executor));
+                      : expire(query));
     }
 
-    boolean isOutdated() {
-      return !inputs.apply(catalog.snapshot()).equals(checkedInputs);
-    }
-
-    void offer(Response response) {
-      if (isSeen.test(response.reply())) {
-        checkedInputs = response.inputs();
-      } else {
-        changed.complete(Optional.of(response.reply()));
+    void wakeIfChanged() {
+      if (inputs.apply(catalog.snapshot()).equals(checkedInputs)) {
+        return;
+      }
+      try {
+        Response response = cache.get(call, read, inputs);
+        if (key.seen.equals(response.reply().headers().get(key.header))) {
+          checkedInputs = response.inputs();
+        } else if (held.remove(key, this)) {
+          queries.forEach(query -> query.changed.complete(Optional.of(response.reply())));
+        }
+      } catch (RuntimeException e) {
+        if (held.remove(key, this)) {
+          queries.forEach(query -> query.changed.completeExceptionally(e));
+        }
       }
     }
 
-    void abandon() {
-      changed.complete(Optional.of(HttpReply.text(499, "the client closed the connection")));
+    void abandon(Query query) {
+      remove(query);
+      query.changed.complete(Optional.of(HttpReply.text(499, "the client closed the connection")));
     }
 
-    Response current() {
-      return cache.get(call, read, inputs);
+    private CompletableFuture<HttpReply> expire(Query query) {
+      remove(query);
+      return CompletableFuture.supplyAsync(() -> cache.get(call, read, inputs).reply(), executor);
+    }
+
+    private void remove(Query query) {
+      held.computeIfPresent(
+          key,
+          (same, group) -> {
+            group.queries.remove(query);
+            return group.queries.isEmpty() ? null : group;
+          });
     }
   }
 

@@ -7,7 +7,6 @@ import io.paceline.sidecar.http.HttpHandler;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -67,29 +66,21 @@ public final class HttpApi implements HttpHandler {
     router = routes.build();
   }
 
+  /** A write is answered when DNS and HTTP show it. */
+  @Override
+  public CompletionStage<HttpReply> handle(HttpCall call) {
+    CompletionStage<HttpReply> reply = router.handle(call).thenApply(HttpApi::withAclPolicy);
+    boolean writes =
+        call.method().equals("PUT")
+            && (call.path().contains("/v1/agent/") || call.path().contains("/v1/catalog/"));
+    return writes ? reply.thenCompose(done -> catalog.caughtUp().thenApply(shown -> done)) : reply;
+  }
+
   /**
    * The agent has no ACLs, which Consul calls a default policy of "allow". A forwarded response
    * keeps its own.
    */
-  @Override
-  public CompletionStage<HttpReply> handle(HttpCall call) {
-    return router
-        .handle(call)
-        .thenCompose(reply -> whenVisible(call, reply))
-        .thenApply(
-            reply ->
-                reply.headers().containsKey(ACL_POLICY)
-                    ? reply
-                    : reply.withHeader(ACL_POLICY, "allow"));
-  }
-
-  /** A write is answered when DNS and HTTP show it. */
-  private CompletionStage<HttpReply> whenVisible(HttpCall call, HttpReply reply) {
-    boolean writes =
-        call.method().equals("PUT")
-            && (call.path().contains("/v1/agent/") || call.path().contains("/v1/catalog/"));
-    return writes
-        ? catalog.caughtUp().thenApply(shown -> reply)
-        : CompletableFuture.completedStage(reply);
+  static HttpReply withAclPolicy(HttpReply reply) {
+    return reply.headers().containsKey(ACL_POLICY) ? reply : reply.withHeader(ACL_POLICY, "allow");
   }
 }

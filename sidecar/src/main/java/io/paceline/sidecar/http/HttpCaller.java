@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * loop only.
  */
 public final class HttpCaller {
-  private final HttpHeaders headers;
+  private HttpHeaders headers;
   private final Optional<HttpToken> serverToken;
   private @Nullable Runnable onDisconnect;
 
@@ -24,7 +24,7 @@ public final class HttpCaller {
     return new HttpCaller(EmptyHttpHeaders.INSTANCE, Optional.empty());
   }
 
-  /** The first value of a request header. */
+  /** The first value of a request header. Call it before the handler returns. */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));
   }
@@ -44,6 +44,11 @@ public final class HttpCaller {
    */
   public void onDisconnect(Runnable action) {
     onDisconnect = action;
+  }
+
+  /** Thousands of blocking queries would keep theirs for minutes. */
+  void releaseHeaders() {
+    headers = EmptyHttpHeaders.INSTANCE;
   }
 
   boolean awaitsDisconnect() {

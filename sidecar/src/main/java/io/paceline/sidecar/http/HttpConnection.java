@@ -126,6 +126,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             : handler.handle(next.call());
     if (next.call().caller().awaitsDisconnect()) {
       waiting = next.call().caller();
+      waiting.releaseHeaders();
       if (queue.isEmpty()) {
         ctx.read(); // NIO notices a closed connection only while it reads
       }

@@ -116,6 +116,16 @@ class BlockingQueriesTest {
   }
 
   @Test
+  void a_query_that_times_out_leaves_an_equal_one_waiting() {
+    CompletableFuture<HttpReply> held = watch(WEB);
+    watch(WEB + "&wait=1ms").join();
+    assertThat(held).isNotDone();
+
+    changeWeb();
+    assertThat(held).isCompleted();
+  }
+
+  @Test
   void waits_at_most_ten_minutes() {
     assertThat(BlockingQueries.wait(TestAgent.call("GET", "/?wait=9999h", ""))).hasMinutes(10);
   }
