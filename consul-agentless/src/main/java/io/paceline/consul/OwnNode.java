@@ -224,4 +224,10 @@ final class OwnNode {
     operation.add(what, verb);
     return operation;
   }
+
+  /** The incarnation in a node's meta; 0 if it has none. */
+  static long incarnation(Map<String, String> nodeMeta) {
+    String text = nodeMeta.getOrDefault("incarnation", "");
+    return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
+  }
 }

@@ -61,7 +61,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
   }
 
   long incarnation() {
-    return RegistrationLoop.incarnation(Json.texts(node, "Meta"));
+    return OwnNode.incarnation(Json.texts(node, "Meta"));
   }
 
   boolean isCritical() {

@@ -226,7 +226,7 @@ final class RegistrationLoop {
       throw new ConsulException(
           Kind.DENIED, "node " + node.name() + " belongs to another process; not changing it");
     }
-    incarnation = Math.max(incarnation, incarnation(meta)) + 1;
+    incarnation = Math.max(incarnation, OwnNode.incarnation(meta)) + 1;
     claimed = true;
   }
 
@@ -234,11 +234,6 @@ final class RegistrationLoop {
     return node.isServers()
         ? node.id().equals(Json.text(found, "ID"))
         : config.member().equals(meta.get("member"));
-  }
-
-  static long incarnation(Map<String, String> nodeMeta) {
-    String text = nodeMeta.getOrDefault("incarnation", "");
-    return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
   }
 
   private void openSession(long now) throws ConsulException {
