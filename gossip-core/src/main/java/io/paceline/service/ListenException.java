@@ -11,8 +11,11 @@ public final class ListenException extends BindException {
 
   /** The protocol of a server. */
   public enum Protocol {
+    /** The gossip port. */
     GOSSIP,
+    /** The DNS port. */
     DNS,
+    /** The HTTP port. */
     HTTP
   }
 
