@@ -108,7 +108,7 @@ class ConsulArgumentsTest {
         "--consul c --consul-max-stale soon; 30s or 5m",
         "--consul c --consul-max-stale -5s; must be >= 0s",
         "--consul c --consul-register perhaps; true or false",
-        "--consul c --consul-cert-file x; belong together",
+        "--consul c --consul-cert-file x; must be given together",
         "--consul http://c --consul-ca-file x; every --consul is http",
         "--consul http://c --consul-tls-server-name x; every --consul is http",
         "--consul c --consul-ca-file /nowhere/ca.pem; /nowhere/ca.pem",
