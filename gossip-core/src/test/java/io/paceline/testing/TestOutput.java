@@ -62,6 +62,9 @@ public final class TestOutput implements TestExecutionListener {
 
   /** The run of one top-level class. Its output goes to a file from construction to the end. */
   private static final class ClassRun {
+    /** The Reactive Streams TCK gives reasons of thousands of characters. */
+    private static final int REASON_MAX = 300;
+
     final List<String> skipped = new ArrayList<>();
     private final TestIdentifier testClass;
     private final String name;
@@ -116,6 +119,9 @@ public final class TestOutput implements TestExecutionListener {
       line.append(" (").append(millis / 1000).append('.').append(millis / 100 % 10).append(" s)");
       skipped.stream()
           .distinct()
+          .map(
+              reason ->
+                  reason.length() > REASON_MAX ? reason.substring(0, REASON_MAX) + " ..." : reason)
           .forEach(reason -> line.append("\n        skipped: ").append(reason));
       if (failed > 0) {
         line.append("\n--- ").append(file).append('\n').append(endOfOutput()).append("---");
