@@ -151,7 +151,7 @@ class CatalogNameResolverTest {
     put("n1", HealthStatus.CRITICAL);
     Status status = results.get(results.size() - 1).getAddressesOrError().getStatus();
     assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-    assertThat(status.getDescription()).contains("orders").contains("knows of 1");
+    assertThat(status.getDescription()).contains("orders").contains("(1 registered)");
     put("n2", HealthStatus.PASSING);
     assertThat(lastAddresses()).hasSize(1);
   }
