@@ -38,6 +38,8 @@ class PlainClientsTest {
     Hashtable<String, String> environment = new Hashtable<>();
     environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
     environment.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + server.address().getPort());
+    // After the default of one second, JNDI gives up on TCP and returns the truncated response.
+    environment.put("com.sun.jndi.dns.timeout.initial", "20000");
     InitialDirContext context = new InitialDirContext(environment);
     try {
       Attribute found = context.getAttributes(name, new String[] {type}).get(type);
