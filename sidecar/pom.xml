@@ -130,9 +130,28 @@
       <plugin>
         <!-- The *IT tests start the packaged jar. -->
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- A test named with -Dit.test belongs to only one of the two executions. -->
+          <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+        </configuration>
         <executions>
           <execution>
+            <!-- Alone: Chromium aborts its requests when another test adds a network interface. -->
+            <id>browser</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <groups>browser</groups>
+              <summaryFile>${project.build.directory}/failsafe-reports/browser-summary.xml</summaryFile>
+            </configuration>
+          </execution>
+          <execution>
             <id>packaged-jar</id>
+            <configuration>
+              <excludedGroups>browser</excludedGroups>
+            </configuration>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
