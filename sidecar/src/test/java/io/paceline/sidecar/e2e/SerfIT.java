@@ -65,6 +65,7 @@ class SerfIT {
     return Files.readAllLines(directory.resolve("serf.log")).stream()
         .filter(line -> line.contains("[WARN]") || line.contains("[ERR]"))
         .filter(line -> !line.contains("Suspect b") && !line.contains(": b ("))
+        .filter(line -> !line.matches(".*Push/Pull with b failed: dial .* connection refused"))
         .filter(line -> !line.contains("Failed fallback") && !line.contains("failed to connect"))
         .toList();
   }
