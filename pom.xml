@@ -305,6 +305,11 @@
         <version>3.6.5</version>
       </dependency>
       <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>5.19.1</version>
+      </dependency>
+      <dependency>
         <groupId>dnsjava</groupId>
         <artifactId>dnsjava</artifactId>
         <version>3.7.1</version>
@@ -615,6 +620,8 @@
                   <!-- Phonetic rules and the public suffix list. -->
                   <exclude>org/apache/commons/codec/language/**</exclude>
                   <exclude>mozilla/**</exclude>
+                  <!-- JNA's native libraries for platforms on which it is not used. -->
+                  <exclude>%regex[com/sun/jna/(?!linux-x86-64/|linux-aarch64/).*jnidispatch.*]</exclude>
                   <!-- Unused classes for newer JVMs, and metadata for other tools. -->
                   <exclude>META-INF/versions/**</exclude>
                   <exclude>META-INF/native-image/**</exclude>

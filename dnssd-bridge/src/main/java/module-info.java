@@ -2,7 +2,7 @@
  * Answers DNS and mDNS queries from a service catalog. Start with {@link
  * io.paceline.dns.DnsServer}.
  */
-@SuppressWarnings("requires-automatic") // JmDNS has no module descriptor.
+@SuppressWarnings("requires-automatic") // JmDNS and JNA have no module descriptor.
 module io.paceline.dns {
   requires transitive io.paceline.gossip;
   requires io.netty.buffer;
@@ -15,6 +15,7 @@ module io.paceline.dns {
   requires javax.jmdns;
   requires org.dnsjava;
   requires org.slf4j;
+  requires static com.sun.jna;
 
   exports io.paceline.dns;
   exports io.paceline.dns.mdns;

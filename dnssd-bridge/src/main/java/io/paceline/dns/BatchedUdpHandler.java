@@ -39,7 +39,8 @@ final class BatchedUdpHandler extends UdpHandler {
   /** The channel is bound. */
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
-    int fd = LinuxCalls.duplicate(((UnixChannel) ctx.channel()).fd().intValue());
+    LinuxCalls.requestShortTimeSlices();
+    int fd = LinuxCalls.dup(((UnixChannel) ctx.channel()).fd().intValue());
     if (fd < 0) {
       ctx.channel().config().setAutoRead(true); // no descriptor is left: Netty reads
       return;

@@ -1,57 +1,53 @@
 package io.paceline.dns;
 
-import java.lang.invoke.MethodHandle;
-import java.lang.reflect.Array;
-import java.lang.reflect.Method;
+import com.sun.jna.Native;
+import com.sun.jna.NativeLibrary;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Locale;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Linux's system calls for many datagrams at once, by the foreign function API that the JDK has
- * from 22 on. Pointers are numbers here, so that a call has primitive arguments only and compiles
- * on a JDK without that API; it is looked for by reflection, once. Stateless.
+ * The Linux system calls that neither the JDK nor Netty exposes, bound by JNA if it is present (ADR
+ * 13). Pointers to datagrams are numbers, so that a call allocates nothing. Stateless.
  */
-@SuppressWarnings("NullAway") // callers check areAvailable() first
 final class LinuxCalls {
   private static final Logger log = LoggerFactory.getLogger(LinuxCalls.class);
 
+  private static final boolean IS_X86_64 = System.getProperty("os.arch").equals("amd64");
+  private static final boolean IS_AARCH64 = System.getProperty("os.arch").equals("aarch64");
+
   private static final int MSG_DONTWAIT = 0x40;
-  private static final int FIRST_JDK = 22;
 
-  // int recvmmsg(int fd, struct mmsghdr *msgvec, unsigned int vlen, int flags, struct timespec *)
-  private static final @Nullable MethodHandle RECVMMSG =
-      find("recvmmsg", int.class, long.class, int.class, int.class, long.class);
+  // glibc has no functions for these before 2.41.
+  private static final long SYS_SCHED_SETATTR = IS_X86_64 ? 314 : 274;
+  private static final long SYS_SCHED_GETATTR = IS_X86_64 ? 315 : 275;
 
-  // int sendmmsg(int fd, struct mmsghdr *msgvec, unsigned int vlen, int flags)
-  private static final @Nullable MethodHandle SENDMMSG =
-      find("sendmmsg", int.class, long.class, int.class, int.class);
+  // struct sched_attr: its size, and the offsets of two fields
+  private static final int SCHED_ATTR_BYTES = 48;
+  private static final int SCHED_POLICY = 4;
+  private static final int SCHED_RUNTIME = 24;
 
-  // int dup(int fd)
-  private static final @Nullable MethodHandle DUP = find("dup", int.class);
+  private static final int SCHED_OTHER = 0;
+  private static final long SHORTEST_SLICE_NANOS = 100_000;
+
+  private static final boolean ARE_AVAILABLE = (IS_X86_64 || IS_AARCH64) && bind();
 
   private LinuxCalls() {}
 
-  /** Whether all of them can be called: else none may be. */
+  /** Whether the other methods may be called. Ask only on Linux. */
   static boolean areAvailable() {
-    return RECVMMSG != null && SENDMMSG != null && DUP != null;
+    return ARE_AVAILABLE;
   }
 
   /**
-   * Receives what is there, without waiting.
+   * Receives pending datagrams, without waiting.
    *
    * @param messages address of an array of struct mmsghdr
-   * @return how many came; -1 if there is none, or an error of the socket that this took off it
+   * @return their number; -1 if there is none, or if the socket had an error, which this clears
    */
   static int receive(int fd, long messages, int count) {
-    try {
-      return (int) RECVMMSG.invokeExact(fd, messages, count, MSG_DONTWAIT, 0L);
-    } catch (Throwable e) {
-      throw neverThrown(e);
-    }
+    return recvmmsg(fd, messages, count, MSG_DONTWAIT, 0);
   }
 
   /**
@@ -60,83 +56,38 @@ final class LinuxCalls {
    * @return how many the kernel took; -1 if it refused the first one
    */
   static int send(int fd, long messages, int count) {
-    try {
-      return (int) SENDMMSG.invokeExact(fd, messages, count, MSG_DONTWAIT);
-    } catch (Throwable e) {
-      throw neverThrown(e);
+    return sendmmsg(fd, messages, count, MSG_DONTWAIT);
+  }
+
+  /**
+   * Lets the calling thread preempt others when it wakes up, such as the JIT compilers. Its share
+   * of the processor stays the same. Needs no privileges, and has no effect before Linux 6.12.
+   */
+  static void requestShortTimeSlices() {
+    ByteBuffer attributes = ByteBuffer.allocate(SCHED_ATTR_BYTES).order(ByteOrder.nativeOrder());
+    if (syscall(SYS_SCHED_GETATTR, 0, attributes.array(), SCHED_ATTR_BYTES, 0) == 0
+        && attributes.getInt(SCHED_POLICY) == SCHED_OTHER) {
+      attributes.putLong(SCHED_RUNTIME, SHORTEST_SLICE_NANOS);
+      syscall(SYS_SCHED_SETATTR, 0, attributes.array(), 0, 0);
     }
   }
 
   /** A second descriptor of the same file; -1 if the process has too many. */
-  static int duplicate(int fd) {
+  static native int dup(int fd);
+
+  private static native int recvmmsg(int fd, long messages, int count, int flags, long timeout);
+
+  private static native int sendmmsg(int fd, long messages, int count, int flags);
+
+  private static native long syscall(long number, long a, byte[] b, long c, long d);
+
+  private static boolean bind() {
     try {
-      return (int) DUP.invokeExact(fd);
-    } catch (Throwable e) {
-      throw neverThrown(e);
+      Native.register(LinuxCalls.class, NativeLibrary.getProcess());
+      return true;
+    } catch (LinkageError e) {
+      log.debug("could not load JNA; Netty reads the DNS datagrams: {}", e.toString());
+      return false;
     }
-  }
-
-  private static AssertionError neverThrown(Throwable e) {
-    return new AssertionError("a system call does not throw", e);
-  }
-
-  /** Null where the JDK is too old, or may not call native code without a warning. */
-  private static @Nullable MethodHandle find(String name, Class<?>... parameters) {
-    if (Runtime.version().feature() < FIRST_JDK || !isLinux64()) {
-      return null;
-    }
-    try {
-      Method enabled = Module.class.getMethod("isNativeAccessEnabled");
-      if (!(boolean) enabled.invoke(LinuxCalls.class.getModule())) {
-        return null;
-      }
-      return link(name, parameters);
-    } catch (ReflectiveOperationException | RuntimeException e) {
-      log.debug("could not call {}", name, e);
-      return null;
-    }
-  }
-
-  /** The layout of struct mmsghdr in {@link DatagramBatch} is that of 64 bits, little-endian. */
-  private static boolean isLinux64() {
-    return System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("linux")
-        && System.getProperty("os.arch").endsWith("64")
-        && ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
-  }
-
-  /** What {@code Linker.nativeLinker().downcallHandle(…)} says in source for JDK 22. */
-  private static MethodHandle link(String name, Class<?>... parameters)
-      throws ReflectiveOperationException {
-    Class<?> linkerType = foreign("Linker");
-    Class<?> layoutType = foreign("MemoryLayout");
-    Class<?> descriptorType = foreign("FunctionDescriptor");
-    Class<?> optionsType = foreign("Linker$Option").arrayType();
-
-    Object linker = linkerType.getMethod("nativeLinker").invoke(null);
-    Object lookup = linkerType.getMethod("defaultLookup").invoke(linker);
-    Method find = foreign("SymbolLookup").getMethod("find", String.class);
-    Object symbol = ((Optional<?>) find.invoke(lookup, name)).orElseThrow();
-
-    Object layouts = Array.newInstance(layoutType, parameters.length);
-    for (int i = 0; i < parameters.length; i++) {
-      Array.set(layouts, i, layout(parameters[i]));
-    }
-    Object descriptor =
-        descriptorType
-            .getMethod("of", layoutType, layouts.getClass())
-            .invoke(null, layout(int.class), layouts);
-    return (MethodHandle)
-        linkerType
-            .getMethod("downcallHandle", foreign("MemorySegment"), descriptorType, optionsType)
-            .invoke(linker, symbol, descriptor, Array.newInstance(foreign("Linker$Option"), 0));
-  }
-
-  private static Object layout(Class<?> type) throws ReflectiveOperationException {
-    String name = "JAVA_" + type.getName().toUpperCase(Locale.ROOT);
-    return foreign("ValueLayout").getField(name).get(null);
-  }
-
-  private static Class<?> foreign(String name) throws ClassNotFoundException {
-    return Class.forName("java.lang.foreign." + name);
   }
 }

@@ -20,7 +20,7 @@ import java.util.function.Function;
 
 /**
  * The kind of sockets to use: Linux's epoll where its native library loads, the JDK's NIO
- * elsewhere. On a JDK that can make system calls directly, datagrams bypass Netty.
+ * elsewhere. With epoll and JNA, datagrams bypass Netty.
  *
  * @param io drives an event loop
  * @param datagram makes UDP sockets for an address. A dual-stack socket costs a conversion of each

@@ -11,31 +11,42 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.condition.OS;
 import org.xbill.DNS.Type;
 
 /** {@link DnsServerTest} shows that it answers as the other transports do. */
 @EnabledOnOs(OS.LINUX)
-@EnabledForJreRange(min = JRE.JAVA_22)
 class BatchedUdpHandlerTest {
   private static final int TIMEOUT_MILLIS = 20_000;
 
-  @BeforeEach
-  void allowed() {
-    assumeThat(ManagementFactory.getRuntimeMXBean().getInputArguments())
-        .contains("--enable-native-access=ALL-UNNAMED");
-  }
-
   /** Otherwise the tests of all transports would silently skip this one. */
   @Test
-  void batching_is_used_if_the_jdk_allows_native_calls() {
+  void batching_is_used_if_jna_is_present() {
     assertThat(NettyTransport.best().isBatched()).isTrue();
+  }
+
+  @Test
+  void short_time_slices_keep_the_threads_nice_value() throws Exception {
+    String kernel = System.getProperty("os.version").replaceFirst("(\\d+\\.\\d+).*", "$1.1");
+    Path thread = Path.of("/proc/thread-self");
+    assumeThat(Runtime.Version.parse(kernel)).isGreaterThan(Runtime.Version.parse("6.12"));
+    assumeThat(thread.resolve("sched")).exists();
+    var scheduling =
+        new FutureTask<>(
+            () -> {
+              String id = thread.toRealPath().getFileName().toString();
+              new ProcessBuilder("renice", "19", id).start().waitFor();
+              LinuxCalls.requestShortTimeSlices();
+              return Files.readString(thread.resolve("sched")).replace(" ", "");
+            });
+    new Thread(scheduling).start();
+    assertThat(scheduling.get().lines()).contains("se.slice:100000", "prio:139");
   }
 
   /** From the socket and back to it, by the counter of the server's own thread. */

@@ -51,7 +51,7 @@ final class AgentRun {
    * @param flags the command-line options; the environment and the configuration file are read here
    */
   static void run(AgentArguments flags, PrintStream out) throws CommandFailure {
-    NettyDefaults.set();
+    LibraryDefaults.set();
     if (System.getProperty(NAME_CACHE_SECONDS) == null) {
       System.setProperty(NAME_CACHE_SECONDS, "10"); // not 30: seeds are resolved every 15 s
     }

@@ -116,6 +116,19 @@ class LauncherIT {
     }
   }
 
+  /** The fallback to Netty is silent. Only the batched path opens a socket twice (ADR 13). */
+  @Test
+  void batches_dns_datagrams_without_a_temporary_directory() {
+    var program = List.of("env", "JDK_JAVA_OPTIONS=-Djava.io.tmpdir=/proc/none", launcher.get(0));
+    try (RunningAgent agent = RunningAgent.start(program, directory, "native")) {
+      assertThat(new Dig().answer(agent.dns(), "native.node.consul", "A")).hasSize(1);
+      String openTwice = "readlink /proc/" + agent.pid() + "/fd/* | sort | uniq -d";
+      assertThat(PacelineJar.finish(new ProcessBuilder("sh", "-c", openTwice)).out())
+          .contains("socket:");
+      assertThat(agent.log()).doesNotContain("JNA");
+    }
+  }
+
   @Test
   void checks_by_tls_and_udp() throws Exception {
     try (CheckedApplication shop = new CheckedApplication(directory);
