@@ -5,6 +5,7 @@ import io.paceline.dns.internal.InstanceName;
 import io.paceline.dns.internal.ServiceType;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceEntry;
+import io.paceline.service.internal.MemberNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +37,8 @@ record PublishedZone(
 
   /**
    * The {@linkplain InstanceId#text ids} that instances of a type have or request, in any health.
-   * Instances that were registered by an update at this node are left out.
+   * Instances that were registered by an update at this node are left out: Consul's catalog still
+   * has them for a while after their deletion.
    */
   Set<String> foreignIds(ServiceType type) {
     List<ServiceEntry> entries = catalog.service(type.service()).entries();
@@ -45,7 +47,8 @@ record PublishedZone(
     for (int i = 0; i < entries.size(); i++) {
       ServiceEntry entry = entries.get(i);
       boolean own =
-          entry.node().name().equals(node) && UpdatedInstance.of(entry.instance(), domain) != null;
+          MemberNode.isOf(node, entry.node())
+              && UpdatedInstance.of(entry.instance(), domain) != null;
       if (!own && entry.instance().transport() == type.transport()) {
         ids.add(new InstanceId(names.get(i), type).text());
         ids.add(new InstanceId(InstanceName.requested(entry), type).text());
@@ -69,7 +72,7 @@ record PublishedZone(
     if (found instanceof AddressRecords host) {
       return NetUtil.bytesToIpAddress(host.ip().bytes().toByteArray());
     }
-    if (found instanceof NodeRecords host && host.node().name().equals(node)) {
+    if (found instanceof NodeRecords host && MemberNode.isOf(node, host.node())) {
       return "";
     }
     return found instanceof NodeRecords || found instanceof ServiceRecords

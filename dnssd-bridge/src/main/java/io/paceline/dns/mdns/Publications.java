@@ -15,6 +15,7 @@ import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.MemberNode;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -57,11 +58,11 @@ final class Publications {
    * @param host its host name on the link, before any conflict
    */
   record LocalNode(String name, InetAddress address, Name host) {
-    /** In Consul's catalog a member's node has another name, and the member's name as meta. */
+    /** The address excludes a member of the same name in another cluster of the same Consul. */
     boolean is(NodeEntry node) {
       byte[] nodeAddress = NetUtil.createByteArrayFromIpAddressString(node.address());
       return node.name().equals(name)
-          || (name.equals(node.meta().get("member"))
+          || (MemberNode.isOf(name, node)
               && Arrays.equals(nodeAddress, address.getAddress()));
     }
   }

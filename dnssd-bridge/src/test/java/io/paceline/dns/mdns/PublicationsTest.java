@@ -70,7 +70,7 @@ class PublicationsTest {
 
   @Test
   void this_members_node_in_consul_is_local() {
-    Map<String, String> meta = Map.of("member", "n1");
+    Map<String, String> meta = Map.of("agentless", "paceline", "member", "n1");
     add(NodeEntry.builder("paceline-n1", "10.1.0.1", "dc1").meta(meta).build(), web("own"));
     add(FAR.toBuilder().meta(meta).build(), web("of another cluster"));
     assertThat(targets()).containsExactly("own h.local.");

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.service.Check;
-import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.MemberNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ final class LocalOutputs {
 
   /** A check of the catalog with its newest output, unless that belongs to another status. */
   Check newest(ServiceEntry entry, Check check) {
-    if (!isLocal(entry.node())) {
+    if (!MemberNode.isOf(self, entry.node())) {
       return check;
     }
     ServiceInstance instance = entry.instance();
@@ -56,11 +56,5 @@ final class LocalOutputs {
       }
     }
     return check;
-  }
-
-  /** In Consul's catalog the agent's node has another name. */
-  private boolean isLocal(NodeEntry node) {
-    return node.name().equals(self)
-        || (node.meta().containsKey("agentless") && self.equals(node.meta().get("member")));
   }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Nsupdate;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.URI;
@@ -168,6 +169,29 @@ class AgentConsulInteropTest {
       agent.leave().join();
     }
     assertThat(consul.get("/v1/catalog/node/paceline-shown")).isEqualToIgnoringWhitespace("null");
+  }
+
+  @Test
+  void dns_update_reaches_consul_and_a_stale_copy_there_does_not_hold_its_name(@TempDir Path folder)
+      throws Exception {
+    Nsupdate client = Nsupdate.withNewKey(folder, "web");
+    String name = "a._web._tcp.dnssd.consul";
+    String add = "update add " + name + " 0 SRV 0 0 84 updated.node.consul";
+    try (ConsulProcess server = ConsulProcess.startDev();
+        Agent agent =
+            agent("updated", "--dns-update-key " + client.key() + " --consul " + server.http())) {
+      int port = agent.dnsAddress().getPort();
+      assertThat(client.send(port, add)).isEmpty();
+      awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("DNS update lease"));
+      awaitTrue(() -> dig(agent, "web").contains(" 84 paceline-updated."));
+      server.kill(); // the agent keeps its last copy of the catalog
+
+      String served = " SRV 0 1 84 paceline-updated.node.dc1.dnssd.consul";
+      assertThat(client.send(port, "update delete " + name + served)).isEmpty();
+      assertThat(get(agent, "/v1/agent/services")).isEqualTo("{}");
+      assertThat(client.send(port, "prereq nxdomain " + name, add)).isEmpty();
+      assertThat(get(agent, "/v1/agent/services")).contains("a._web._tcp");
+    }
   }
 
   /** The per-host migration steps of docs/consul.md. */
