@@ -173,6 +173,21 @@ public final class DnsServer implements AutoCloseable {
     return tlsAddress;
   }
 
+  /**
+   * Replaces the keys of {@link DnsConfig#updates} for all later messages. Registrations of a
+   * removed key stay until their leases expire.
+   *
+   * @param keys may be empty, to reject all updates
+   * @throws IllegalArgumentException if two keys have the same name; the previous keys stay in use
+   * @throws IllegalStateException if the server was started without update keys
+   */
+  public void replaceUpdateKeys(List<UpdateKey> keys) {
+    if (updates == null) {
+      throw new IllegalStateException("the DNS server was started without update keys");
+    }
+    updates.replaceKeys(keys);
+  }
+
   /** The counters since the start. Thread-safe, and still available after {@link #close}. */
   public DnsStatistics statistics() {
     return counters.read();

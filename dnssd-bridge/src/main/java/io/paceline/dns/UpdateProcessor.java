@@ -1,6 +1,5 @@
 package io.paceline.dns;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.paceline.service.Bytes;
@@ -56,9 +55,11 @@ final class UpdateProcessor implements AutoCloseable {
   private final DnsCounters counters;
   private final ExecutorService thread;
   private final Semaphore pending = new Semaphore(PENDING_MAX);
+  private final long startEpochSeconds = Instant.now().getEpochSecond();
+  private volatile List<UpdateKey> keys;
 
-  // Confined to the thread.
-  private final Map<UpdateKey, ReplayWindow<CompletableFuture<Result>>> replays = new HashMap<>();
+  // Confined to the thread. A removed key keeps its window, because it may be added again.
+  private final Map<String, ReplayWindow<CompletableFuture<Result>>> replays = new HashMap<>();
   private final TokenBucket logLines = new TokenBucket(1, LOG_LINES_BURST);
 
   UpdateProcessor(
@@ -74,11 +75,11 @@ final class UpdateProcessor implements AutoCloseable {
     this.registry = registry;
     this.counters = counters;
     this.thread = Executors.newSingleThreadExecutor(threads);
-    long now = Instant.now().getEpochSecond();
-    config
-        .updates()
-        .keys()
-        .forEach(key -> replays.put(key, new ReplayWindow<>(now, RESULTS_PER_KEY_MAX)));
+    this.keys = config.updates().keys();
+  }
+
+  void replaceKeys(List<UpdateKey> value) {
+    keys = config.updates().toBuilder().keys(value).build().keys(); // validates and copies them
   }
 
   /**
@@ -101,7 +102,7 @@ final class UpdateProcessor implements AutoCloseable {
   private CompletableFuture<byte[]> process(
       byte[] wire, byte @Nullable [] unsigned, InetAddress client, boolean overTcp) {
     try {
-      SignedRequest request = SignedRequest.verify(wire, overTcp, config.updates().keys());
+      SignedRequest request = SignedRequest.verify(wire, overTcp, keys);
       if (request.error() != Rcode.NOERROR) {
         return notAuthenticated(request, client);
       }
@@ -131,7 +132,9 @@ final class UpdateProcessor implements AutoCloseable {
                 .exceptionallyAsync(failure -> onNotApplied(client, key, failure), thread);
     TSIGRecord tsig = request.message().getTSIG();
     CompletableFuture<Result> result =
-        requireNonNull(replays.get(key))
+        replays
+            .computeIfAbsent(
+                key.name(), name -> new ReplayWindow<>(startEpochSeconds, RESULTS_PER_KEY_MAX))
             .once(tsig.getTimeSigned().getEpochSecond(), Bytes.wrap(tsig.getSignature()), update);
     return result == null
         ? notAuthenticated(request.withError(Rcode.BADTIME), client)

@@ -80,6 +80,22 @@ class UpdateSignatureTest {
   }
 
   @Test
+  void removed_key_is_rejected_and_its_return_does_not_permit_a_replay() throws IOException {
+    byte[] captured = signed(message(ADD), SHOP);
+    server.send(captured);
+    server.apply("delete a._web._tcp");
+
+    server.dns.replaceUpdateKeys(List.of());
+    rejection(SHOP, Rcode.BADKEY);
+
+    byte[] secret = Base64.getDecoder().decode(SECRET);
+    server.dns.replaceUpdateKeys(List.of(UpdateKey.of("shop", secret, List.of("*"))));
+    assertThat(server.send(captured).getRcode()).isEqualTo(Rcode.NOERROR);
+    assertThat(server.registrations()).isEmpty();
+    server.apply("add a._db._tcp SRV 0 0 80 n1.node");
+  }
+
+  @Test
   void truncated_signature_is_rejected() throws IOException {
     Message update = message(ADD);
     TSIGRecord whole = SHOP.generate(update, update.toWire(), Rcode.NOERROR, null);

@@ -30,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ public final class Agent implements AutoCloseable {
   private @Nullable ServiceCatalog catalog;
   private @Nullable DefinedServices defined;
   private @Nullable DnsServer dns;
+  private List<Path> updateKeyFiles = List.of();
   private @Nullable HttpServer http;
 
   private Agent(GossipNode node) {
@@ -71,7 +73,7 @@ public final class Agent implements AutoCloseable {
    * @throws IllegalArgumentException naming the invalid value and the rule
    */
   public static Agent start(AgentConfig config) throws IOException {
-    ProcessSignal.HUP.handle(() -> log.info("nothing to reload: there is no --service-dir"));
+    ProcessSignal.HUP.handle(() -> log.info("ignored SIGHUP: the agent is still starting"));
     Checked checked = Checked.of(config);
     Agent agent = new Agent(GossipNode.bind(checked.gossip));
     try {
@@ -79,6 +81,7 @@ public final class Agent implements AutoCloseable {
       agent.startCatalog(config);
       agent.startDns(config.dns(), checked.dns);
       agent.startHttp(config, checked.http);
+      ProcessSignal.HUP.handle(agent::reload);
       agent.startMdns(config);
       agent.registerInConsul();
       agent.startGossip(config);
@@ -155,6 +158,7 @@ public final class Agent implements AutoCloseable {
   private void startDns(DnsSettings settings, DnsConfig.Builder config) throws IOException {
     config.selection(settings.selection(node.catalog()::roundTrips));
     dns = parts.add(DnsServer.start(config.build(), catalog(), node.catalog()));
+    updateKeyFiles = settings.updateKeyFiles();
   }
 
   /** The one catalog that every server of this agent answers from. */
@@ -204,11 +208,31 @@ public final class Agent implements AutoCloseable {
 
   private void startDefined(ServiceDirectory files, AgentConfig config) {
     defined = parts.add(DefinedServices.start(files, node.catalog(), config.dataDirectory()));
-    ProcessSignal.HUP.handle(defined::reload);
   }
 
+  /** Completes with one message per error. */
   private CompletableFuture<List<String>> reload() {
-    return defined == null ? CompletableFuture.completedFuture(List.of()) : defined.reload();
+    if (defined == null && updateKeyFiles.isEmpty()) {
+      log.info("nothing to reload: there is no --service-dir or --dns-update-key");
+    }
+    CompletableFuture<List<String>> services =
+        defined == null ? CompletableFuture.completedFuture(List.of()) : defined.reload();
+    return services.thenApplyAsync(
+        errors -> Stream.concat(errors.stream(), reloadUpdateKeys().stream()).toList());
+  }
+
+  /** Returns the error. Synchronized, so that an earlier read cannot replace a later one. */
+  private synchronized Optional<String> reloadUpdateKeys() {
+    try {
+      if (!updateKeyFiles.isEmpty()) {
+        started(dns).replaceUpdateKeys(UpdateKeyFile.read(updateKeyFiles));
+        log.info("reloaded the DNS update keys");
+      }
+      return Optional.empty();
+    } catch (KeyFileException | IllegalArgumentException e) {
+      log.error("could not reload the DNS update keys; keeping the previous ones: {}", cause(e));
+      return Optional.of(cause(e));
+    }
   }
 
   private void startMdns(AgentConfig config) {

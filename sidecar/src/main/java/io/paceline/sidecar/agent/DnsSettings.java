@@ -11,7 +11,9 @@ import io.paceline.dns.UpdateConfig;
 import io.paceline.service.selection.Locality;
 import io.paceline.service.selection.RoundTrips;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -30,6 +32,7 @@ import java.util.function.Function;
  * @param maxStale how long to serve stale data
  * @param recursors resolvers for names outside the zones
  * @param updates keys and the default lease for DNS UPDATE
+ * @param updateKeyFiles the source of those keys, for a reload
  * @param clientLimits limits on TCP connections and the UDP response rate
  */
 public record DnsSettings(
@@ -44,6 +47,7 @@ public record DnsSettings(
     Duration maxStale,
     RecursorConfig recursors,
     UpdateConfig updates,
+    List<Path> updateKeyFiles,
     ClientLimits clientLimits) {
 
   /**

@@ -43,8 +43,16 @@ public final class UpdateKeyFile {
     advance();
   }
 
-  /** The keys of a file that only its owner may read; at least one. */
-  public static List<UpdateKey> read(Path file) throws KeyFileException {
+  /** The keys of files that only their owner may read. Each file must have at least one. */
+  public static List<UpdateKey> read(List<Path> files) throws KeyFileException {
+    List<UpdateKey> keys = new ArrayList<>();
+    for (Path file : files) {
+      keys.addAll(read(file));
+    }
+    return keys;
+  }
+
+  private static List<UpdateKey> read(Path file) throws KeyFileException {
     var parser = new UpdateKeyFile(SecretFile.read(WHAT, file));
     List<UpdateKey> keys = new ArrayList<>();
     try {

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * @param version the program's version
  * @param roundTripsFrom the round-trip times from the named member
  * @param metrics the metrics of the components other than the node
- * @param onReload reloads the service files; completes with one message per error
+ * @param onReload reloads service files and update keys; completes with one message per error
  * @param onLeave leaves the cluster and stops the agent; completes after the leave broadcast
  */
 public record LocalAgent(

@@ -57,6 +57,7 @@ final class DnsArguments {
         time(AgentOption.DNS_MAX_STALE, DnsConfig.builder().build().maxStale()),
         recursors(),
         updates(),
+        updateKeyFiles(),
         clientLimits());
   }
 
@@ -129,11 +130,12 @@ final class DnsArguments {
     return limits.build();
   }
 
+  private List<Path> updateKeyFiles() {
+    return AgentRun.list(arguments, AgentOption.DNS_UPDATE_KEY).stream().map(Path::of).toList();
+  }
+
   private UpdateConfig updates() throws IOException {
-    List<UpdateKey> keys = new ArrayList<>();
-    for (String file : AgentRun.list(arguments, AgentOption.DNS_UPDATE_KEY)) {
-      keys.addAll(UpdateKeyFile.read(Path.of(file)));
-    }
+    List<UpdateKey> keys = UpdateKeyFile.read(updateKeyFiles());
     UpdateConfig.Builder config = UpdateConfig.builder().keys(keys);
     if (!arguments.has(AgentOption.DNS_UPDATE_LEASE)) {
       return config.build();

@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Nsupdate;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -104,6 +106,30 @@ class LauncherIT {
                   assertThat(PacelineJar.finish(kdig).out())
                       .isEqualToIgnoringWhitespace("127.0.0.1"));
       assertThat(agent.log()).contains("reloaded TLS files");
+    }
+  }
+
+  @Test
+  void registers_by_dns_update_and_reloads_the_keys() throws IOException {
+    Nsupdate old = Nsupdate.withNewKey(directory, "web");
+    Nsupdate renewed = Nsupdate.withNewKey(directory, "web");
+    Path keys = Files.copy(old.key(), directory.resolve("update.keys"));
+    String add = "update add a._web._tcp.dnssd.consul 0 SRV 0 0 80 u.node.consul";
+    try (RunningAgent agent =
+        RunningAgent.start(launcher, directory, "u", "--dns-update-key", keys.toString())) {
+      int port = Integer.parseInt(agent.dns()[1]);
+      Files.writeString(keys, "key web {");
+      assertThat(HttpExchange.ask(agent.http(), "PUT /v1/agent/reload", "").content().getAsString())
+          .contains("the file ends inside a key");
+      assertThat(old.send(port, add)).isEmpty();
+      assertThat(new Dig().answer(agent, "web.service.consul", "SRV"))
+          .containsExactly("1 1 80 u.node.dc1.consul.");
+
+      Files.writeString(keys, Files.readString(renewed.key()));
+      PacelineJar.finish(new ProcessBuilder("sh", "-c", "kill -HUP " + agent.pid()));
+      await().atMost(PATIENCE).until(() -> agent.log().contains("reloaded the DNS update keys"));
+      assertThat(old.send(port, "zone dnssd.consul", add)).contains("BADSIG");
+      assertThat(renewed.send(port, add)).isEmpty();
     }
   }
 
