@@ -46,5 +46,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>dnssd-bridge</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

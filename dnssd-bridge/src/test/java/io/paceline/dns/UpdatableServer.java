@@ -36,7 +36,7 @@ final class UpdatableServer implements AutoCloseable {
 
   static final TSIG DB = new TSIG(TSIG.HMAC_SHA256, "db", SECRET);
 
-  private static final InetSocketAddress ANY_PORT =
+  static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final AtomicInteger IDS = new AtomicInteger();
 
@@ -48,6 +48,11 @@ final class UpdatableServer implements AutoCloseable {
   }
 
   UpdatableServer(GossipConfig.Builder gossip, UpdateConfig.Builder updates) {
+    this(gossip, updates, DnsConfig.builder());
+  }
+
+  UpdatableServer(
+      GossipConfig.Builder gossip, UpdateConfig.Builder updates, DnsConfig.Builder config) {
     byte[] secret = Base64.getDecoder().decode(SECRET);
     updates.keys(
         List.of(
@@ -55,7 +60,7 @@ final class UpdatableServer implements AutoCloseable {
             UpdateKey.of("db", secret, List.of("db"))));
     try {
       node = GossipNode.start(gossip.bind(ANY_PORT).build());
-      DnsConfig.Builder config = DnsConfig.builder().bind(ANY_PORT).eventLoops(1).node(node.name());
+      config.bind(ANY_PORT).eventLoops(1).node(node.name());
       dns =
           DnsServer.start(config.updates(updates.build()).build(), node.catalog(), node.catalog());
     } catch (IOException e) {

@@ -2,7 +2,9 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.gossip.GossipConfig;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,9 +67,43 @@ class UpdateInteropTest {
         """
             .formatted(UpdatableServer.SECRET, server.dns.address().getPort());
 
-    assertThat(Output.of(List.of(RealProgram.PYTHON_CLIENTS.path().toString(), "-c", script)))
-        .isEqualTo("True 30\n");
+    assertThat(python(script)).isEqualTo("True 30\n");
     assertThat(server.registrations()).hasSize(1);
+  }
+
+  @Test
+  void dnspython_registers_over_tls() throws IOException {
+    var ca = new TestCa(folder, "ca");
+    TestCa.Issued files = ca.issue("dns.example");
+    var tls = DnsTlsConfig.builder(files.certificate(), files.key()).bind(UpdatableServer.ANY_PORT);
+    try (var secure =
+        new UpdatableServer(
+            GossipConfig.local("n2"),
+            UpdateConfig.builder(),
+            DnsConfig.builder().tls(tls.build()))) {
+      String script =
+          """
+          import dns.query, dns.tsig, dns.update, ssl
+          update = dns.update.Update("dnssd.consul", keyring=dns.tsig.Key("shop", "%s"))
+          update.add("a._web._tcp", 60, "SRV", "0 0 80 n2.node")
+          trust = ssl.create_default_context(cafile="%s")
+          trust.verify_flags = ssl.VERIFY_DEFAULT  # the test's CA has no key usage extension
+          response = dns.query.tls(
+              update, "127.0.0.1", port=%d, ssl_context=trust, server_hostname="dns.example")
+          print(response.had_tsig, response.rcode().name)
+          """
+              .formatted(
+                  UpdatableServer.SECRET,
+                  ca.file(),
+                  secure.dns.tlsAddress().orElseThrow().getPort());
+
+      assertThat(python(script)).isEqualTo("True NOERROR\n");
+      assertThat(secure.registrations()).hasSize(1);
+    }
+  }
+
+  private static String python(String script) throws IOException {
+    return Output.of(List.of(RealProgram.PYTHON_CLIENTS.path().toString(), "-c", script));
   }
 
   private String run(RealProgram client, String flag, String key, String commands)
