@@ -1,6 +1,7 @@
 package io.paceline.dns;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -101,10 +102,15 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
         });
   }
 
+  /** Without a free file descriptor the socket stays ready, so the loop would spin and log. */
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    // out of file descriptors, for instance; the listening socket goes on
     Channel channel = ctx.channel();
-    log.warn("could not accept a connection on {}: {}", channel.localAddress(), cause.toString());
+    log.warn(
+        "could not accept a connection on {}; retrying in 1 s: {}",
+        channel.localAddress(),
+        cause.toString());
+    channel.config().setAutoRead(false);
+    ctx.executor().schedule(() -> channel.config().setAutoRead(true), 1, SECONDS);
   }
 }
