@@ -1,9 +1,12 @@
 package io.paceline.dns.mdns;
 
+import io.paceline.dns.mdns.MdnsMessage.Question;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Type;
 
 /**
  * The progress of one publication on one link: three probes, then two announcements (RFC 6762
@@ -69,6 +72,15 @@ final class Claim {
 
   boolean needsProbe() {
     return probes < PROBES;
+  }
+
+  /**
+   * The first probe requests a unicast response, which no rate limit delays (section 8.1). The
+   * others do not, because another responder on this host may receive it instead (section 15.1).
+   */
+  Question nextProbe() {
+    return new Question(
+        name, Type.ANY, probes == 0 ? DClass.IN | MdnsMessage.CLASS_TOP_BIT : DClass.IN);
   }
 
   long deadline() {

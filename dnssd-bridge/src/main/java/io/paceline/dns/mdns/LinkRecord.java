@@ -17,7 +17,7 @@ import org.xbill.DNS.Type;
  * A resource record of class IN, without its TTL. Equal records are "identical" in the sense of RFC
  * 6762, however they were compressed.
  *
- * @param data the record's data, up to the target
+ * @param data the record's data, without the target; of an NSEC record, only the type bitmap
  * @param target the name that ends the data of a PTR or SRV record
  */
 record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
@@ -48,7 +48,19 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
 
   /** Asserts that a name has only these types (section 6.1). */
   static LinkRecord negative(Name name, int[] types) {
-    return of(new NSECRecord(name, DClass.IN, 0, name, types));
+    return negative(name, new NSECRecord(name, DClass.IN, 0, name, types).rdataToWireCanonical());
+  }
+
+  /** Skips the first name in the data, which may be compressed and has no meaning in mDNS. */
+  static LinkRecord negative(Name name, byte[] data) {
+    int at = 0;
+    while (at < data.length && data[at] > 0) {
+      at += 1 + data[at];
+    }
+    boolean pointer = at < data.length && data[at] < 0;
+    int bitmap = Math.min(data.length, at + (pointer ? 2 : 1));
+    return new LinkRecord(
+        name, Type.NSEC, Bytes.wrap(Arrays.copyOfRange(data, bitmap, data.length)), null);
   }
 
   /** Whether one responder owns the whole RRset. DNS-SD shares only its PTR records. */

@@ -17,8 +17,8 @@ import org.xbill.DNS.WireParseException;
 /**
  * A received message (RFC 6762 section 18), without the records of other classes than IN.
  *
- * <p>Only the data of PTR and SRV records is interpreted. dnsjava's {@code Message} would reject a
- * whole message for one record that it cannot parse, which section 6.1 forbids.
+ * <p>Only the data of PTR, SRV and NSEC records is interpreted. dnsjava's {@code Message} would
+ * reject a whole message for one record that it cannot parse, which section 6.1 forbids.
  *
  * @param ednsBytes the payload size of the OPT record; zero without one
  */
@@ -88,6 +88,9 @@ record MdnsMessage(
 
   private static LinkRecord readData(DNSInput in, Name name, int type) throws WireParseException {
     int length = in.readU16();
+    if (type == Type.NSEC) {
+      return LinkRecord.negative(name, in.readByteArray(length));
+    }
     if (type != Type.PTR && type != Type.SRV) {
       return new LinkRecord(name, type, Bytes.wrap(in.readByteArray(length)), null);
     }

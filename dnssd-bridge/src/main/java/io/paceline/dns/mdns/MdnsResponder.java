@@ -69,16 +69,16 @@ final class MdnsResponder {
     if (!message.isStandard() || (from.direct() && !from.isInSubnet())) {
       return;
     }
-    // Section 6: responses come from port 5353, and we never request unicast ones.
-    boolean fromResponder = !from.isLegacy() && !from.direct();
     if (!message.has(MdnsMessage.RESPONSE)) {
-      if (fromResponder) {
+      if (!from.isLegacy() && !from.direct()) {
         message.proposals().forEach((name, proposal) -> claims.onProbe(now, name, proposal));
       }
       queries.onQuery(now, from, message);
-    } else if (fromResponder) {
-      resolveConflicts(now, message);
-      cooperate(now, message);
+    } else if (!from.isLegacy()) { // section 6: responses come from port 5353
+      resolveConflicts(now, from, message);
+      if (!from.direct()) {
+        cooperate(now, message);
+      }
     }
   }
 
@@ -100,9 +100,8 @@ final class MdnsResponder {
 
   private void probe(long now, List<Claim> due) {
     if (!due.isEmpty()) {
+      PacketWriter.probes(due, outbox.packetBytesMax()).forEach(outbox::multicast);
       due.forEach(claim -> claim.onProbeSent(now));
-      PacketWriter.probes(due.stream().map(Claim::uniqueRecords).toList(), outbox.packetBytesMax())
-          .forEach(outbox::multicast);
     }
   }
 
@@ -125,11 +124,14 @@ final class MdnsResponder {
     records.forEach(r -> responses.announce(now, requireNonNull(responses.zone().groupOf(r))));
   }
 
-  private void resolveConflicts(long now, MdnsMessage response) {
+  private void resolveConflicts(long now, PacketSource from, MdnsMessage response) {
     boolean changed = false;
     for (MdnsMessage.Entry entry : response.entries()) {
       Claim claim = claims.at(entry.record().name());
-      if (claim != null && entry.ttlSeconds() > 0 && claims.conflicts(claim, entry.record())) {
+      if (claim == null || (from.direct() && !claim.isProbing())) {
+        continue; // section 6: a unicast response counts only if it was requested
+      }
+      if (entry.ttlSeconds() > 0 && claims.conflicts(claim, entry.record())) {
         if (claim.isProbing()) {
           skipGoodbyes(claim);
         }

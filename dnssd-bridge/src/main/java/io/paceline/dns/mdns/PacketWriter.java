@@ -65,20 +65,19 @@ final class PacketWriter {
     return packets;
   }
 
-  /** The probes for some names. All records of one name are in one packet (section 8.2). */
-  static List<byte[]> probes(List<List<LinkRecord>> proposals, int bytesMax) {
+  /** The next probes for some names. All records of one name are in one packet (section 8.2). */
+  static List<byte[]> probes(List<Claim> claims, int bytesMax) {
     PacketWriter packet = new PacketWriter(Kind.PROBE, bytesMax);
-    // No QU bit: a unicast response may reach another responder on this host (section 15.1).
-    proposals.forEach(each -> packet.add(new Question(each.get(0).name(), Type.ANY, DClass.IN)));
-    for (List<LinkRecord> proposal : proposals) {
-      proposal.forEach(record -> packet.addUnchecked(Section.AUTHORITY, record));
+    claims.forEach(claim -> packet.add(claim.nextProbe()));
+    for (Claim claim : claims) {
+      claim.uniqueRecords().forEach(record -> packet.addUnchecked(Section.AUTHORITY, record));
     }
-    if (packet.out.current() <= bytesMax || proposals.size() == 1) {
+    if (packet.out.current() <= bytesMax || claims.size() == 1) {
       return List.of(packet.toBytes());
     }
-    int half = proposals.size() / 2;
-    List<byte[]> packets = new ArrayList<>(probes(proposals.subList(0, half), bytesMax));
-    packets.addAll(probes(proposals.subList(half, proposals.size()), bytesMax));
+    int half = claims.size() / 2;
+    List<byte[]> packets = new ArrayList<>(probes(claims.subList(0, half), bytesMax));
+    packets.addAll(probes(claims.subList(half, claims.size()), bytesMax));
     return packets;
   }
 
@@ -146,6 +145,9 @@ final class PacketWriter {
         });
     int lengthAt = out.current();
     out.writeU16(0);
+    if (record.type() == Type.NSEC) {
+      record.name().toWire(out, names);
+    }
     out.writeByteArray(record.data().toByteArray());
     Name target = record.target();
     if (target != null) {

@@ -17,6 +17,7 @@ import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.internal.MemberNode;
 import java.net.InetAddress;
+import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -62,8 +63,7 @@ final class Publications {
     boolean is(NodeEntry node) {
       byte[] nodeAddress = NetUtil.createByteArrayFromIpAddressString(node.address());
       return node.name().equals(name)
-          || (MemberNode.isOf(name, node)
-              && Arrays.equals(nodeAddress, address.getAddress()));
+          || (MemberNode.isOf(name, node) && Arrays.equals(nodeAddress, address.getAddress()));
     }
   }
 
@@ -139,7 +139,11 @@ final class Publications {
     require(instance.port() != 0, "it has no port");
     Name type =
         requireNonNull(new ServiceType(service, instance.transport()).in(Publication.LOCAL));
-    Name name = requireNonNull(Labels.prepend(label, type));
+    // RFC 6762 section 16: names are compared by their bytes, so they must be precomposed.
+    Name name = Labels.prepend(Normalizer.normalize(label, Normalizer.Form.NFC), type);
+    if (name == null) {
+      throw new IllegalArgumentException("its name is too long in Unicode's normal form C");
+    }
     LinkRecord text = LinkRecord.of(TxtRecords.of(name, 0, instance.attributes()));
     require(
         text.data().size() <= TEXT_BYTES_MAX,

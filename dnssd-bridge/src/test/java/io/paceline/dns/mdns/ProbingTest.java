@@ -56,7 +56,7 @@ class ProbingTest {
     // The echo of the first announcement takes 1 ms, and counts for the rate limit.
     assertThat(sent).map(s -> s.time() - start).containsExactly(0L, 250L, 500L, 750L, 1_751L);
     assertThat(sent).map(Sent::isProbe).containsExactly(true, true, true, false, false);
-    assertThat(sent.get(0).section(Section.QUESTION))
+    assertThat(sent.get(1).section(Section.QUESTION))
         .containsExactly("h.local. ANY 0", "Shop._web._tcp.local. ANY 0");
     assertThat(sent.get(0).section(Section.AUTHORITY))
         .containsExactly(
@@ -79,6 +79,26 @@ class ProbingTest {
     assertThat(link.run(700)).allMatch(Sent::isProbe);
     host.publish();
     assertThat(goodbyes(link.run(5_000))).isEmpty();
+  }
+
+  @Test
+  void only_the_first_probe_requests_a_unicast_response() {
+    host.publish();
+    assertThat(link.run(5_000))
+        .filteredOn(Sent::isProbe)
+        .map(probe -> (probe.message().getQuestion().getDClass() & VirtualLink.TOP_BIT) != 0)
+        .containsExactly(true, false, false);
+  }
+
+  @Test
+  void a_unicast_response_to_a_probe_is_a_conflict_only_from_within_the_subnet() {
+    host.publish(shop);
+    nextPacket();
+    link.receive(
+        new PacketSource(OTHER.address(), null, true), response("h.local. A 120 10.9.0.7"));
+    link.receive(new PacketSource(OTHER.address(), OTHER.local(), true), response(FOREIGN_SRV));
+    link.run(5_000);
+    assertThat(host.names()).containsExactly("h", "Shop (2)");
   }
 
   @Test
@@ -157,7 +177,7 @@ class ProbingTest {
   }
 
   @Test
-  void goodbyes_other_types_other_ports_and_unicast_responses_are_no_conflicts() {
+  void goodbyes_other_types_other_ports_and_unsolicited_unicasts_are_no_conflicts() {
     establish();
     link.receive(OTHER, response("h.local. A 0 10.9.0.7", "h.local. TXT 120 x"));
     link.receive(source("10.9.0.7", 4000), response(FOREIGN_SRV));

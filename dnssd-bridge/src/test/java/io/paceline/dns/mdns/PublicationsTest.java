@@ -104,6 +104,14 @@ class PublicationsTest {
   }
 
   @Test
+  void names_are_precomposed_which_can_make_them_too_long() {
+    add(OWN, web("Cafe\u0301"));
+    add(OWN, web("\u0958".repeat(21)).id("long"));
+    assertThat(targets()).containsExactly("Caf\u00e9 h.local.");
+    assertThat(publications().rejected()).containsOnlyKeys("long");
+  }
+
+  @Test
   void other_members_cannot_displace_our_instances() {
     config.proxy(List.of("web"));
     IntStream.range(0, Publications.INSTANCES_MAX).forEach(i -> add(FAR, web("i" + i)));

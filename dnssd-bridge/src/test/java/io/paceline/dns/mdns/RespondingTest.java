@@ -99,6 +99,21 @@ class RespondingTest {
   }
 
   @Test
+  void an_nsec_record_is_compressed_and_is_recognized_in_both_forms() {
+    Message query = query("h.local. AAAA");
+    link.receive(CLIENT, query);
+    byte[] compressed = responseAfter(0, 0).bytes();
+    assertThat(compressed).endsWith(0, 5, 0xc0, 12, 0, 1, 0x40); // length, pointer, bitmap
+
+    for (byte[] duplicate :
+        List.of(compressed, response("h.local. NSEC 120 h.local. A").toWire())) {
+      link.receive(CLIENT, duplicate);
+      link.receive(CLIENT, query);
+      assertSilence();
+    }
+  }
+
+  @Test
   void a_known_answer_suppresses_until_half_of_its_ttl() {
     link.receive(CLIENT, with(query(BROWSE), Section.ANSWER, POINTER.replace("4500", "2250")));
     assertSilence();
