@@ -6,6 +6,7 @@ import io.paceline.testing.IsolatedHost.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,13 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.jmdns.JmDNS;
 import javax.jmdns.ServiceInfo;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** Our responder and JmDNS as publishers, seen by a real Avahi: {@code benchmarks/mdns/run}. */
 final class MdnsBenchmark {
   private static final long SEED = 1;
+
+  /** Longer than the second between two announcements (RFC 6762 section 8.3). */
+  private static final Duration SILENCE = Duration.ofMillis(1_200);
 
   /** The samples of one contestant, by row. */
   private final Map<String, List<Long>> samples = new LinkedHashMap<>();
@@ -39,7 +45,7 @@ final class MdnsBenchmark {
    *
    * @param args the number of rounds; a folder for the contestants' logs
    */
-  public static void main(String[] args) throws Exception {
+  public static void main(String[] args) throws IOException {
     MdnsBenchmark ours = new MdnsBenchmark(MdnsPeer.class, Path.of(args[1]));
     MdnsBenchmark jmdns = new MdnsBenchmark(JmdnsPeer.class, Path.of(args[1]));
     for (int round = Integer.parseInt(args[0]); round > 0; round--) {
@@ -52,22 +58,29 @@ final class MdnsBenchmark {
     }
   }
 
-  private void round() throws Exception {
+  private void round() throws IOException {
     try (AvahiLink link = new AvahiLink()) {
       link.open(contestant, log);
       measureTimes(link);
       // A dead responder would falsify the later rows.
-      var unused =
+      boolean alive =
           flood(link, "browse", 2_000, "2,000 queries")
               && flood(link, "announce", 5_000, "5,000 foreign announcements")
               && flood(link, "malformed", 2_000, "2,000 malformed packets");
+      if (alive) {
+        smallEdns(link);
+        return;
+      }
     }
     try (AvahiLink link = new AvahiLink()) {
       link.open(contestant, log);
       coldStart(link);
-      Thread.sleep(3_000); // JmDNS responds only after its announcements
-      flood(link, "small-edns", 1, "a query with an EDNS size of 30");
+      smallEdns(link);
     }
+  }
+
+  private void smallEdns(AvahiLink link) throws IOException {
+    flood(link, "small-edns", 1, "a query with an EDNS size of 30");
   }
 
   private Program coldStart(AvahiLink link) throws IOException {
@@ -77,17 +90,17 @@ final class MdnsBenchmark {
     link.command("start");
     link.command("register", "cold", "80");
     await("resolved after a cold start, ms", start, browse, "=;eth0;IPv4;cold;");
+    awaitSilence(link); // JmDNS responds only after its announcements
     return browse;
   }
 
-  private void measureTimes(AvahiLink link) throws Exception {
+  private void measureTimes(AvahiLink link) throws IOException {
     Program browse = coldStart(link);
-    Thread.sleep(3_000); // until the announcements have ended
-    for (String name : List.of("a", "b", "c")) {
+    for (String name : List.of("a", "b")) {
       long start = System.nanoTime();
       link.command("register", name, "80");
       await("resolved after a registration, ms", start, browse, "=;eth0;IPv4;" + name + ";");
-      Thread.sleep(2_000);
+      awaitSilence(link);
     }
     long start = System.nanoTime();
     link.command("deregister", "a");
@@ -99,11 +112,11 @@ final class MdnsBenchmark {
     add(row, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
   }
 
-  private boolean flood(AvahiLink link, String kind, int count, String row) throws Exception {
+  private boolean flood(AvahiLink link, String kind, int count, String row) throws IOException {
     long heap = Long.parseLong(link.command("heap"));
     Duration cpu = cpu(link);
     boolean alive = link.survives(kind, count, SEED);
-    Thread.sleep(500); // for delayed responses
+    awaitSilence(link); // delayed responses count for the CPU time
     if (alive && count > 1) {
       add(row + ": CPU, ms", cpu(link).minus(cpu).toMillis());
       add(row + ": heap growth, KiB", Long.parseLong(link.command("heap")) - heap);
@@ -111,6 +124,25 @@ final class MdnsBenchmark {
     alive = alive && link.survives("browse", 1, SEED);
     add(row + ": survived (1 is yes)", alive ? 1 : 0);
     return alive;
+  }
+
+  /** Waits until the peer has no announcement or response left to send. */
+  private static void awaitSilence(AvahiLink link) {
+    AtomicLong last = new AtomicLong();
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .during(SILENCE)
+        .until(() -> multicastsSent(link), sent -> last.getAndSet(sent) == sent);
+  }
+
+  /** Over IPv4, by the peer's host. The file has a row of names, then a row of values. */
+  private static long multicastsSent(AvahiLink link) throws IOException {
+    List<List<String>> rows =
+        Files.readAllLines(Path.of("/proc/" + link.peer().pid() + "/net/netstat")).stream()
+            .filter(row -> row.startsWith("IpExt:"))
+            .map(row -> List.of(row.split(" ")))
+            .toList();
+    return Long.parseLong(rows.get(1).get(rows.get(0).indexOf("OutMcastPkts")));
   }
 
   private static Duration cpu(AvahiLink link) {
