@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import java.time.Duration;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.netty.NettyDriver;
@@ -54,6 +55,7 @@ final class NodeWan implements Wan, AutoCloseable {
   private @Nullable List<Member> members;
   private @Nullable CatalogSnapshot catalog;
   private Set<String> imports = Set.of();
+  private Duration sourceAge = Duration.ZERO;
 
   NodeWan(GossipConfig gossip, NettyDriver node, NodeEvents events) {
     this.config = gossip.wanConfig();
@@ -139,6 +141,10 @@ final class NodeWan implements Wan, AutoCloseable {
       catalog = exported;
       running.input((engine, now) -> engine.onCatalog(now, exported));
     }
+    if (!sourceAge.equals(readSourceAge())) {
+      sourceAge = readSourceAge();
+      running.input((engine, now) -> engine.onSourceAge(now, sourceAge));
+    }
     if (namesChanged.getAndSet(false)) {
       imports = names.all();
       running.input((engine, now) -> engine.onImports(now, imports));
@@ -160,14 +166,21 @@ final class NodeWan implements Wan, AutoCloseable {
     return external == null ? events.state().catalog() : external.snapshot();
   }
 
+  /** In whole seconds, so that it is one input per second. */
+  private Duration readSourceAge() {
+    ServiceCatalog external = source;
+    return external == null ? Duration.ZERO : external.staleness().withNanos(0);
+  }
+
   private void publish(WanEngine engine) {
     if (engine.datacenters() != datacenters) {
       datacenters = engine.datacenters();
       watches.forEach(CoalescedTask::wake);
     }
     names.settle(name -> imports.contains(name) && engine.isSettled(name));
-    if (catalog == null && exported() != null) {
-      feedSoon(); // the first member of a pool joins without a change of state
+    // There is no event when the first member of a pool joins, or when a source ages.
+    if ((catalog == null && exported() != null) || !sourceAge.equals(readSourceAge())) {
+      feedSoon();
     }
   }
 

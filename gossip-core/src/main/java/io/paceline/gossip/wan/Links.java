@@ -145,7 +145,8 @@ final class Links {
         peer,
         "two separate pools have the datacenter name \""
             + state.pool.datacenter()
-            + "\"; rename one of them, or join them into one pool");
+            + "\"; rename one of them, or join them into one pool"
+            + (state.alone ? " (" + state.pool.localName() + " has not found its peers yet)" : ""));
   }
 
   private void refuse(Link link, Hello peer, String reason) {

@@ -65,10 +65,7 @@ final class Routes {
 
   void onRoute(Link link, Route route) {
     String name = route.datacenter();
-    boolean usable =
-        !route.isWithdrawn()
-            && !route.passes(state.pool.localId())
-            && (!state.serving || route.path().size() < WanLimits.HOPS);
+    boolean usable = isUsable(route);
     boolean stale =
         route.isWithdrawn() && !state.serving && !state.policy.expires(route.ageNanos());
     if (!destinations.containsKey(name) && !((usable || stale) && add(route))) {
@@ -80,6 +77,20 @@ final class Routes {
       link.received.remove(name);
     }
     choose(name, state.nowNanos - route.ageNanos());
+  }
+
+  private boolean isUsable(Route route) {
+    return !route.isWithdrawn()
+        && !route.passes(state.pool.localId())
+        && (!state.serving || route.path().size() < WanLimits.HOPS)
+        && !state.policy.expires(route.ageNanos())
+        && !lacksItsPool(route);
+  }
+
+  /** A gateway that was restarted without seeds would remove the services of all its peers. */
+  private boolean lacksItsPool(Route route) {
+    Destination known = destinations.get(route.datacenter());
+    return route.alone() && known != null && !known.route.alone() && known.route.members() > 1;
   }
 
   private boolean add(Route route) {
@@ -96,7 +107,7 @@ final class Routes {
 
   /** A link has closed, or its round trip has changed. */
   void reconsider(Link link) {
-    link.received.keySet().forEach(name -> choose(name, link.heardNanos()));
+    link.received.forEach((name, route) -> choose(name, link.heardNanos() - route.ageNanos()));
   }
 
   private void choose(String name, long contactNanos) {
@@ -122,6 +133,7 @@ final class Routes {
   /**
    * The route with the fewest datacenters, then the fewest hops; among equals the current one. A
    * gateway that sees only a small part of its pool comes last, because it exports only that part.
+   * So does one that has lost its external source.
    */
   private @Nullable Link best(String name, @Nullable Link current) {
     List<Link> links =
@@ -129,8 +141,8 @@ final class Routes {
     int members = links.stream().mapToInt(link -> received(link, name).members()).max().orElse(0);
     return links.stream()
         .min(
-            Comparator.<Link, Boolean>comparing(
-                    link -> received(link, name).members() <= members / 2)
+            Comparator.<Link, Boolean>comparing(link -> received(link, name).isStale())
+                .thenComparing(link -> received(link, name).members() <= members / 2)
                 .thenComparingInt(link -> via(received(link, name)).size())
                 .thenComparingInt(link -> received(link, name).path().size())
                 .thenComparing(link -> !link.equals(current))
@@ -166,7 +178,7 @@ final class Routes {
         route.roundTripNanos() + link.distanceNanos(),
         route.members(),
         route.gateways(),
-        0);
+        route.ageNanos(), route.alone());
   }
 
   private Hop localHop() {
@@ -230,7 +242,7 @@ final class Routes {
     if (!link.inPool) {
       Pool pool = state.pool;
       routes.add(
-          new Route(pool.datacenter(), List.of(localHop()), 0, pool.members(), pool.gateways(), 0));
+          new Route(pool.datacenter(), List.of(localHop()), 0, pool.members(), pool.gateways(), state.sourceAgeNanos, state.alone));
     }
     for (Destination each : destinations.values()) {
       routes.add(
@@ -241,6 +253,7 @@ final class Routes {
 
   private static boolean isUrgent(Link link, Route last, Route route) {
     if (last.isWithdrawn() != route.isWithdrawn()
+ || last.isStale() != route.isStale() || last.alone() != route.alone()
         || differMuch(last.roundTripNanos(), route.roundTripNanos())) {
       return true;
     }

@@ -79,6 +79,7 @@ final class WanCodec {
     writeNanos(out, route.roundTripNanos());
     writeGateways(out.uint64(route.members()), route.gateways());
     writeNanos(out, route.ageNanos());
+    out.bool(route.alone());
   }
 
   private static void writeUpdate(MsgpackWriter out, Update update) {
@@ -144,7 +145,7 @@ final class WanCodec {
             nanos(in),
             (int) in.uint(Integer.MAX_VALUE),
             list(in, GATEWAYS_MAX, WanCodec::gateway),
-            nanos(in));
+            nanos(in), in.bool());
     require(
         route.isWithdrawn() || route.origin().datacenter().equals(route.datacenter()),
         "a route must end in its datacenter");

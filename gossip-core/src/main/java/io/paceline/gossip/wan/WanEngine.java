@@ -1,5 +1,6 @@
 package io.paceline.gossip.wan;
 
+import java.time.Duration;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.WanStatus;
 import io.paceline.gossip.swim.DeadlineQueue;
@@ -39,6 +40,9 @@ public final class WanEngine {
   /** A member that has just joined is still fetching the catalog, and would export only a part. */
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** A pool retries its seeds every 15 s, and each failed member about every 30 s. */
+  private static final long ALONE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   /** Routes change in rounds, so that a mesh does not try every path to a lost datacenter. */
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -64,6 +68,10 @@ public final class WanEngine {
     imports = new Imports(state, routes, topics);
     links = new Links(state, routes, topics, this::onTopologyChanged);
     timers.at(nowNanos, this::onTick);
+    if (pool.members() == 1) {
+      state.alone = true;
+      timers.at(nowNanos + ALONE_NANOS, now -> onPoolKnown());
+    }
   }
 
   // Inputs of the local member.
@@ -80,6 +88,12 @@ public final class WanEngine {
       timers.at(nowNanos + WARM_UP_NANOS, now -> onReady());
     }
     input(nowNanos, () -> exports.onCatalog(catalog));
+  }
+
+  /** That catalog has been without its external source for this long; zero once it is in sync. */
+  public void onSourceAge(long nowNanos, Duration age) {
+    state.sourceAgeNanos = age.toNanos();
+    input(nowNanos, this::onTopologyChanged);
   }
 
   /** Replaces the imported services: valid and folded {@link WanNames}, or {@code *}. */
@@ -212,11 +226,19 @@ public final class WanEngine {
       routes.remove(pool.datacenter());
     }
     state.pool = pool;
+    if (state.alone && before.members() == 1 && pool.members() > 1) {
+      timers.at(state.nowNanos + WARM_UP_NANOS, now -> onPoolKnown());
+    }
     if (!pool.exports().equals(before.exports())) {
       exports.onPatternsChanged();
     }
     updateRole();
     links.closeReplaced(before.gateways(), pool.gateways());
+    onTopologyChanged();
+  }
+
+  private void onPoolKnown() {
+    state.alone = false;
     onTopologyChanged();
   }
 

@@ -42,7 +42,9 @@ sealed interface WanMessage {
    * How the sender reaches a datacenter; replaces its earlier route.
    *
    * @param path from the sender to a gateway of that datacenter; empty withdraws the route
-   * @param ageNanos of a withdrawal: the time since the last contact
+   * @param ageNanos how long the origin has been without its external source, such as Consul; in a
+   *     withdrawal, the time since the last contact
+   * @param alone whether the origin has just started, and may not have found its pool yet
    */
   record Route(
       String datacenter,
@@ -50,14 +52,19 @@ sealed interface WanMessage {
       long roundTripNanos,
       int members,
       List<Gateway> gateways,
-      long ageNanos)
+      long ageNanos,
+      boolean alone)
       implements WanMessage {
     boolean isWithdrawn() {
       return path.isEmpty();
     }
 
+    boolean isStale() {
+      return isWithdrawn() || ageNanos > 0;
+    }
+
     Route withdrawn(long sinceNanos) {
-      return new Route(datacenter, List.of(), roundTripNanos, members, gateways, sinceNanos);
+      return new Route(datacenter, List.of(), roundTripNanos, members, gateways, sinceNanos, alone);
     }
 
     boolean passes(long gateway) {

@@ -34,6 +34,12 @@ final class WanState {
   /** Whether the local member is elected and ready. */
   boolean serving;
 
+  /** Whether the local member has just started, and may not have found its pool yet. */
+  boolean alone;
+
+  /** How long the exported catalog has been without its external source; usually 0. */
+  long sourceAgeNanos;
+
   private final Map<String, Long> problemLoggedNanos = new LinkedHashMap<>();
 
   WanState(WanConfig config, Pool pool, RandomGenerator random, WanOutbox out) {

@@ -39,7 +39,7 @@ export const isLinked = ({ Datacenters }) => Datacenters.length > 1;
 
 export const wanTroubles = ({ Datacenters, Problems }) =>
   [
-    ...Datacenters.filter(({ Status }) => Status === 'stale').map(({ Name }) => `${Name} is unreachable`),
+    ...Datacenters.filter(({ Status }) => Status === 'stale').map(({ Name }) => `${Name} is stale`),
     ...Problems,
   ].map((text) => ({ status: 'warning', text }));
 

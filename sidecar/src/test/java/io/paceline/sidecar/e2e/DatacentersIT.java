@@ -57,12 +57,7 @@ class DatacentersIT {
         .containsPattern("paceline_wan_link_bytes_total.*peer=\"far\"} [1-9]");
 
     far.kill();
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(dig.ask(member, "web.service.consul", "SRV"))
-                    .contains("EDE: 3", "far.node.dc2"));
+    awaitStale(member, "web.service", "far.node.dc2");
     assertThat(api.get(member, "/v1/paceline/choose/web")).contains("\"Stale\":true");
   }
 
@@ -81,6 +76,7 @@ class DatacentersIT {
               "--export=*",
               "--consul=" + consul.http(),
               "--consul-merge=*",
+              "--consul-max-stale=2s",
               "--consul-mirror");
       RunningAgent moved = gateway(ca, "moved", "dc2", "--export=*", "--join-wan", old.wan());
       api.register(moved, "web", 2);
@@ -97,6 +93,9 @@ class DatacentersIT {
 
       consul.put("/v1/agent/service/deregister/legacy", "");
       awaitSrv(moved, "legacy.service");
+
+      consul.kill();
+      awaitStale(moved, "later.service", "old.node.dc1");
     }
   }
 
@@ -127,6 +126,13 @@ class DatacentersIT {
 
   private List<String> srv(RunningAgent agent, String name) {
     return dig.answer(agent, name + ".consul", "SRV");
+  }
+
+  private void awaitStale(RunningAgent agent, String name, String target) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () -> assertThat(dig.ask(agent, name + ".consul", "SRV")).contains("EDE: 3", target));
   }
 
   private void awaitSrv(RunningAgent agent, String name, String... records) {

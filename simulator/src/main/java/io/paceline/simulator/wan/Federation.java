@@ -99,14 +99,21 @@ final class Federation {
   }
 
   void start(WanMember member) {
+    start(member, members(member.site).stream().limit(3).map(seed -> seed.name).toList());
+  }
+
+  void start(WanMember member, List<String> seeds) {
     VirtualNode node = node(member);
     member.hostAnswers = true;
     starting = node;
     node.start(List.of());
     starting = null;
     node.command(new Command.SetTags(member.tags()));
-    node.command(
-        new Command.Join(members(member.site).stream().limit(3).map(seed -> seed.name).toList()));
+    if (seeds.isEmpty()) {
+      member.onCatalog(node.catalog()); // a pool of one has joined
+    } else {
+      node.command(new Command.Join(seeds));
+    }
   }
 
   /** Kills the process, or without {@code hostAnswers} the whole host. */

@@ -80,13 +80,7 @@ final class LinkedPoolsTest {
   @Test
   void changes_are_at_most_three_seconds_late_when_a_gateway_dies() {
     link();
-    federation.watch(
-        new WanChecker() {
-          @Override
-          public void onImportsChanged(WanMember member, List<RemoteDatacenter> before) {
-            assertThat(imported()).contains("a");
-          }
-        });
+    requireImported("a");
     for (int i = 0; i < 8; i++) {
       WanMember gateway = members(i < 4 ? EAST : WEST, true).get(i % 2);
       boolean hostAnswers = i % 4 < 2;
@@ -173,16 +167,63 @@ final class LinkedPoolsTest {
   void a_gateway_that_has_lost_its_pool_is_not_used() {
     link();
     for (WanMember gateway : members(WEST, true)) {
-      VirtualNode alone = federation.node(gateway);
-      simulation.split(
-          List.of(
-              List.of(alone),
-              simulation.nodes().stream().filter(node -> !node.equals(alone)).toList()));
+      cutFromItsPool(gateway);
       run(120);
       assertThat(imported()).containsExactly("a");
       simulation.heal();
       run(60);
     }
+  }
+
+  @Test
+  void a_sole_gateway_that_restarts_without_seeds_removes_nothing() {
+    restartWithoutPool();
+    requireImported("a");
+    run(20);
+    assertThat(view(WEST).isStale()).isTrue();
+
+    simulation.heal();
+    federation.node(plain(WEST)).command(new Command.Join(List.of(members(WEST, true).get(0).name)));
+    register(web("b"));
+    run(5);
+    assertThat(imported()).containsExactly("a", "b");
+    assertThat(view(WEST).isStale()).isFalse();
+  }
+
+  @Test
+  void a_gateway_that_stays_alone_for_a_minute_is_its_whole_datacenter() {
+    restartWithoutPool();
+    run(62);
+
+    assertThat(imported()).isEmpty();
+    assertThat(view(WEST).isStale()).isFalse();
+  }
+
+  @Test
+  void a_gateway_that_has_lost_its_source_is_avoided() {
+    link();
+    for (WanMember gateway : members(WEST, true)) {
+      ageSource(List.of(gateway), Duration.ofMinutes(1));
+      assertThat(view(WEST).isStale()).isFalse();
+      ageSource(List.of(gateway), Duration.ZERO);
+    }
+  }
+
+  @Test
+  void a_datacenter_that_has_lost_its_source_is_stale_and_then_expires() {
+    link();
+    register(web("b"));
+    ageSource(members(WEST, true), Duration.ofMinutes(1));
+    assertThat(imported()).containsExactly("a", "b");
+    assertThat(view(WEST).isStale()).isTrue();
+    assertThat(plain(EAST).status().lag().get("west").toSeconds()).isEqualTo(60);
+
+    ageSource(members(WEST, true), Duration.ofMinutes(15));
+    assertThat(plain(EAST).datacenters()).isEmpty();
+
+    ageSource(members(WEST, true), Duration.ZERO);
+    assertThat(imported()).containsExactly("a", "b");
+    assertThat(view(WEST).isStale()).isFalse();
   }
 
   @Test
@@ -222,6 +263,39 @@ final class LinkedPoolsTest {
     register(web("a"));
     pool(EAST, joining(WEST));
     assertThat(imported()).containsExactly("a");
+  }
+
+  /** From now on, after every change. */
+  private void requireImported(String id) {
+    federation.watch(
+        new WanChecker() {
+          @Override
+          public void onImportsChanged(WanMember member, List<RemoteDatacenter> before) {
+            assertThat(imported()).contains(id);
+          }
+        });
+  }
+
+  private void cutFromItsPool(WanMember member) {
+    VirtualNode alone = federation.node(member);
+    simulation.split(
+        List.of(
+            List.of(alone),
+            simulation.nodes().stream().filter(node -> !node.equals(alone)).toList()));
+  }
+
+  /** All candidates of the west crash, and one starts again. */
+  private void restartWithoutPool() {
+    link();
+    WanMember gateway = members(WEST, true).get(0);
+    federation.members(WEST).subList(0, 4).forEach(member -> federation.crash(member, true));
+    cutFromItsPool(gateway);
+    federation.start(gateway, List.of());
+  }
+
+  private void ageSource(List<WanMember> gateways, Duration age) {
+    gateways.forEach(gateway -> gateway.input((engine, now) -> engine.onSourceAge(now, age)));
+    run(5);
   }
 
   /** Four candidates, and two members that import everything. */
