@@ -60,6 +60,11 @@ public final class WanConfig {
     return settings.advertise;
   }
 
+  /** Whether a gateway's certificate must name its datacenter. */
+  public boolean verifyNames() {
+    return settings.verifyNames;
+  }
+
   /** Whether only join addresses are dialled. */
   public boolean joinOnly() {
     return settings.joinOnly;
@@ -102,6 +107,7 @@ public final class WanConfig {
         bind(),
         advertise(),
         tls(),
+        verifyNames(),
         joinOnly(),
         exports(),
         imports(),
@@ -132,6 +138,7 @@ public final class WanConfig {
     private Optional<InetSocketAddress> bind = Optional.empty();
     private Optional<HostAndPort> advertise = Optional.empty();
     private List<Path> tls = List.of();
+    private boolean verifyNames;
     private boolean joinOnly;
     private List<String> exports = List.of();
     private List<String> imports = List.of();
@@ -148,6 +155,7 @@ public final class WanConfig {
       copy.bind = bind;
       copy.advertise = advertise;
       copy.tls = tls;
+      copy.verifyNames = verifyNames;
       copy.joinOnly = joinOnly;
       copy.exports = exports;
       copy.imports = imports;
@@ -193,10 +201,19 @@ public final class WanConfig {
 
     /**
      * PEM files for mutual TLS, reloaded when they change; required beyond loopback. Every
-     * certificate of the CA is accepted, so use a CA for this purpose only.
+     * certificate of the CA is accepted, so use a CA for this purpose only, or {@link #verifyNames}.
      */
     public Builder tls(Path ca, Path certificate, Path key) {
       tls = List.of(ca, certificate, key);
+      return this;
+    }
+
+    /**
+     * Accepts a gateway only if its certificate has the DNS name {@code gateway.DATACENTER.paceline}
+     * (Consul: {@code verify_server_hostname}). Wildcards do not match. Default: false.
+     */
+    public Builder verifyNames(boolean value) {
+      verifyNames = value;
       return this;
     }
 
@@ -275,8 +292,15 @@ public final class WanConfig {
       return this;
     }
 
-    /** Builds the configuration. */
+    /**
+     * Builds the configuration.
+     *
+     * @throws IllegalArgumentException for {@link #verifyNames} without {@link #tls}
+     */
     public WanConfig build() {
+      if (verifyNames && tls.isEmpty()) {
+        throw new IllegalArgumentException("verifying the names of gateways needs a CA, a certificate and a key");
+      }
       return new WanConfig(copy());
     }
 

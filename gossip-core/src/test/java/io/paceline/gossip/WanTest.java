@@ -1,5 +1,9 @@
 package io.paceline.gossip;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.paceline.service.HostAndPort;
+import java.net.ServerSocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -118,7 +122,7 @@ final class WanTest {
     GossipNode plaintext = start(member("north", "n").wan(candidate().join(at(origin)).build()));
 
     for (GossipNode node : List.of(untrusted, distrusting, plaintext)) {
-      await(() -> status(node).problems().toString().contains("could not link"));
+      awaitProblem(node, "could not link");
     }
     assertThat(origin.wan().datacenters()).isEmpty();
 
@@ -132,13 +136,69 @@ final class WanTest {
   }
 
   @Test
+  void verifies_the_datacenter_in_the_certificates_of_clients_and_servers(@TempDir Path dir) throws Exception {
+    TestCa ca = new TestCa(dir, "ca");
+    WanConfig.Builder east = tls(ca, ca, "gateway.East.paceline");
+    GossipNode server = start(member("north", "n").wan(east.build()));
+    WanConfig strict = tls(ca, ca, "gateway.west.paceline").verifyNames(true).join(at(server)).build();
+    GossipNode west = start(member("west", "w").wan(strict));
+    GossipNode client = start(member("south", "s").wan(east.join(at(west)).build()));
+    start(member("east", "e").wan(east.build()));
+
+    awaitProblem(server, "lacks the DNS name gateway.north.paceline");
+    awaitProblem(client, "lacks the DNS name gateway.south.paceline");
+    await(() -> !west.wan().datacenters().isEmpty());
+    assertThat(west.wan().datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
+  }
+
+  @Test
+  void a_join_to_the_gossip_port_is_explained() throws Exception {
+    List<String> gossip = List.of("127.0.0.1:" + start(member("west", "w")).address().getPort());
+
+    awaitProblem(start(member("east", "e").wan(candidate().join(gossip).build())), "not the gossip port");
+  }
+
+  /** Linux connects to 127.0.0.2 from 127.0.0.1, unless the client binds its own address. */
+  @ParameterizedTest
+  @ValueSource(strings = {"::1", "127.0.0.2"})
+  void pools_without_a_key_link_on_any_loopback_address(String ip) throws Exception {
+    WanConfig.Builder wan = WanConfig.builder().bind(new InetSocketAddress(ip, 0)).exports(List.of("*"));
+    GossipNode origin = start(GossipConfig.lan("w").bind(ip, 0).tag("dc", "west").wan(wan.build()));
+    wan.join(List.of(text(origin.wan().address().orElseThrow())));
+    GossipNode gateway = start(GossipConfig.lan("e1").bind(ip, 0).wan(wan.build()));
+    GossipNode plain = start(GossipConfig.lan("e2").bind(ip, 0).seeds(text(gateway.address())));
+
+    origin.catalog().register(ServiceInstance.builder("web").build()).join();
+    plain.wan().importService("web").join();
+
+    await(() -> imported(plain, "web") == 1);
+  }
+
+  @Test
+  void other_datacenters_dial_the_advertised_address_and_members_do_not() throws Exception {
+    try (ServerSocket advertised = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
+      GossipNode west = start(member("west", "w").wan(candidate().build()));
+      WanConfig behindNat = candidate().advertise("localhost:" + advertised.getLocalPort()).join(at(west)).build();
+      GossipNode gateway = start(member("east", "e1").wan(behindNat));
+      GossipNode plain = start(peer(gateway, "e2"));
+      await(() -> !plain.wan().datacenters().isEmpty() && !west.wan().datacenters().isEmpty());
+
+      gateway.shutdown();
+
+      advertised.setSoTimeout(60_000);
+      advertised.accept().close();
+    }
+  }
+
+  @Test
   void rejects_a_member_without_the_key_and_limits_silent_connections() throws Exception {
     GossipNode gateway = start(member("west", "w").label("").wan(candidate().build()));
     List<Socket> sockets = new ArrayList<>();
     try {
       int port = gateway.wan().address().orElseThrow().getPort();
       sockets.add(new Socket(ANY_PORT.getAddress(), port));
-      sockets.get(0).getOutputStream().write(new byte[] {'P', 0, 2, 8, 99}); // a plain user message
+      byte[] plain = {'P', 0, 10, 8, 99, 0, 0, 0, 0, 0, 0, 0, 1}; // valid, but not encrypted
+      sockets.get(0).getOutputStream().write(plain);
       await(() -> hasFault(gateway, "WAN connection rejected"));
 
       for (int i = 0; i < 300; i++) {
@@ -175,6 +235,7 @@ final class WanTest {
     assertThatThrownBy(
             member("west", "x").wan(candidate().exports(List.of("x".repeat(500))).build())::build)
         .hasMessageContaining("export by prefix or tag");
+    assertThatThrownBy(candidate().verifyNames(true)::build).hasMessageContaining("needs a CA");
     assertThatThrownBy(() -> candidate().exports(List.of("*web"))).hasMessageContaining("PREFIX*");
     assertThatThrownBy(() -> candidate().staleTime(Duration.ZERO))
         .hasMessageContaining("5 seconds");
@@ -222,6 +283,14 @@ final class WanTest {
     return node.wan().datacenters().stream()
         .mapToInt(each -> each.catalog().service(service).entries().size())
         .sum();
+  }
+
+  private static String text(InetSocketAddress address) {
+    return HostAndPort.of(address.getAddress().getHostAddress(), address.getPort()).toString();
+  }
+
+  private static void awaitProblem(GossipNode node, String text) {
+    await(() -> status(node).problems().toString().contains(text));
   }
 
   private static void await(BooleanSupplier condition) {

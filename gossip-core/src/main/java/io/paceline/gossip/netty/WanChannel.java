@@ -1,5 +1,9 @@
 package io.paceline.gossip.netty;
 
+import io.paceline.gossip.wan.WanNames;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -26,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>kind 1 | length 2 | message</pre>
  *
- * Between datacenters the frames are inside TLS. Within a pool, each message is sealed like a
- * datagram. The first byte of a connection tells these apart.
+ * Between datacenters the frames are inside TLS. Within a pool, {@link PoolFrames} seals
+ * each message. The first byte of a connection tells these apart.
  */
 final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private static final int TLS_HANDSHAKE = 0x16;
@@ -35,11 +39,15 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private static final int REMOTE = 'W';
   private static final int HEADER_BYTES = 3;
 
+  /** The type of a subject alternative name (RFC 5280, section 4.2.1.6). */
+  private static final Integer DNS_NAME = 2;
+
   /** About what Netty keeps for each queued write. */
   private static final int WRITE_OVERHEAD_BYTES = 200;
 
   private final WanTransport transport;
   private final String peer;
+  private final PoolFrames poolFrames;
   private final List<Bytes> early = new ArrayList<>();
 
   private @Nullable Channel channel;
@@ -48,7 +56,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   /** Whether the engine has this stream; an accepted one only after its first valid frame. */
   private boolean admitted;
 
-  private boolean secured;
+  private @Nullable SSLEngine tlsEngine;
   private boolean flushing;
   private boolean closed;
   private long queuedBytes;
@@ -56,6 +64,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private WanChannel(WanTransport transport, String peer) {
     this.transport = transport;
     this.peer = peer;
+    this.poolFrames = transport.newPoolFrames();
   }
 
   static WanChannel accepted(WanTransport transport, Channel channel) {
@@ -87,8 +96,25 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   }
 
   private void secure(Channel plain, SSLEngine engine) {
-    secured = true;
+    tlsEngine = engine;
     plain.pipeline().addFirst(new SslHandler(engine));
+  }
+
+  @Override
+  public boolean isCertifiedAs(String name) {
+    if (tlsEngine == null) {
+      return false;
+    }
+    try {
+      var certificate = (X509Certificate) tlsEngine.getSession().getPeerCertificates()[0];
+      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+      return names != null
+          && names.stream()
+              .filter(each -> DNS_NAME.equals(each.get(0)))
+              .anyMatch(each -> WanNames.fold((String) each.get(1)).equals(WanNames.fold(name)));
+    } catch (SSLException | CertificateParsingException e) {
+      return false;
+    }
   }
 
   private static InetAddress ip(Channel channel) {
@@ -100,7 +126,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
     ByteBuf bytes = (ByteBuf) message;
-    boolean first = !admitted && !secured && actualReadableBytes() == 0 && bytes.isReadable();
+    boolean first = !admitted && tlsEngine == null && actualReadableBytes() == 0 && bytes.isReadable();
     if (first
         && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE
         && transport.tls().isPresent()) {
@@ -128,14 +154,14 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
         && in.readableBytes() >= HEADER_BYTES + in.getUnsignedShort(in.readerIndex() + 1)) {
       byte[] body = new byte[in.skipBytes(1).readUnsignedShort()];
       in.readBytes(body);
-      deliver(inPool ? transport.unseal(body) : Bytes.wrap(body));
+      deliver(inPool ? poolFrames.unseal(body) : Bytes.wrap(body));
     }
   }
 
   private void requireAllowed(int kind, InetAddress source) throws WireFormatException {
     require(kind != TLS_HANDSHAKE, "the peer uses TLS, but this node has no certificate");
     require(kind != POOL || transport.mayBeMember(source), "not the address of a member");
-    require(kind != REMOTE || secured || transport.allowsPlaintext(source), "TLS is required");
+    require(kind != REMOTE || tlsEngine != null || transport.allowsPlaintext(source), "TLS is required");
   }
 
   private static void require(boolean valid, String problem) throws WireFormatException {
@@ -166,7 +192,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     if (channel == null) {
       early.add(message);
     } else {
-      write(channel, inPool ? transport.seal(message) : message.toByteArray());
+      write(channel, inPool ? poolFrames.seal(message) : message.toByteArray());
     }
   }
 

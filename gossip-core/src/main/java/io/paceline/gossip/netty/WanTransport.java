@@ -1,5 +1,6 @@
 package io.paceline.gossip.netty;
 
+import org.jspecify.annotations.Nullable;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -157,7 +158,7 @@ final class WanTransport {
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                 (int) TimeUnit.NANOSECONDS.toMillis(WanLimits.TIMEOUT_NANOS))
             .handler(new ChannelInboundHandlerAdapter())
-            .connect(to);
+            .connect(to, inPool ? sourceFor(to) : null);
     connecting.addListener(
         done -> {
           if (done.isSuccess()) {
@@ -168,6 +169,13 @@ final class WanTransport {
             dialled.fail(done.cause());
           }
         });
+  }
+
+  /** The gossip address, for the gateway's {@link #mayBeMember}; null lets the system choose. */
+  private @Nullable InetSocketAddress sourceFor(InetSocketAddress gateway) {
+    InetAddress ip = node.settings().bind().getAddress();
+    boolean sameFamily = ip.getClass().isInstance(gateway.getAddress());
+    return sameFamily && !ip.isAnyLocalAddress() ? new InetSocketAddress(ip, 0) : null;
   }
 
   // Authentication.
@@ -187,16 +195,8 @@ final class WanTransport {
     return node.settings().allowed().test(source) && (keyed || node.isMember().test(source));
   }
 
-  byte[] seal(Bytes message) {
-    return codec.encode(List.of(new UserMessage(message)), false);
-  }
-
-  Bytes unseal(byte[] frame) throws WireFormatException {
-    List<Message> parts = codec.decode(frame, skipped -> {});
-    if (parts.size() == 1 && parts.get(0) instanceof UserMessage user) {
-      return user.body();
-    }
-    throw new WireFormatException(Reason.MALFORMED, "a frame must hold one user message");
+  PoolFrames newPoolFrames() {
+    return new PoolFrames(codec);
   }
 
   // Events of connections.

@@ -27,6 +27,10 @@ final class Dialler {
   /** Longer than the usual stale time, so that a long cut heals without a live join address. */
   private static final long LEARNED_NANOS = TimeUnit.DAYS.toNanos(1);
 
+  private static final String JOIN_HINT =
+      " (a join address needs the WAN port, not the gossip port, of a member that logs"
+          + " \"listening for other datacenters\")";
+
   record Target(HostAndPort address, boolean inPool) {}
 
   private record Learned(List<Gateway> gateways, long atNanos) {}
@@ -169,12 +173,16 @@ final class Dialler {
           if (link.equals(attempt.link)) {
             attempt.link = null;
             if (failure != null && !link.isOpen() && isNeeded(target, attempt)) {
-              String what = target.inPool() ? "local gateway " : "WAN address ";
-              state.problem(
-                  "could not link to " + what + target.address() + "; retrying: " + failure);
+              report(target, attempt, failure);
             }
           }
         });
+  }
+
+  private void report(Target target, Attempt attempt, String failure) {
+    String what = target.inPool() ? "local gateway " : "WAN address ";
+    String hint = isJoin(target) && attempt.response == null ? JOIN_HINT : "";
+    state.problem("could not link to " + what + target.address() + "; retrying: " + failure + hint);
   }
 
   /** A learned address may be behind a firewall. That matters only if there is no other route. */

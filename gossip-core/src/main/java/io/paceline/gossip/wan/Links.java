@@ -72,12 +72,19 @@ final class Links {
   }
 
   void onHello(Link link, Hello hello) {
+    String name = "gateway." + hello.datacenter() + ".paceline";
     Stream<Hop> claims =
         Stream.concat(Stream.of(new Hop(hello.id(), hello.datacenter())), hello.origins().stream());
-    if (state.serving && !link.inPool && claims.anyMatch(this::isConflict)) {
+    if (!link.inPool && state.config.verifyNames() && !link.stream.isCertifiedAs(name)) {
+      refuse(link, hello, "the certificate of " + hello.name() + " lacks the DNS name " + name);
+    } else if (!link.inPool && state.serving && claims.anyMatch(this::isConflict)) {
       refuseConflict(link, hello);
-      return;
+    } else {
+      open(link, hello);
     }
+  }
+
+  private void open(Link link, Hello hello) {
     if (link.dialled) {
       dialler.onHello(link, hello);
     } else {

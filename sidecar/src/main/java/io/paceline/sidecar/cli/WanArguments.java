@@ -38,6 +38,7 @@ final class WanArguments {
         .map(text -> TimeValue.parse("--wan-stale-time", text))
         .ifPresent(time -> set(AgentOption.WAN_STALE_TIME, time, config::staleTime));
     config.joinOnly(arguments.has(AgentOption.WAN_JOIN_ONLY));
+    config.verifyNames(arguments.has(AgentOption.WAN_VERIFY_NAMES));
     listen(gossip);
     return config.build();
   }
@@ -69,6 +70,9 @@ final class WanArguments {
     Optional<Path> certificate = arguments.value(AgentOption.WAN_CERT_FILE).map(Path::of);
     Optional<Path> key = arguments.value(AgentOption.WAN_KEY_FILE).map(Path::of);
     if (ca.isEmpty() && certificate.isEmpty() && key.isEmpty()) {
+      if (arguments.has(AgentOption.WAN_VERIFY_NAMES)) {
+        throw new IllegalArgumentException("--wan-verify-names needs --wan-ca-file, --wan-cert-file and --wan-key-file");
+      }
       return false;
     }
     if (ca.isEmpty() || certificate.isEmpty() || key.isEmpty()) {

@@ -1,5 +1,8 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.testing.TestCa;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,6 +43,19 @@ class WanArgumentsTest {
         .hasMessageContaining("--wan-cert-file");
   }
 
+  @Test
+  void gateway_options_reach_the_configuration(@TempDir Path directory) throws IOException {
+    TestCa ca = new TestCa(directory, "ca");
+    TestCa.Issued issued = ca.issue("gateway");
+    String tls = "--wan-ca-file %s --wan-cert-file %s --wan-key-file %s".formatted(ca.file(), issued.certificate(), issued.key());
+
+    WanConfig config = settings("192.0.2.1", tls + " --wan-verify-names --wan-join-only --wan-advertise 2001:db8::1");
+
+    assertThat(config.verifyNames()).isTrue();
+    assertThat(config.joinOnly()).isTrue();
+    assertThat(config.advertise()).get().hasToString("[2001:db8::1]:8302");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "--join-wan, far:x",
@@ -47,6 +63,7 @@ class WanArgumentsTest {
     "--wan-stale-time, 1s",
     "--wan-stale-time, soon",
     "--wan-ca-file, ca.pem",
+    "--wan-verify-names, --export=web",
     "--wan-advertise, far:x"
   })
   void error_names_the_option(String option, String value) {
