@@ -1,5 +1,7 @@
 package io.paceline.gossip;
 
+import io.micrometer.core.instrument.Meter;
+import java.util.HashMap;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * GossipMeters(node).bindTo(registry)}. The only class of this module that needs Micrometer, which
  * is an optional dependency. Safe for use by many threads.
  *
- * <p>Metrics are read from the node at most once a second, regardless of the number of meters. If
+ * <p>Metrics are read from the node at most once a second for each registry. If
  * the node is closed or does not respond within a second, the last values are reported.
  */
 @SuppressWarnings(
@@ -33,9 +35,6 @@ public final class GossipMeters implements MeterBinder {
   private record Key(String name, Map<String, String> tags) {}
 
   private final GossipNode node;
-  private final Map<Key, Long> values = new ConcurrentHashMap<>();
-  private long readNanos; // guarded by this
-  private boolean read; // guarded by this
 
   /** Reads no metrics until {@link #bindTo} is called. */
   public GossipMeters(GossipNode node) {
@@ -44,30 +43,10 @@ public final class GossipMeters implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    refresh(registry);
+    new Binding(registry).refresh();
   }
 
-  private double value(Key key, MeterRegistry registry) {
-    refresh(registry);
-    return values.getOrDefault(key, 0L);
-  }
-
-  /** Also registers new meters: each kind of fault appears at its first occurrence. */
-  private synchronized void refresh(MeterRegistry registry) {
-    long nowNanos = System.nanoTime();
-    if (read && nowNanos - readNanos < FRESH_NANOS) {
-      return;
-    }
-    read = true;
-    readNanos = nowNanos;
-    for (Metric metric : metrics()) {
-      Key key = new Key(metric.name(), metric.tags());
-      if (values.put(key, metric.value()) == null) {
-        register(registry, metric, key);
-      }
-    }
-  }
-
+  /** Empty if they could not be read. */
   private List<Metric> metrics() {
     try {
       return node.metrics().get(1, TimeUnit.SECONDS);
@@ -79,44 +58,86 @@ public final class GossipMeters implements MeterBinder {
     return List.of();
   }
 
-  private void register(MeterRegistry registry, Metric metric, Key key) {
+  /** The meters in one registry. Its gauges keep it reachable. */
+  private final class Binding {
+    private final MeterRegistry registry;
+    private final Map<Key, Meter> meters = new HashMap<>(); // guarded by this
+    private Map<Key, Long> values = Map.of(); // guarded by this
+    private long readNanos; // guarded by this
+
+    Binding(MeterRegistry registry) {
+      this.registry = registry;
+    }
+
+    private synchronized double value(Key key) {
+      if (System.nanoTime() - readNanos >= FRESH_NANOS) {
+        refresh();
+      }
+      return values.getOrDefault(key, 0L);
+    }
+
+    /** A kind of fault appears at its first occurrence; links and datacenters also disappear. */
+    synchronized void refresh() {
+      List<Metric> metrics = metrics();
+      readNanos = System.nanoTime();
+      if (metrics.isEmpty()) {
+        return;
+      }
+      values = new HashMap<>();
+      for (Metric metric : metrics) {
+        Key key = new Key(metric.name(), metric.tags());
+        values.put(key, metric.value());
+        if (!meters.containsKey(key)) {
+          meters.put(key, register(metric, key));
+        }
+      }
+      meters.forEach((key, meter) -> {
+        if (!values.containsKey(key)) {
+          registry.remove(meter);
+        }
+      });
+      meters.keySet().retainAll(values.keySet());
+    }
+
+  private Meter register(Metric metric, Key key) {
     Tags tags = Tags.of("node", node.name());
     for (Map.Entry<String, String> tag : metric.tags().entrySet()) {
       tags = tags.and(tag.getKey(), tag.getValue());
     }
-    switch (metric.kind()) {
-      case COUNTER -> count(registry, metric.name(), tags, key);
+    return switch (metric.kind()) {
+      case COUNTER -> count(metric.name(), tags, key);
       // Micrometer has no function-based histogram, so the buckets are counters.
-      case BUCKET -> count(registry, metric.name() + ".bucket", tags, key);
-      case SUM_NANOS -> time(registry, tags, key);
+      case BUCKET -> count(metric.name() + ".bucket", tags, key);
+      case SUM_NANOS -> time(tags, key);
       case GAUGE_NANOS ->
           TimeGauge.builder(
-                  metric.name(), this, TimeUnit.NANOSECONDS, self -> self.value(key, registry))
+                  metric.name(), this, TimeUnit.NANOSECONDS, self -> self.value(key))
               .tags(tags)
               .register(registry);
       case GAUGE ->
-          Gauge.builder(metric.name(), this, self -> self.value(key, registry))
+          Gauge.builder(metric.name(), this, self -> self.value(key))
               .tags(tags)
               .strongReference(true)
               .register(registry);
-    }
+    };
   }
 
-  private void count(MeterRegistry registry, String name, Tags tags, Key key) {
-    FunctionCounter.builder(name, this, self -> self.value(key, registry))
+  private Meter count(String name, Tags tags, Key key) {
+    return FunctionCounter.builder(name, this, self -> self.value(key))
         .tags(tags)
         .register(registry);
   }
 
-  private void time(MeterRegistry registry, Tags tags, Key sum) {
+  private Meter time(Tags tags, Key sum) {
     Key all = new Key(sum.name(), Map.of("le", "+Inf"));
-    FunctionTimer.builder(
+    return FunctionTimer.builder(
             sum.name(),
             this,
-            self -> (long) self.value(all, registry),
-            self -> self.value(sum, registry),
+            self -> (long) self.value(all),
+            self -> self.value(sum),
             TimeUnit.NANOSECONDS)
         .tags(tags)
         .register(registry);
   }
+}
 }

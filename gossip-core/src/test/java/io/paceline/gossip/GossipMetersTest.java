@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,11 @@ final class GossipMetersTest {
   private final List<GossipNode> nodes = new ArrayList<>();
 
   private GossipNode start(String name) throws IOException {
-    GossipNode node = GossipNode.start(GossipConfig.local(name).bind("127.0.0.1", 0).build());
+    return start(GossipConfig.local(name));
+  }
+
+  private GossipNode start(GossipConfig.Builder config) throws IOException {
+    GossipNode node = GossipNode.start(config.bind("127.0.0.1", 0).build());
     nodes.add(node);
     return node;
   }
@@ -136,6 +141,35 @@ final class GossipMetersTest {
     assertThat(registry.get(name).functionTimer().totalTime(TimeUnit.NANOSECONDS)).isPositive();
     assertThat(registry.get(name + ".bucket").tag("le", "+Inf").functionCounter().count())
         .isPositive();
+  }
+
+  @Test
+  void each_registry_gets_all_meters() throws IOException {
+    GossipMeters meters = new GossipMeters(start("a"));
+    for (SimpleMeterRegistry registry : List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry())) {
+      meters.bindTo(registry);
+      assertThat(registry.get("paceline.gossip.members").tag("status", "alive").gauge().value()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void the_meters_of_a_link_end_with_it() throws IOException {
+    WanConfig.Builder wan = WanConfig.builder().bind(new InetSocketAddress("127.0.0.1", 0));
+    GossipNode far = start(GossipConfig.local("far").tag("dc", "west").wan(wan.build()));
+    wan.join(List.of("127.0.0.1:" + far.wan().address().orElseThrow().getPort()));
+    GossipNode near = start(GossipConfig.local("near").wan(wan.build()));
+    await().atMost(PATIENCE).until(() -> !near.wan().datacenters().isEmpty());
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    new GossipMeters(near).bindTo(registry);
+
+    assertThat(registry.get("paceline.wan.link.bytes").tag("peer", "far").functionCounter().count()).isPositive();
+    assertThat(registry.get("paceline.wan.lag").tag("datacenter", "west").timeGauge().value()).isPositive();
+
+    far.shutdown();
+    await().atMost(PATIENCE).untilAsserted(() -> {
+      assertThat(registry.get("paceline.wan.stale").gauge().value()).isEqualTo(1);
+      assertThat(registry.find("paceline.wan.link.bytes").meters()).isEmpty();
+    });
   }
 
   @Test
