@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import java.util.HexFormat;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import io.paceline.service.HostAndPort;
@@ -210,6 +211,21 @@ final class WanTest {
       for (Socket socket : sockets) {
         socket.close();
       }
+    }
+  }
+
+  @Test
+  void closes_a_link_whose_peer_does_not_read() throws Exception {
+    GossipNode gateway = start(member("west", "w").wan(candidate().exports(List.of("web")).build()));
+    gateway.catalog().register(ServiceInstance.builder("web").meta(Map.of("large", "x".repeat(20_000))).build()).join();
+    await(() -> status(gateway).isGateway());
+    String hello = "57000f" + "01a465617374a1650101c390900090"; // of gateway "e" in "east"
+    String subscribe = "57000d" + "05a477657374a377656207c300"; // to "web" of "west"
+
+    try (Socket peer = new Socket(ANY_PORT.getAddress(), gateway.wan().address().orElseThrow().getPort())) {
+      peer.getOutputStream().write(HexFormat.of().parseHex(hello + subscribe.repeat(4_000)));
+      await(() -> hasFault(gateway, "WAN link too slow"));
+      await(() -> status(gateway).links().isEmpty());
     }
   }
 

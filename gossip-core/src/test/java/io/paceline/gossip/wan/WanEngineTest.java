@@ -1,5 +1,10 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.gossip.wan.WanMessage.Hop;
+import io.paceline.gossip.wan.WanMessage.Route;
+import io.paceline.service.RemoteDatacenter;
+import java.util.stream.IntStream;
+import java.util.Collections;
 import static io.paceline.gossip.wan.GatewayFixture.WEB;
 import static io.paceline.gossip.wan.GatewayFixture.member;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -121,6 +126,52 @@ final class WanEngineTest {
     assertThat(west.received(Update.class).size())
         .isEqualTo(WanLimits.TOPICS - WanLimits.DATACENTERS);
     assertThat(gateway.warnings).hasSize(3);
+  }
+
+  @Test
+  void the_imports_of_all_datacenters_together_are_limited() {
+    ImportBudget budget = new ImportBudget();
+    for (int i = 0; i < WanLimits.IMPORTED_BYTES / WanLimits.DATACENTER_BYTES; i++) {
+      assertThat(budget.charge("dc" + i, WanLimits.DATACENTER_BYTES)).isTrue();
+    }
+
+    assertThat(budget.charge("another", 1)).isFalse();
+    assertThat(budget.charge("dc0", -1)).isTrue();
+  }
+
+  @Test
+  void a_route_is_ignored_if_a_further_hop_would_exceed_the_limit() {
+    for (int hops : new int[] {WanLimits.HOPS - 1, WanLimits.HOPS}) {
+      String name = "hops" + hops;
+      west.deliver(new Route(name, Collections.nCopies(hops, new Hop(7, name)), 0, 1, List.of(), 0, false));
+    }
+
+    assertThat(gateway.engine.datacenters()).extracting(RemoteDatacenter::name).containsExactly("hops5", "west");
+  }
+
+  @Test
+  void an_instance_that_is_too_large_is_not_exported() {
+    NodeEntry large = NodeEntry.builder("node", "10.0.0.1", "east").meta(Map.of("large", "x".repeat(WanLimits.ENTRY_BYTES))).build();
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    catalog.put(entry("east", "web", "a"));
+    catalog.put(ServiceEntry.of(entry("east", "web", "b").instance(), large));
+    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
+
+    west.deliver(new Subscribe(new TopicName("east", "web"), 1, false, 0));
+
+    assertThat(west.received(Update.class).get(0).entries()).containsOnlyKeys("node\na");
+    assertThat(gateway.warnings).singleElement().asString().contains("not exporting instance b");
+  }
+
+  @Test
+  void the_join_addresses_and_exports_of_a_pool_are_limited() {
+    List<String> names = IntStream.rangeClosed(0, WanLimits.EXPORTS).mapToObj(i -> "n" + i).toList();
+    Member member = member("a", "east", WanConfig.builder().join(names).exports(names).build());
+
+    Pool pool = new Pool(member, List.of(member));
+
+    assertThat(pool.joins()).hasSize(WanLimits.JOINS);
+    assertThat(pool.exports()).hasSize(WanLimits.EXPORTS);
   }
 
   @Test
