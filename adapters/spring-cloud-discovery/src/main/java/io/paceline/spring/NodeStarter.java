@@ -1,5 +1,9 @@
 package io.paceline.spring;
 
+import io.paceline.service.ListenException;
+import io.paceline.gossip.WanConfig;
+import java.util.stream.Stream;
+import java.util.Optional;
 import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
@@ -41,10 +45,7 @@ final class NodeStarter {
           e,
           "Set paceline.data-directory to a writable directory that no other node uses.");
     } catch (IOException e) {
-      throw new StartupException(
-          FAILED,
-          e,
-          "Set paceline.bind to an address of this host and a free port; port 0 takes any.");
+      throw new StartupException(FAILED, e, remedy(e, properties));
     } catch (IllegalArgumentException e) {
       throw new StartupException(
           FAILED,
@@ -52,6 +53,16 @@ final class NodeStarter {
           "Correct the paceline.* properties. A cluster across hosts needs paceline.bind,"
               + " paceline.seeds and paceline.keys.");
     }
+  }
+
+  private static String remedy(IOException problem, PacelineProperties properties) {
+    String rebind = " to an address of this host and a free port; port 0 takes any.";
+    if (problem instanceof ListenException port && port.protocol() == ListenException.Protocol.WAN) {
+      return "Set paceline.wan.bind" + rebind;
+    }
+    return problem instanceof BindException || properties.wan().caFile().isEmpty()
+        ? "Set paceline.bind" + rebind
+        : "Check paceline.wan.ca-file, .cert-file and .key-file.";
   }
 
   /** The first application of a host takes the shared port, and later ones join through it. */
@@ -72,7 +83,7 @@ final class NodeStarter {
   }
 
   private static InetSocketAddress bindAddress(PacelineProperties properties) {
-    InetSocketAddress bind = address("paceline.bind", properties.bind());
+    InetSocketAddress bind = address("paceline.bind", properties.bind(), GossipConfig.DEFAULT_PORT);
     if (!bind.getAddress().isLoopbackAddress()
         && properties.keys().isEmpty()
         && !properties.allowUnencrypted()) {
@@ -91,14 +102,48 @@ final class NodeStarter {
             .keys(keys(properties.keys()))
             .allowUnencrypted(properties.allowUnencrypted())
             .leaveTimeout(properties.leaveTimeout())
+            .wan(wan(properties.wan()))
             .label(properties.label());
     if (!properties.advertise().isEmpty()) {
-      config.advertise(address("paceline.advertise", properties.advertise()));
+      config.advertise(address("paceline.advertise", properties.advertise(), GossipConfig.DEFAULT_PORT));
     }
     if (!properties.dataDirectory().isEmpty()) {
       config.dataDirectory(Path.of(properties.dataDirectory()));
     }
     return config;
+  }
+
+  private static WanConfig wan(PacelineProperties.Wan properties) {
+    try {
+      WanConfig.Builder config =
+          WanConfig.builder()
+              .exports(properties.exports())
+              .imports(properties.imports())
+              .failoverOrder(properties.failover())
+              .join(properties.join())
+              .joinOnly(properties.joinOnly())
+              .verifyNames(properties.verifyNames());
+      Optional.ofNullable(properties.staleTime()).ifPresent(config::staleTime);
+      if (!properties.bind().isEmpty()) {
+        config.bind(address("paceline.wan.bind", properties.bind(), WanConfig.DEFAULT_PORT));
+      }
+      if (!properties.advertise().isEmpty()) {
+        config.advertise(properties.advertise());
+      }
+      addTls(config, properties.caFile(), properties.certFile(), properties.keyFile());
+      return config.build();
+    } catch (IllegalArgumentException e) {
+      throw new StartupException(FAILED, e, "Correct the paceline.wan.* properties.");
+    }
+  }
+
+  private static void addTls(WanConfig.Builder config, String ca, String certificate, String key) {
+    List<Path> files = Stream.of(ca, certificate, key).filter(file -> !file.isEmpty()).map(Path::of).toList();
+    if (files.size() == 3) {
+      config.tls(files.get(0), files.get(1), files.get(2));
+    } else if (!files.isEmpty()) {
+      throw new IllegalArgumentException("ca-file, cert-file and key-file must be set together");
+    }
   }
 
   private static GossipConfig.Builder preset(PacelineProperties properties, String name) {
@@ -127,9 +172,9 @@ final class NodeStarter {
     }
   }
 
-  private static InetSocketAddress address(String property, String text) {
+  private static InetSocketAddress address(String property, String text, int defaultPort) {
     try {
-      return LocalAddress.parse(text, GossipConfig.DEFAULT_PORT);
+      return LocalAddress.parse(text, defaultPort);
     } catch (IOException | IllegalArgumentException e) {
       throw new StartupException(
           "could not use " + property, e, "Set " + property + " to HOST or HOST:PORT.");

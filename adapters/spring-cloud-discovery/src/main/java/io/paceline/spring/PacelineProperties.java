@@ -1,5 +1,6 @@
 package io.paceline.spring;
 
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param leaveTimeout how long a stopping application waits for its leave broadcast
  * @param registration how the application is registered
  * @param discovery which instances the discovery clients return
+ * @param wan links to other datacenters
  */
 @ConfigurationProperties("paceline")
 record PacelineProperties(
@@ -44,7 +46,8 @@ record PacelineProperties(
     @DefaultValue("") String zone,
     @DefaultValue("5s") Duration leaveTimeout,
     @DefaultValue Registration registration,
-    @DefaultValue Discovery discovery) {
+    @DefaultValue Discovery discovery,
+ @DefaultValue Wan wan) {
 
   /** The presets of {@link io.paceline.gossip.GossipConfig}. */
   enum Profile {
@@ -92,4 +95,36 @@ record PacelineProperties(
       @DefaultValue("false") boolean onlyPassing,
       @DefaultValue("false") boolean preferZone,
       @DefaultValue("0") int order) {}
+
+  /**
+   * Links to other datacenters. The local one is named by {@code paceline.tags.dc}. An application
+   * with a join address, a bind address or a certificate can be elected as a gateway.
+   *
+   * @param exports services that other datacenters may import: NAME, PREFIX*, * or tag:TAG
+   * @param imports services to import before their first lookup, or *
+   * @param failover datacenters to prefer, in order; by default as at the gateway, or by round trip
+   * @param staleTime how long the instances of an unreachable datacenter are kept; by default as at
+   *     the gateway, or 15 minutes
+   * @param join WAN ports of members of other datacenters, HOST[:PORT]
+   * @param joinOnly whether to connect only to the join addresses
+   * @param bind the WAN port, HOST[:PORT]; by default port 8302 of the gossip address
+   * @param advertise address that other datacenters connect to, HOST[:PORT]
+   * @param caFile CA of the gateways' certificates, PEM; required beyond loopback
+   * @param certFile certificate of this member, PEM
+   * @param keyFile key of that certificate, PEM
+   * @param verifyNames whether certificates need the DNS name gateway.DATACENTER.paceline
+   */
+  record Wan(
+      @DefaultValue List<String> exports,
+      @DefaultValue List<String> imports,
+      @DefaultValue List<String> failover,
+      @Nullable Duration staleTime,
+      @DefaultValue List<String> join,
+      @DefaultValue("false") boolean joinOnly,
+      @DefaultValue("") String bind,
+      @DefaultValue("") String advertise,
+      @DefaultValue("") String caFile,
+      @DefaultValue("") String certFile,
+      @DefaultValue("") String keyFile,
+      @DefaultValue("false") boolean verifyNames) {}
 }

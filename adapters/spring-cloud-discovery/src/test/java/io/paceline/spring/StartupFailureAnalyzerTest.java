@@ -1,5 +1,7 @@
 package io.paceline.spring;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
@@ -31,6 +33,9 @@ class StartupFailureAnalyzerTest {
     "paceline.bind=0.0.0.0:0, unencrypted, paceline.keys",
     "paceline.seeds=203.0.113.1, 203.0.113.1, paceline.bind",
     "paceline.data-directory=pom.xml, pom.xml, paceline.data-directory",
+    "paceline.wan.stale-time=1s, stale time, paceline.wan",
+    "paceline.wan.ca-file=ca.pem, together, paceline.wan",
+    "paceline.wan.verify-names=true, needs a CA, paceline.wan",
     "paceline.registration.port=70000, 70000, paceline.registration"
   })
   void names_the_problem_and_the_property_to_change(
@@ -40,11 +45,18 @@ class StartupFailureAnalyzerTest {
   }
 
   @Test
-  void a_configured_port_that_is_in_use_is_not_replaced(CapturedOutput output) throws IOException {
+  void names_a_missing_tls_file(CapturedOutput output) {
+    failToStart("paceline.wan.ca-file=no-ca.pem", "paceline.wan.cert-file=c", "paceline.wan.key-file=k");
+    assertThat(output).containsSubsequence("Description:", "no-ca.pem", "Action:", "wan.ca-file");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"paceline.bind", "paceline.wan.bind"})
+  void a_configured_port_that_is_in_use_is_not_replaced(String property, CapturedOutput output) throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
-      failToStart("paceline.bind=" + address);
-      assertThat(output).containsSubsequence("Description:", address, "Action:", "free port");
+      failToStart(property + "=" + address);
+      assertThat(output).containsSubsequence("Description:", address, "Action:", property, "free port");
     }
   }
 
@@ -56,11 +68,12 @@ class StartupFailureAnalyzerTest {
         .doesNotContain("se-cret");
   }
 
-  private static void failToStart(String property) {
+  private static void failToStart(String... properties) {
+ String[] arguments = Stream.of(properties).map("--"::concat).toArray(String[]::new);
     SpringApplicationBuilder application =
         new SpringApplicationBuilder(App.class)
             .web(WebApplicationType.NONE)
             .properties("paceline.bind=127.0.0.1:0", "paceline.profile=local");
-    assertThatRuntimeException().isThrownBy(() -> application.run("--" + property).close());
+    assertThatRuntimeException().isThrownBy(() -> application.run(arguments).close());
   }
 }
