@@ -52,7 +52,7 @@ public final class ServiceEntry {
     return suspicion != Suspicion.NONE;
   }
 
-  /** Whether this is the last known state of an instance in a datacenter whose link is down. */
+  /** Whether this is the last known state of an instance in a stale {@link RemoteDatacenter}. */
   public boolean isStale() {
     return stale;
   }

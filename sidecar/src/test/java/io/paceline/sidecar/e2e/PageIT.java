@@ -86,7 +86,7 @@ class PageIT {
 
       far.kill();
       browser.go("#/");
-      browser.awaitText(".troubles", text -> text.contains("dc2 is unreachable"));
+      browser.awaitText(".troubles", text -> text.contains("dc2 is stale"));
       browser.open("about:blank"); // before its agent stops
     }
   }
