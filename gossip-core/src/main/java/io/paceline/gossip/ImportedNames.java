@@ -55,7 +55,8 @@ final class ImportedNames {
   }
 
   private synchronized CompletableFuture<Void> add(String name, boolean linked) {
-    if (queried.containsKey(name) || (queried.size() >= QUERIED_MAX && !evict())) {
+    boolean full = queried.size() >= QUERIED_MAX && !name.equals(Wan.ALL);
+    if (queried.containsKey(name) || (full && !evict())) {
       return queried.getOrDefault(name, DONE);
     }
     CompletableFuture<Void> imported = DONE;

@@ -49,6 +49,19 @@ final class ImportedNamesTest {
   }
 
   @Test
+  void a_full_table_rejects_a_further_name_but_not_the_import_of_all() {
+    ImportedNames full = new ImportedNames(name -> true, () -> 0, () -> {});
+    for (int i = 0; i <= ImportedNames.QUERIED_MAX; i++) {
+      full.query("service" + i, false).join();
+    }
+    assertThat(full.all()).hasSize(ImportedNames.QUERIED_MAX);
+
+    full.query(Wan.ALL, false).join();
+
+    assertThat(full.all()).contains(Wan.ALL);
+  }
+
+  @Test
   void invalid_names_are_ignored() {
     assertThat(names.query("", true)).isDone();
     assertThat(names.query("x".repeat(256), true)).isDone();
