@@ -79,7 +79,7 @@ final class NodeEvents implements EngineOwner {
     }
     NodeWan fed = wan;
     if (fed != null) {
-      fed.feedSoon();
+      fed.onState(newState);
     }
     coordinates.publish(newState.membersWithCoordinate());
   }

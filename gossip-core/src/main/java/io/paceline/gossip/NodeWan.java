@@ -51,8 +51,8 @@ final class NodeWan implements Wan, AutoCloseable {
   private volatile boolean started;
   private volatile boolean closed;
 
-  // What the engine was last given; owned by its thread.
-  private @Nullable List<Member> members;
+  // What the engine was last given; written by its thread.
+  private volatile @Nullable List<Member> members;
   private @Nullable CatalogSnapshot catalog;
   private Set<String> imports = Set.of();
   private Duration sourceAge = Duration.ZERO;
@@ -114,13 +114,20 @@ final class NodeWan implements Wan, AutoCloseable {
     }
   }
 
+  /** On the gossip engine's thread. Only a candidate needs the catalog. */
+  void onState(NodeState state) {
+    if (config.isCandidate() || state.members() != members) {
+      feedSoon();
+    }
+  }
+
   private void onNamesChanged() {
     namesChanged.set(true);
     feedSoon();
   }
 
   /** An input of the engine has changed. */
-  void feedSoon() {
+  private void feedSoon() {
     WanDriver running = driver;
     if (running != null && started && !feedDue.getAndSet(true)) {
       running.execute(() -> feed(running));
