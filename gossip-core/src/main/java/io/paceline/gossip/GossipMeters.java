@@ -1,17 +1,16 @@
 package io.paceline.gossip;
 
-import io.micrometer.core.instrument.Meter;
-import java.util.HashMap;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * GossipMeters(node).bindTo(registry)}. The only class of this module that needs Micrometer, which
  * is an optional dependency. Safe for use by many threads.
  *
- * <p>Metrics are read from the node at most once a second for each registry. If
- * the node is closed or does not respond within a second, the last values are reported.
+ * <p>Metrics are read from the node at most once a second for each registry. If the node is closed
+ * or does not respond within a second, the last values are reported.
  */
 @SuppressWarnings(
     "exports") // Micrometer is optional, so this module cannot require it for its users.
@@ -91,53 +90,53 @@ public final class GossipMeters implements MeterBinder {
           meters.put(key, register(metric, key));
         }
       }
-      meters.forEach((key, meter) -> {
-        if (!values.containsKey(key)) {
-          registry.remove(meter);
-        }
-      });
+      meters.forEach(
+          (key, meter) -> {
+            if (!values.containsKey(key)) {
+              registry.remove(meter);
+            }
+          });
       meters.keySet().retainAll(values.keySet());
     }
 
-  private Meter register(Metric metric, Key key) {
-    Tags tags = Tags.of("node", node.name());
-    for (Map.Entry<String, String> tag : metric.tags().entrySet()) {
-      tags = tags.and(tag.getKey(), tag.getValue());
+    private Meter register(Metric metric, Key key) {
+      Tags tags = Tags.of("node", node.name());
+      for (Map.Entry<String, String> tag : metric.tags().entrySet()) {
+        tags = tags.and(tag.getKey(), tag.getValue());
+      }
+      return switch (metric.kind()) {
+        case COUNTER -> count(metric.name(), tags, key);
+        // Micrometer has no function-based histogram, so the buckets are counters.
+        case BUCKET -> count(metric.name() + ".bucket", tags, key);
+        case SUM_NANOS -> time(tags, key);
+        case GAUGE_NANOS ->
+            TimeGauge.builder(metric.name(), this, TimeUnit.NANOSECONDS, self -> self.value(key))
+                .tags(tags)
+                .register(registry);
+        case GAUGE ->
+            Gauge.builder(metric.name(), this, self -> self.value(key))
+                .tags(tags)
+                .strongReference(true)
+                .register(registry);
+      };
     }
-    return switch (metric.kind()) {
-      case COUNTER -> count(metric.name(), tags, key);
-      // Micrometer has no function-based histogram, so the buckets are counters.
-      case BUCKET -> count(metric.name() + ".bucket", tags, key);
-      case SUM_NANOS -> time(tags, key);
-      case GAUGE_NANOS ->
-          TimeGauge.builder(
-                  metric.name(), this, TimeUnit.NANOSECONDS, self -> self.value(key))
-              .tags(tags)
-              .register(registry);
-      case GAUGE ->
-          Gauge.builder(metric.name(), this, self -> self.value(key))
-              .tags(tags)
-              .strongReference(true)
-              .register(registry);
-    };
-  }
 
-  private Meter count(String name, Tags tags, Key key) {
-    return FunctionCounter.builder(name, this, self -> self.value(key))
-        .tags(tags)
-        .register(registry);
-  }
+    private Meter count(String name, Tags tags, Key key) {
+      return FunctionCounter.builder(name, this, self -> self.value(key))
+          .tags(tags)
+          .register(registry);
+    }
 
-  private Meter time(Tags tags, Key sum) {
-    Key all = new Key(sum.name(), Map.of("le", "+Inf"));
-    return FunctionTimer.builder(
-            sum.name(),
-            this,
-            self -> (long) self.value(all),
-            self -> self.value(sum),
-            TimeUnit.NANOSECONDS)
-        .tags(tags)
-        .register(registry);
+    private Meter time(Tags tags, Key sum) {
+      Key all = new Key(sum.name(), Map.of("le", "+Inf"));
+      return FunctionTimer.builder(
+              sum.name(),
+              this,
+              self -> (long) self.value(all),
+              self -> self.value(sum),
+              TimeUnit.NANOSECONDS)
+          .tags(tags)
+          .register(registry);
+    }
   }
-}
 }

@@ -16,8 +16,9 @@ public interface Wan extends RemoteCatalogs {
 
   /**
    * Exports from this catalog instead of the gossip catalog. Call it once, when the catalog has
-   * loaded: the node does not serve as a gateway before. While it reports {@link ServiceCatalog#staleness},
-   * other datacenters use the second gateway, or else mark this datacenter stale.
+   * loaded: the node does not serve as a gateway before. While it reports {@link
+   * ServiceCatalog#staleness}, other datacenters use the second gateway, or else mark this
+   * datacenter stale.
    *
    * @throws IllegalStateException without {@link WanConfig.Builder#externalSource}, or on a second
    *     call

@@ -201,7 +201,8 @@ public final class WanConfig {
 
     /**
      * PEM files for mutual TLS, reloaded when they change; required beyond loopback. Every
-     * certificate of the CA is accepted, so use a CA for this purpose only, or {@link #verifyNames}.
+     * certificate of the CA is accepted, so use a CA for this purpose only, or {@link
+     * #verifyNames}.
      */
     public Builder tls(Path ca, Path certificate, Path key) {
       tls = List.of(ca, certificate, key);
@@ -209,8 +210,9 @@ public final class WanConfig {
     }
 
     /**
-     * Accepts a gateway only if its certificate has the DNS name {@code gateway.DATACENTER.paceline}
-     * (Consul: {@code verify_server_hostname}). Wildcards do not match. Default: false.
+     * Accepts a gateway only if its certificate has the DNS name {@code
+     * gateway.DATACENTER.paceline} (Consul: {@code verify_server_hostname}). Wildcards do not
+     * match. Default: false.
      */
     public Builder verifyNames(boolean value) {
       verifyNames = value;
@@ -299,7 +301,8 @@ public final class WanConfig {
      */
     public WanConfig build() {
       if (verifyNames && tls.isEmpty()) {
-        throw new IllegalArgumentException("verifying the names of gateways needs a CA, a certificate and a key");
+        throw new IllegalArgumentException(
+            "verifying the names of gateways needs a CA, a certificate and a key");
       }
       return new WanConfig(copy());
     }

@@ -1,6 +1,5 @@
 package io.paceline.gossip;
 
-import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +11,7 @@ import io.paceline.gossip.swim.SwimCounter;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,9 +146,11 @@ final class GossipMetersTest {
   @Test
   void each_registry_gets_all_meters() throws IOException {
     GossipMeters meters = new GossipMeters(start("a"));
-    for (SimpleMeterRegistry registry : List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry())) {
+    for (SimpleMeterRegistry registry :
+        List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry())) {
       meters.bindTo(registry);
-      assertThat(registry.get("paceline.gossip.members").tag("status", "alive").gauge().value()).isEqualTo(1);
+      assertThat(registry.get("paceline.gossip.members").tag("status", "alive").gauge().value())
+          .isEqualTo(1);
     }
   }
 
@@ -162,14 +164,19 @@ final class GossipMetersTest {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     new GossipMeters(near).bindTo(registry);
 
-    assertThat(registry.get("paceline.wan.link.bytes").tag("peer", "far").functionCounter().count()).isPositive();
-    assertThat(registry.get("paceline.wan.lag").tag("datacenter", "west").timeGauge().value()).isPositive();
+    assertThat(registry.get("paceline.wan.link.bytes").tag("peer", "far").functionCounter().count())
+        .isPositive();
+    assertThat(registry.get("paceline.wan.lag").tag("datacenter", "west").timeGauge().value())
+        .isPositive();
 
     far.shutdown();
-    await().atMost(PATIENCE).untilAsserted(() -> {
-      assertThat(registry.get("paceline.wan.stale").gauge().value()).isEqualTo(1);
-      assertThat(registry.find("paceline.wan.link.bytes").meters()).isEmpty();
-    });
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              assertThat(registry.get("paceline.wan.stale").gauge().value()).isEqualTo(1);
+              assertThat(registry.find("paceline.wan.link.bytes").meters()).isEmpty();
+            });
   }
 
   @Test

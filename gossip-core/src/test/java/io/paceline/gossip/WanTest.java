@@ -1,26 +1,24 @@
 package io.paceline.gossip;
 
-import java.util.HexFormat;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.paceline.service.HostAndPort;
-import java.net.ServerSocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.service.Bytes;
+import io.paceline.service.HostAndPort;
 import io.paceline.service.RemoteDatacenter;
 import io.paceline.service.ServiceInstance;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +28,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Datacenters on real sockets. The simulator covers cuts, timeouts and routes. */
 final class WanTest {
@@ -137,11 +137,13 @@ final class WanTest {
   }
 
   @Test
-  void verifies_the_datacenter_in_the_certificates_of_clients_and_servers(@TempDir Path dir) throws Exception {
+  void verifies_the_datacenter_in_the_certificates_of_clients_and_servers(@TempDir Path dir)
+      throws Exception {
     TestCa ca = new TestCa(dir, "ca");
     WanConfig.Builder east = tls(ca, ca, "gateway.East.paceline");
     GossipNode server = start(member("north", "n").wan(east.build()));
-    WanConfig strict = tls(ca, ca, "gateway.west.paceline").verifyNames(true).join(at(server)).build();
+    WanConfig strict =
+        tls(ca, ca, "gateway.west.paceline").verifyNames(true).join(at(server)).build();
     GossipNode west = start(member("west", "w").wan(strict));
     GossipNode client = start(member("south", "s").wan(east.join(at(west)).build()));
     start(member("east", "e").wan(east.build()));
@@ -156,14 +158,16 @@ final class WanTest {
   void a_join_to_the_gossip_port_is_explained() throws Exception {
     List<String> gossip = List.of("127.0.0.1:" + start(member("west", "w")).address().getPort());
 
-    awaitProblem(start(member("east", "e").wan(candidate().join(gossip).build())), "not the gossip port");
+    awaitProblem(
+        start(member("east", "e").wan(candidate().join(gossip).build())), "not the gossip port");
   }
 
   /** Linux connects to 127.0.0.2 from 127.0.0.1, unless the client binds its own address. */
   @ParameterizedTest
   @ValueSource(strings = {"::1", "127.0.0.2"})
   void pools_without_a_key_link_on_any_loopback_address(String ip) throws Exception {
-    WanConfig.Builder wan = WanConfig.builder().bind(new InetSocketAddress(ip, 0)).exports(List.of("*"));
+    WanConfig.Builder wan =
+        WanConfig.builder().bind(new InetSocketAddress(ip, 0)).exports(List.of("*"));
     GossipNode origin = start(GossipConfig.lan("w").bind(ip, 0).tag("dc", "west").wan(wan.build()));
     wan.join(List.of(text(origin.wan().address().orElseThrow())));
     GossipNode gateway = start(GossipConfig.lan("e1").bind(ip, 0).wan(wan.build()));
@@ -179,7 +183,8 @@ final class WanTest {
   void other_datacenters_dial_the_advertised_address_and_members_do_not() throws Exception {
     try (ServerSocket advertised = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
       GossipNode west = start(member("west", "w").wan(candidate().build()));
-      WanConfig behindNat = candidate().advertise("localhost:" + advertised.getLocalPort()).join(at(west)).build();
+      WanConfig behindNat =
+          candidate().advertise("localhost:" + advertised.getLocalPort()).join(at(west)).build();
       GossipNode gateway = start(member("east", "e1").wan(behindNat));
       GossipNode plain = start(peer(gateway, "e2"));
       await(() -> !plain.wan().datacenters().isEmpty() && !west.wan().datacenters().isEmpty());
@@ -216,13 +221,18 @@ final class WanTest {
 
   @Test
   void closes_a_link_whose_peer_does_not_read() throws Exception {
-    GossipNode gateway = start(member("west", "w").wan(candidate().exports(List.of("web")).build()));
-    gateway.catalog().register(ServiceInstance.builder("web").meta(Map.of("large", "x".repeat(20_000))).build()).join();
+    GossipNode gateway =
+        start(member("west", "w").wan(candidate().exports(List.of("web")).build()));
+    gateway
+        .catalog()
+        .register(ServiceInstance.builder("web").meta(Map.of("large", "x".repeat(20_000))).build())
+        .join();
     await(() -> status(gateway).isGateway());
     String hello = "57000f" + "01a465617374a1650101c390900090"; // of gateway "e" in "east"
     String subscribe = "57000d" + "05a477657374a377656207c300"; // to "web" of "west"
 
-    try (Socket peer = new Socket(ANY_PORT.getAddress(), gateway.wan().address().orElseThrow().getPort())) {
+    try (Socket peer =
+        new Socket(ANY_PORT.getAddress(), gateway.wan().address().orElseThrow().getPort())) {
       peer.getOutputStream().write(HexFormat.of().parseHex(hello + subscribe.repeat(4_000)));
       await(() -> hasFault(gateway, "WAN link too slow"));
       await(() -> status(gateway).links().isEmpty());

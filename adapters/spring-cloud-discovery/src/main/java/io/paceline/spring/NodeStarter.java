@@ -1,21 +1,21 @@
 package io.paceline.spring;
 
-import io.paceline.service.ListenException;
-import io.paceline.gossip.WanConfig;
-import java.util.stream.Stream;
-import java.util.Optional;
 import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.LocalAddress;
+import io.paceline.gossip.WanConfig;
 import io.paceline.service.Bytes;
+import io.paceline.service.ListenException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +57,8 @@ final class NodeStarter {
 
   private static String remedy(IOException problem, PacelineProperties properties) {
     String rebind = " to an address of this host and a free port; port 0 takes any.";
-    if (problem instanceof ListenException port && port.protocol() == ListenException.Protocol.WAN) {
+    if (problem instanceof ListenException port
+        && port.protocol() == ListenException.Protocol.WAN) {
       return "Set paceline.wan.bind" + rebind;
     }
     return problem instanceof BindException || properties.wan().caFile().isEmpty()
@@ -105,7 +106,8 @@ final class NodeStarter {
             .wan(wan(properties.wan()))
             .label(properties.label());
     if (!properties.advertise().isEmpty()) {
-      config.advertise(address("paceline.advertise", properties.advertise(), GossipConfig.DEFAULT_PORT));
+      config.advertise(
+          address("paceline.advertise", properties.advertise(), GossipConfig.DEFAULT_PORT));
     }
     if (!properties.dataDirectory().isEmpty()) {
       config.dataDirectory(Path.of(properties.dataDirectory()));
@@ -138,7 +140,8 @@ final class NodeStarter {
   }
 
   private static void addTls(WanConfig.Builder config, String ca, String certificate, String key) {
-    List<Path> files = Stream.of(ca, certificate, key).filter(file -> !file.isEmpty()).map(Path::of).toList();
+    List<Path> files =
+        Stream.of(ca, certificate, key).filter(file -> !file.isEmpty()).map(Path::of).toList();
     if (files.size() == 3) {
       config.tls(files.get(0), files.get(1), files.get(2));
     } else if (!files.isEmpty()) {

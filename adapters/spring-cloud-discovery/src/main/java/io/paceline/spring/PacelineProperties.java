@@ -1,9 +1,9 @@
 package io.paceline.spring;
 
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -47,7 +47,7 @@ record PacelineProperties(
     @DefaultValue("5s") Duration leaveTimeout,
     @DefaultValue Registration registration,
     @DefaultValue Discovery discovery,
- @DefaultValue Wan wan) {
+    @DefaultValue Wan wan) {
 
   /** The presets of {@link io.paceline.gossip.GossipConfig}. */
   enum Profile {

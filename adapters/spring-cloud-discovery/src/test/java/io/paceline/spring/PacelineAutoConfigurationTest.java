@@ -133,15 +133,23 @@ class PacelineAutoConfigurationTest {
   void two_applications_link_their_datacenters() {
     ApplicationContextRunner gateway = runner.withPropertyValues("paceline.wan.bind=127.0.0.1:0");
     gateway
-        .withPropertyValues("paceline.tags.dc=west", "paceline.wan.exports=app*", "paceline.registration.port=9090")
-        .run(west -> {
-          int port = west.getBean(GossipNode.class).wan().address().orElseThrow().getPort();
-          gateway.withPropertyValues("paceline.wan.join=127.0.0.1:" + port).run(east -> {
-            DiscoveryClient client = east.getBean(DiscoveryClient.class);
-            await().atMost(Duration.ofSeconds(60)).until(() -> !client.getInstances("application").isEmpty());
-            assertThat(client.getInstances("application").get(0).getPort()).isEqualTo(9090);
-          });
-        });
+        .withPropertyValues(
+            "paceline.tags.dc=west", "paceline.wan.exports=app*", "paceline.registration.port=9090")
+        .run(
+            west -> {
+              int port = west.getBean(GossipNode.class).wan().address().orElseThrow().getPort();
+              gateway
+                  .withPropertyValues("paceline.wan.join=127.0.0.1:" + port)
+                  .run(
+                      east -> {
+                        DiscoveryClient client = east.getBean(DiscoveryClient.class);
+                        await()
+                            .atMost(Duration.ofSeconds(60))
+                            .until(() -> !client.getInstances("application").isEmpty());
+                        assertThat(client.getInstances("application").get(0).getPort())
+                            .isEqualTo(9090);
+                      });
+            });
   }
 
   @Test

@@ -1,17 +1,17 @@
 package io.paceline.spring;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -46,17 +46,20 @@ class StartupFailureAnalyzerTest {
 
   @Test
   void names_a_missing_tls_file(CapturedOutput output) {
-    failToStart("paceline.wan.ca-file=no-ca.pem", "paceline.wan.cert-file=c", "paceline.wan.key-file=k");
+    failToStart(
+        "paceline.wan.ca-file=no-ca.pem", "paceline.wan.cert-file=c", "paceline.wan.key-file=k");
     assertThat(output).containsSubsequence("Description:", "no-ca.pem", "Action:", "wan.ca-file");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"paceline.bind", "paceline.wan.bind"})
-  void a_configured_port_that_is_in_use_is_not_replaced(String property, CapturedOutput output) throws IOException {
+  void a_configured_port_that_is_in_use_is_not_replaced(String property, CapturedOutput output)
+      throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
       failToStart(property + "=" + address);
-      assertThat(output).containsSubsequence("Description:", address, "Action:", property, "free port");
+      assertThat(output)
+          .containsSubsequence("Description:", address, "Action:", property, "free port");
     }
   }
 
@@ -69,7 +72,7 @@ class StartupFailureAnalyzerTest {
   }
 
   private static void failToStart(String... properties) {
- String[] arguments = Stream.of(properties).map("--"::concat).toArray(String[]::new);
+    String[] arguments = Stream.of(properties).map("--"::concat).toArray(String[]::new);
     SpringApplicationBuilder application =
         new SpringApplicationBuilder(App.class)
             .web(WebApplicationType.NONE)

@@ -14,8 +14,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Seals the messages of one stream within a pool, like datagrams. Imported copies have no versions
- * (ADR 44), so a replayed or dropped update would not be corrected. Messages are therefore numbered,
- * from a random start so that those of another stream do not fit. Not thread-safe.
+ * (ADR 44), so a replayed or dropped update would not be corrected. Messages are therefore
+ * numbered, from a random start so that those of another stream do not fit. Not thread-safe.
  */
 final class PoolFrames {
   private final PacketCodec codec;
@@ -34,8 +34,11 @@ final class PoolFrames {
 
   Bytes unseal(byte[] frame) throws WireFormatException {
     List<Message> parts = codec.decode(frame, skipped -> {});
-    if (parts.size() != 1 || !(parts.get(0) instanceof UserMessage user) || user.body().size() < Long.BYTES) {
-      throw new WireFormatException(Reason.MALFORMED, "a frame must hold one numbered user message");
+    if (parts.size() != 1
+        || !(parts.get(0) instanceof UserMessage user)
+        || user.body().size() < Long.BYTES) {
+      throw new WireFormatException(
+          Reason.MALFORMED, "a frame must hold one numbered user message");
     }
     byte[] body = user.body().toByteArray();
     int size = body.length - Long.BYTES;

@@ -1,15 +1,12 @@
 package io.paceline.gossip.netty;
 
-import io.paceline.gossip.wan.WanNames;
-import java.security.cert.CertificateParsingException;
-import java.security.cert.X509Certificate;
-import java.util.Collection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
+import io.paceline.gossip.wan.WanNames;
 import io.paceline.gossip.wan.WanStream;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
@@ -17,7 +14,10 @@ import io.paceline.service.Bytes;
 import io.paceline.service.HostAndPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SSLEngine;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>kind 1 | length 2 | message</pre>
  *
- * Between datacenters the frames are inside TLS. Within a pool, {@link PoolFrames} seals
- * each message. The first byte of a connection tells these apart.
+ * Between datacenters the frames are inside TLS. Within a pool, {@link PoolFrames} seals each
+ * message. The first byte of a connection tells these apart.
  */
 final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private static final int TLS_HANDSHAKE = 0x16;
@@ -126,7 +126,8 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
     ByteBuf bytes = (ByteBuf) message;
-    boolean first = !admitted && tlsEngine == null && actualReadableBytes() == 0 && bytes.isReadable();
+    boolean first =
+        !admitted && tlsEngine == null && actualReadableBytes() == 0 && bytes.isReadable();
     if (first
         && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE
         && transport.tls().isPresent()) {
@@ -161,7 +162,9 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private void requireAllowed(int kind, InetAddress source) throws WireFormatException {
     require(kind != TLS_HANDSHAKE, "the peer uses TLS, but this node has no certificate");
     require(kind != POOL || transport.mayBeMember(source), "not the address of a member");
-    require(kind != REMOTE || tlsEngine != null || transport.allowsPlaintext(source), "TLS is required");
+    require(
+        kind != REMOTE || tlsEngine != null || transport.allowsPlaintext(source),
+        "TLS is required");
   }
 
   private static void require(boolean valid, String problem) throws WireFormatException {

@@ -1,6 +1,5 @@
 package io.paceline.gossip.netty;
 
-import org.jspecify.annotations.Nullable;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -9,14 +8,10 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.wan.WanLimits;
 import io.paceline.gossip.wan.WanStream;
 import io.paceline.gossip.wire.PacketCodec;
-import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.gossip.wire.WireFormatException.Reason;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.service.Bytes;
 import io.paceline.service.HostAndPort;
@@ -35,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The connections of the WAN port, and their common limits. Confined to the stream loop. */
 final class WanTransport {

@@ -181,7 +181,8 @@ final class Dialler {
 
   private void report(Target target, Attempt attempt, String failure) {
     String what = target.inPool() ? "local gateway " : "WAN address ";
-    String hint = isJoin(target) && attempt.response == null ? JOIN_HINT : "";
+    boolean isWanPort = attempt.response != null || failure.contains("certificat");
+    String hint = isJoin(target) && !isWanPort ? JOIN_HINT : "";
     state.problem("could not link to " + what + target.address() + "; retrying: " + failure + hint);
   }
 

@@ -90,7 +90,9 @@ final class Imports {
   /** A change of route takes a round trip, and must not send clients to another datacenter. */
   private boolean isStale(String name) {
     Routes.Destination destination = destination(name);
-    return destination.link == null || destination.route.isStale() || catalog(name).ageNanos() >= WanLimits.TIMEOUT_NANOS;
+    return destination.link == null
+        || destination.route.isStale()
+        || catalog(name).ageNanos() >= WanLimits.TIMEOUT_NANOS;
   }
 
   List<RemoteDatacenter> datacenters() {
@@ -108,7 +110,9 @@ final class Imports {
         .forEach(
             (name, each) -> {
               long nanos =
-                  each.link == null ? state.since(each.lostNanos) : each.route.ageNanos() + each.route.roundTripNanos() / 2;
+                  each.link == null
+                      ? state.since(each.lostNanos)
+                      : each.route.ageNanos() + each.route.roundTripNanos() / 2;
               lag.put(name, Duration.ofNanos(Math.max(nanos, catalog(name).ageNanos())));
             });
     return Collections.unmodifiableMap(lag);

@@ -178,7 +178,8 @@ final class Routes {
         route.roundTripNanos() + link.distanceNanos(),
         route.members(),
         route.gateways(),
-        route.ageNanos(), route.alone());
+        route.ageNanos(),
+        route.alone());
   }
 
   private Hop localHop() {
@@ -242,7 +243,14 @@ final class Routes {
     if (!link.inPool) {
       Pool pool = state.pool;
       routes.add(
-          new Route(pool.datacenter(), List.of(localHop()), 0, pool.members(), pool.gateways(), state.sourceAgeNanos, state.alone));
+          new Route(
+              pool.datacenter(),
+              List.of(localHop()),
+              0,
+              pool.members(),
+              pool.gateways(),
+              state.sourceAgeNanos,
+              state.alone));
     }
     for (Destination each : destinations.values()) {
       routes.add(
@@ -253,7 +261,8 @@ final class Routes {
 
   private static boolean isUrgent(Link link, Route last, Route route) {
     if (last.isWithdrawn() != route.isWithdrawn()
- || last.isStale() != route.isStale() || last.alone() != route.alone()
+        || last.isStale() != route.isStale()
+        || last.alone() != route.alone()
         || differMuch(last.roundTripNanos(), route.roundTripNanos())) {
       return true;
     }

@@ -145,7 +145,8 @@ final class WanCodec {
             nanos(in),
             (int) in.uint(Integer.MAX_VALUE),
             list(in, GATEWAYS_MAX, WanCodec::gateway),
-            nanos(in), in.bool());
+            nanos(in),
+            in.bool());
     require(
         route.isWithdrawn() || route.origin().datacenter().equals(route.datacenter()),
         "a route must end in its datacenter");

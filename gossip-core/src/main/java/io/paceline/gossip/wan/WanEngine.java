@@ -1,6 +1,5 @@
 package io.paceline.gossip.wan;
 
-import java.time.Duration;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.WanStatus;
 import io.paceline.gossip.swim.DeadlineQueue;
@@ -16,6 +15,7 @@ import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.RemoteDatacenter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

@@ -62,7 +62,8 @@ final class GatewayFixture implements WanOutbox {
 
   Peer linkTo(String datacenter) {
     Peer peer = open(datacenter, true);
-    peer.deliver(new Route(datacenter, List.of(new Hop(ids, datacenter)), 0, 1, List.of(), 0, false));
+    peer.deliver(
+        new Route(datacenter, List.of(new Hop(ids, datacenter)), 0, 1, List.of(), 0, false));
     return peer;
   }
 

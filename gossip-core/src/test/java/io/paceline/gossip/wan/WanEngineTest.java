@@ -1,10 +1,5 @@
 package io.paceline.gossip.wan;
 
-import io.paceline.gossip.wan.WanMessage.Hop;
-import io.paceline.gossip.wan.WanMessage.Route;
-import io.paceline.service.RemoteDatacenter;
-import java.util.stream.IntStream;
-import java.util.Collections;
 import static io.paceline.gossip.wan.GatewayFixture.WEB;
 import static io.paceline.gossip.wan.GatewayFixture.member;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,19 +9,24 @@ import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.wan.GatewayFixture.Peer;
 import io.paceline.gossip.wan.WanMessage.Gateway;
 import io.paceline.gossip.wan.WanMessage.Heartbeat;
+import io.paceline.gossip.wan.WanMessage.Hop;
+import io.paceline.gossip.wan.WanMessage.Route;
 import io.paceline.gossip.wan.WanMessage.Subscribe;
 import io.paceline.gossip.wan.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.WanMessage.Update;
 import io.paceline.service.Bytes;
 import io.paceline.service.NodeEntry;
+import io.paceline.service.RemoteDatacenter;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.internal.SnapshotBuilder;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class WanEngineTest {
@@ -143,15 +143,21 @@ final class WanEngineTest {
   void a_route_is_ignored_if_a_further_hop_would_exceed_the_limit() {
     for (int hops : new int[] {WanLimits.HOPS - 1, WanLimits.HOPS}) {
       String name = "hops" + hops;
-      west.deliver(new Route(name, Collections.nCopies(hops, new Hop(7, name)), 0, 1, List.of(), 0, false));
+      west.deliver(
+          new Route(name, Collections.nCopies(hops, new Hop(7, name)), 0, 1, List.of(), 0, false));
     }
 
-    assertThat(gateway.engine.datacenters()).extracting(RemoteDatacenter::name).containsExactly("hops5", "west");
+    assertThat(gateway.engine.datacenters())
+        .extracting(RemoteDatacenter::name)
+        .containsExactly("hops5", "west");
   }
 
   @Test
   void an_instance_that_is_too_large_is_not_exported() {
-    NodeEntry large = NodeEntry.builder("node", "10.0.0.1", "east").meta(Map.of("large", "x".repeat(WanLimits.ENTRY_BYTES))).build();
+    NodeEntry large =
+        NodeEntry.builder("node", "10.0.0.1", "east")
+            .meta(Map.of("large", "x".repeat(WanLimits.ENTRY_BYTES)))
+            .build();
     SnapshotBuilder catalog = new SnapshotBuilder();
     catalog.put(entry("east", "web", "a"));
     catalog.put(ServiceEntry.of(entry("east", "web", "b").instance(), large));
@@ -165,7 +171,8 @@ final class WanEngineTest {
 
   @Test
   void the_join_addresses_and_exports_of_a_pool_are_limited() {
-    List<String> names = IntStream.rangeClosed(0, WanLimits.EXPORTS).mapToObj(i -> "n" + i).toList();
+    List<String> names =
+        IntStream.rangeClosed(0, WanLimits.EXPORTS).mapToObj(i -> "n" + i).toList();
     Member member = member("a", "east", WanConfig.builder().join(names).exports(names).build());
 
     Pool pool = new Pool(member, List.of(member));

@@ -178,7 +178,10 @@ enum AgentOption {
       Section.WAN, "--wan-ca-file FILE", "CA of all gateways, PEM; required beyond loopback"),
   WAN_CERT_FILE(Section.WAN, "--wan-cert-file FILE", "certificate of this member, PEM"),
   WAN_KEY_FILE(Section.WAN, "--wan-key-file FILE", "key of that certificate, PEM, mode 0600"),
-  WAN_VERIFY_NAMES(Section.WAN, "--wan-verify-names", "require the name gateway.DATACENTER.paceline in certificates"),
+  WAN_VERIFY_NAMES(
+      Section.WAN,
+      "--wan-verify-names",
+      "require the name gateway.DATACENTER.paceline in certificates"),
   WAN_JOIN_ONLY(Section.WAN, "--wan-join-only", "connect only to the addresses of --join-wan"),
   WAN_STALE_TIME(
       Section.WAN,

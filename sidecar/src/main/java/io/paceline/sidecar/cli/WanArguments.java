@@ -71,7 +71,8 @@ final class WanArguments {
     Optional<Path> key = arguments.value(AgentOption.WAN_KEY_FILE).map(Path::of);
     if (ca.isEmpty() && certificate.isEmpty() && key.isEmpty()) {
       if (arguments.has(AgentOption.WAN_VERIFY_NAMES)) {
-        throw new IllegalArgumentException("--wan-verify-names needs --wan-ca-file, --wan-cert-file and --wan-key-file");
+        throw new IllegalArgumentException(
+            "--wan-verify-names needs --wan-ca-file, --wan-cert-file and --wan-key-file");
       }
       return false;
     }

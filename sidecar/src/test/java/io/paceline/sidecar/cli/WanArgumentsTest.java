@@ -1,18 +1,18 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.testing.TestCa;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.WanConfig;
 import io.paceline.sidecar.agent.UnsafeBindException;
+import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,9 +47,13 @@ class WanArgumentsTest {
   void gateway_options_reach_the_configuration(@TempDir Path directory) throws IOException {
     TestCa ca = new TestCa(directory, "ca");
     TestCa.Issued issued = ca.issue("gateway");
-    String tls = "--wan-ca-file %s --wan-cert-file %s --wan-key-file %s".formatted(ca.file(), issued.certificate(), issued.key());
+    String tls =
+        "--wan-ca-file %s --wan-cert-file %s --wan-key-file %s"
+            .formatted(ca.file(), issued.certificate(), issued.key());
 
-    WanConfig config = settings("192.0.2.1", tls + " --wan-verify-names --wan-join-only --wan-advertise 2001:db8::1");
+    WanConfig config =
+        settings(
+            "192.0.2.1", tls + " --wan-verify-names --wan-join-only --wan-advertise 2001:db8::1");
 
     assertThat(config.verifyNames()).isTrue();
     assertThat(config.joinOnly()).isTrue();

@@ -183,7 +183,9 @@ final class LinkedPoolsTest {
     assertThat(view(WEST).isStale()).isTrue();
 
     simulation.heal();
-    federation.node(plain(WEST)).command(new Command.Join(List.of(members(WEST, true).get(0).name)));
+    federation
+        .node(plain(WEST))
+        .command(new Command.Join(List.of(members(WEST, true).get(0).name)));
     register(web("b"));
     run(5);
     assertThat(imported()).containsExactly("a", "b");
