@@ -5,10 +5,11 @@ import math
 import os
 from time import monotonic
 
-from agent import until
+from agent import WAIT_SECONDS_MAX, until
 
 CANDIDATES = 3
 CHANGE_PERIOD = 0.3
+PAUSE_SECONDS = 1.5  # all agents share the processors, so a trial must not compete with its own preparation
 
 
 def report(what, measured, target, met):
@@ -19,6 +20,8 @@ def report_times(what, seconds, limit_millis, quantile=0.5):
     millis = sorted(round(1000 * each) for each in seconds)
     value = millis[math.ceil(quantile * len(millis)) - 1]
     measured = f'p{100 * quantile:.0f} {value} ms, max {millis[-1]} ms, n = {len(millis)}'
+    if quantile != 0.5:
+        measured += f', p50 {millis[(len(millis) - 1) // 2]} ms'
     report(what, measured, f'≤ {limit_millis} ms', value <= limit_millis)
 
 
@@ -141,21 +144,21 @@ class Rows:
 
     async def spread(self):
         home, delays = self.datacenters[-1], []
-        members = [Arrivals(agent, 'spread', home.number) for other in self.others(home) for agent in other.agents]
+        members = [agent.follow('spread', home.number) for other in self.others(home) for agent in other.agents]
 
-        async def reach_all(instances):
-            for member in members:
-                await member.reach(instances)
+        async def arrival(changes, instance):
+            while instance not in await anext(changes):
+                pass
+            return monotonic()
 
-        async with background(*(member.record() for member in members)):
-            await reach_all([])
-            for trial in range(1 + self.options.trials):
-                instance, start = f'spread-{trial}', monotonic()
-                await home.owner.register('spread', instance)
-                await reach_all([instance])
-                delays.append(max(member.times[instance] for member in members) - start)
-                await home.owner.deregister(instance)
-                await reach_all([])
+        for trial in range(1 + self.options.trials):
+            instance = f'spread-{trial}'
+            arrivals = asyncio.gather(*(arrival(member, instance) for member in members))
+            await asyncio.sleep(PAUSE_SECONDS)
+            start = monotonic()
+            await home.owner.register('spread', instance)
+            delays.append(max(await asyncio.wait_for(arrivals, WAIT_SECONDS_MAX)) - start)
+            await home.owner.deregister(instance)
         limit = self.options.round_trip // 2 + 500
         report_times(f'change → known at all {len(members)} remote members', delays[1:], limit, 0.99)
 
@@ -184,12 +187,15 @@ class Rows:
         report_times("last local instance's host killed → failover, after the detection", delays, 200)
 
     async def gateway_kill(self):
-        await self.gateways('gateway killed', 'longest delay of a change', vanish=False)
+        rounds = [[self.datacenters[trial % len(self.datacenters)]] for trial in range(self.options.trials)]
+        await self.gateways('gateway killed', 'longest delay of a change', rounds, vanish=False)
 
     async def gateway_vanish(self):
-        await self.gateways("gateway's host vanishes", 'longest delay of a change after the detection', vanish=True)
+        rounds = [self.datacenters for _ in self.rounds]
+        await self.gateways("gateway's host vanishes", 'longest delay of a change after the detection', rounds, vanish=True)
 
-    async def gateways(self, fault, delay, vanish):
+    async def gateways(self, fault, delay, rounds, vanish):
+        """Each round lists the datacenters in which a gateway fails at the same time."""
         delays, queries, kept = [], [], []
 
         async def trial(home):
@@ -200,6 +206,7 @@ class Rows:
                 await arrivals.reach([service])
                 await home.client.resolves(service, {source.number})
                 victim = home.candidates[(await home.client.status())['Links'][0]['Peer']]
+                await asyncio.sleep(PAUSE_SECONDS)
                 await together.wait()
                 async with background(query_load(home.client, service, source.number, 20, queries)):
                     sent, detected = await self.fail_gateway(home, victim, vanish, source, service)
@@ -213,9 +220,9 @@ class Rows:
                 victim.host.plug()
             await victim.start()
 
-        together = asyncio.Barrier(len(self.datacenters))
-        for _ in self.rounds:
-            await self.everywhere(trial)
+        for homes in rounds:
+            together = asyncio.Barrier(len(homes))
+            await asyncio.gather(*map(trial, homes))
             await asyncio.sleep(2.5)  # a candidate serves from 2 s after its join
             await self.everywhere(Datacenter.settle)
         report_times(f'{fault}: {delay}', delays, 3000)
