@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -176,7 +177,7 @@ final class NodeWan implements Wan, AutoCloseable {
   /** In whole seconds, so that it is one input per second. */
   private Duration readSourceAge() {
     ServiceCatalog external = source;
-    return external == null ? Duration.ZERO : external.staleness().withNanos(0);
+    return external == null ? Duration.ZERO : external.staleness().truncatedTo(ChronoUnit.SECONDS);
   }
 
   private void publish(WanEngine engine) {

@@ -11,6 +11,7 @@ import io.paceline.gossip.swim.SwimCounter;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,7 +157,8 @@ final class GossipMetersTest {
 
   @Test
   void the_meters_of_a_link_end_with_it() throws IOException {
-    WanConfig.Builder wan = WanConfig.builder().bind(new InetSocketAddress("127.0.0.1", 0));
+    WanConfig.Builder wan =
+        WanConfig.builder().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     GossipNode far = start(GossipConfig.local("far").tag("dc", "west").wan(wan.build()));
     wan.join(List.of("127.0.0.1:" + far.wan().address().orElseThrow().getPort()));
     GossipNode near = start(GossipConfig.local("near").wan(wan.build()));

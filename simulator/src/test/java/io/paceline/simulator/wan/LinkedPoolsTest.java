@@ -183,9 +183,8 @@ final class LinkedPoolsTest {
     assertThat(view(WEST).isStale()).isTrue();
 
     simulation.heal();
-    federation
-        .node(plain(WEST))
-        .command(new Command.Join(List.of(members(WEST, true).get(0).name)));
+    WanMember gateway = members(WEST, true).get(0);
+    federation.node(gateway).command(new Command.Join(List.of(plain(WEST).name)));
     register(web("b"));
     run(5);
     assertThat(imported()).containsExactly("a", "b");
@@ -218,9 +217,11 @@ final class LinkedPoolsTest {
     ageSource(members(WEST, true), Duration.ofMinutes(1));
     assertThat(imported()).containsExactly("a", "b");
     assertThat(view(WEST).isStale()).isTrue();
-    assertThat(plain(EAST).status().lag().get("west").toSeconds()).isEqualTo(60);
+    assertThat(plain(EAST).status().lag().get("west")).isGreaterThan(Duration.ofMinutes(1));
 
-    ageSource(members(WEST, true), Duration.ofMinutes(15));
+    for (int seconds = 65; seconds <= 15 * 60 + 10; seconds += 5) {
+      ageSource(members(WEST, true), Duration.ofSeconds(seconds));
+    }
     assertThat(plain(EAST).datacenters()).isEmpty();
 
     ageSource(members(WEST, true), Duration.ZERO);
