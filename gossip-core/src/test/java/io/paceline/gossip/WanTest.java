@@ -36,6 +36,8 @@ final class WanTest {
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
+  private static final byte[] PLAIN_POOL_FRAME = {'P', 0, 10, 8, 99, 0, 0, 0, 0, 0, 0, 0, 1};
+
   private final List<GossipNode> nodes = new ArrayList<>();
 
   @AfterEach
@@ -203,8 +205,7 @@ final class WanTest {
     try {
       int port = gateway.wan().address().orElseThrow().getPort();
       sockets.add(new Socket(ANY_PORT.getAddress(), port));
-      byte[] plain = {'P', 0, 10, 8, 99, 0, 0, 0, 0, 0, 0, 0, 1}; // valid, but not encrypted
-      sockets.get(0).getOutputStream().write(plain);
+      sockets.get(0).getOutputStream().write(PLAIN_POOL_FRAME);
       await(() -> hasFault(gateway, "WAN connection rejected"));
 
       for (int i = 0; i < 300; i++) {
@@ -216,6 +217,22 @@ final class WanTest {
       for (Socket socket : sockets) {
         socket.close();
       }
+    }
+  }
+
+  /** A proxy on the gateway's host would otherwise let its clients bypass TLS. */
+  @Test
+  void a_pool_without_a_key_rejects_a_loopback_address_that_no_member_has() throws Exception {
+    InetSocketAddress bind =
+        new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), 0);
+    GossipNode gateway =
+        start(GossipConfig.lan("w").bind(bind).wan(candidate().bind(bind).build()));
+
+    try (Socket proxy = new Socket()) {
+      proxy.bind(ANY_PORT);
+      proxy.connect(gateway.wan().address().orElseThrow());
+      proxy.getOutputStream().write(PLAIN_POOL_FRAME);
+      await(() -> hasFault(gateway, "WAN connection rejected"));
     }
   }
 

@@ -244,7 +244,7 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   Shared shared() {
-    return new Shared(settings, loops, faults, this::isKnown);
+    return new Shared(settings, loops, faults, this::isMember);
   }
 
   /** Traffic received and sent since the start. */
@@ -268,10 +268,13 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   private boolean isKnown(InetAddress address) {
+    return address.isLoopbackAddress() || isMember(address);
+  }
+
+  private boolean isMember(InetAddress address) {
     NodeState state = engineLoop.state();
-    return address.isLoopbackAddress()
-        || (state != null
-            && state.members().stream().anyMatch(m -> m.address().getAddress().equals(address)));
+    return state != null
+        && state.members().stream().anyMatch(m -> m.address().getAddress().equals(address));
   }
 
   /** What commands fail with once the driver is stopped, with the reason. */
