@@ -1,5 +1,8 @@
 package io.paceline.gossip.netty;
 
+import java.util.ArrayList;
+import java.util.List;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -71,6 +74,17 @@ final class EventLoops implements AutoCloseable {
     this.streamThread = threads("paceline-" + nodeName + "-streams");
     this.engineGroup = group(engineThread);
     this.streamGroup = group(streamThread);
+    closeChannelsAtShutdown((SingleThreadEventLoop) engine());
+    closeChannelsAtShutdown((SingleThreadEventLoop) streams());
+  }
+
+  /** Netty 4.2 leaves the sockets open if a shutdown begins while the loop runs a task. */
+  private static void closeChannelsAtShutdown(SingleThreadEventLoop loop) {
+    loop.addShutdownHook(() -> {
+      List<Channel> open = new ArrayList<>();
+      loop.registeredChannelsIterator().forEachRemaining(open::add);
+      open.forEach(Channel::close);
+    });
   }
 
   private static OwnedThreads threads(String name) {
