@@ -1,5 +1,8 @@
 package io.paceline;
 
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
@@ -180,6 +183,18 @@ final class ArchitectureTest {
           .resideInAnyPackage(ENGINE)
           .should()
           .haveModifier(JavaModifier.SYNCHRONIZED);
+
+  /** On fewer than three cores, the default executor starts a thread for each task. */
+  @ArchTest
+  static final ArchRule futuresDoNotUseTheDefaultExecutor =
+      noClasses().should().callMethodWhere(
+          call(CompletableFuture.class, ".*(Async|Executor)")
+              .or(call(CompletionStage.class, ".*Async")).and(withoutExecutor()));
+
+  private static DescribedPredicate<JavaCall<?>> withoutExecutor() {
+    return DescribedPredicate.describe("without an executor",
+        call -> call.getTarget().getRawParameterTypes().stream().noneMatch(type -> type.isEquivalentTo(Executor.class)));
+  }
 
   private static DescribedPredicate<JavaClass> concurrency() {
     return resideInAnyPackage("java.util.concurrent..")

@@ -10,7 +10,7 @@ import io.paceline.service.selection.ServiceChooser;
  * node's services. Services of a member that failed or left are not shown. Safe for use by many
  * threads.
  *
- * <p>Code chained to a future runs on the JVM's common pool unless it names another executor.
+ * <p>Code chained to a future runs on a shared daemon thread unless it names another executor.
  */
 public interface GossipCatalog extends ServiceCatalog, ServiceRegistry {
   /**

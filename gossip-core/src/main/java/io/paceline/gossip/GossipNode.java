@@ -13,7 +13,7 @@ import io.paceline.gossip.serf.KeyManager;
 import io.paceline.gossip.serf.RequestRules;
 import io.paceline.service.Bytes;
 import io.paceline.service.Subscription;
-import io.paceline.service.internal.ListenerThreads;
+import io.paceline.service.internal.SharedThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * failures, and shares the service catalog with other Paceline nodes. It is a full member of a Serf
  * cluster. Safe for use by many threads; several nodes may run in one JVM.
  *
- * <p>Code chained to a future runs on the JVM's common pool unless it names another executor.
+ * <p>Code chained to a future runs on a shared daemon thread unless it names another executor.
  * Invalid arguments throw at the call. A future fails if the state of the node prevents the
  * operation, or if the Lamport time (up to 8 more bytes) takes a message over its size limit.
  */
@@ -221,7 +221,7 @@ public final class GossipNode implements AutoCloseable {
    * member, then every change. It runs on a shared daemon thread and may block.
    */
   public Subscription listen(MembershipListener listener) {
-    return listen(listener, ListenerThreads.EXECUTOR);
+    return listen(listener, SharedThreads.EXECUTOR);
   }
 
   /** Like {@link #listen(MembershipListener)}, but on the given executor. */
@@ -268,7 +268,7 @@ public final class GossipNode implements AutoCloseable {
    */
   public CompletableFuture<Finished> query(
       QueryRequest request, Consumer<? super QueryProgress> listener) {
-    return query(request, listener, ListenerThreads.EXECUTOR);
+    return query(request, listener, SharedThreads.EXECUTOR);
   }
 
   /** Like {@link #query(QueryRequest, Consumer)}, but on the given executor. */

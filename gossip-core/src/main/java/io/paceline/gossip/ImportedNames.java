@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import io.paceline.service.internal.SharedThreads;
 import io.paceline.gossip.wan.WanNames;
 import io.paceline.service.Subscription;
 import java.util.ArrayDeque;
@@ -51,7 +52,7 @@ final class ImportedNames {
     if (imported == null) {
       imported = WanNames.isValid(name) ? add(name, linked) : DONE;
     }
-    return imported.isDone() ? imported : imported.thenApplyAsync(done -> null); // off the loop
+    return imported.isDone() ? imported : imported.thenApplyAsync(done -> null, SharedThreads.EXECUTOR); // off the loop
   }
 
   private synchronized CompletableFuture<Void> add(String name, boolean linked) {

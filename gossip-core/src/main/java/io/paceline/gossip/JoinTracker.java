@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import io.paceline.service.internal.SharedThreads;
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,16 +36,15 @@ final class JoinTracker {
 
     /** Off the engine's thread, since code may be chained to the result. */
     void finish() {
-      int count = reached;
-      if (count > 0 || lastError.isEmpty()) {
-        result.completeAsync(() -> count);
+      if (reached > 0 || lastError.isEmpty()) {
+        SharedThreads.complete(result, reached);
       } else {
         fail(new IOException("no seed was reached; last error: " + lastError));
       }
     }
 
     void fail(Exception cause) {
-      result.defaultExecutor().execute(() -> result.completeExceptionally(cause));
+      SharedThreads.fail(result, cause);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import io.paceline.service.internal.SharedThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.engine.EngineEvent;
@@ -118,7 +119,7 @@ final class NodeEvents implements EngineOwner {
     } else if (event instanceof EngineEvent.LeaveFinished) {
       memory.onLeft();
       leftOrClosed.countDown();
-      left.completeAsync(() -> null);
+      SharedThreads.complete(left, null);
     } else if (event instanceof EngineEvent.NameLost lost) {
       nameConflictWinner = lost.winner().toSocketAddress();
       feeds.forEach(feed -> feed.offerNameLost(lost.winner().toSocketAddress()));
@@ -177,7 +178,7 @@ final class NodeEvents implements EngineOwner {
     return left;
   }
 
-  /** Unlike {@link #left}, this needs no thread of the common pool. False after the timeout. */
+  /** Unlike {@link #left}, this also ends when the node is closed. False after the timeout. */
   boolean awaitLeftOrClosed(Duration timeout) throws InterruptedException {
     return leftOrClosed.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
   }

@@ -11,7 +11,7 @@ import io.paceline.gossip.serf.ReceivedQuery;
 import io.paceline.gossip.serf.RequestRules;
 import io.paceline.service.Bytes;
 import io.paceline.service.Subscription;
-import io.paceline.service.internal.ListenerThreads;
+import io.paceline.service.internal.SharedThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -80,7 +80,7 @@ final class NodeQueries {
   }
 
   Subscription handle(String name, QueryHandler handler) {
-    QueryFeed<Runnable> serial = new QueryFeed<>(Runnable::run, ListenerThreads.EXECUTOR);
+    QueryFeed<Runnable> serial = new QueryFeed<>(Runnable::run, SharedThreads.EXECUTOR);
     return handle(name, handler, serial::offer);
   }
 

@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import io.paceline.service.internal.SharedThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.netty.NettyDriver;
@@ -262,7 +263,7 @@ final class NodeWan implements Wan, AutoCloseable {
     }
     return running == null
         ? CompletableFuture.completedFuture(idleStatus())
-        : running.status().thenApplyAsync(status -> status.orElseGet(this::idleStatus));
+        : running.status().thenApplyAsync(status -> status.orElseGet(this::idleStatus), SharedThreads.EXECUTOR);
   }
 
   private WanStatus idleStatus() {

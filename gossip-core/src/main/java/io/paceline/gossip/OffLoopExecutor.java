@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import io.paceline.service.internal.SharedThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.netty.NettyDriver;
@@ -7,8 +8,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Keeps a user's tasks off the event loops. If the executor runs a task on one, the task moves to a
- * new one. The common pool is not used: it may have only one thread, which a blocking listener
- * would occupy. The executor's {@code execute} is still called on the engine's thread, so it must
+ * shared thread. The executor's {@code execute} is still called on the engine's thread, so it must
  * not block.
  */
 record OffLoopExecutor(NettyDriver driver, Executor executor) implements Executor {
@@ -21,9 +21,7 @@ record OffLoopExecutor(NettyDriver driver, Executor executor) implements Executo
     executor.execute(
         () -> {
           if (driver.isLoopThread()) {
-            Thread listener = new Thread(task, "gossip-listener");
-            listener.setDaemon(true);
-            listener.start();
+            SharedThreads.EXECUTOR.execute(task);
           } else {
             task.run();
           }

@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import io.paceline.service.internal.SharedThreads;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.serf.ReceivedQuery;
 import java.util.LinkedHashMap;
@@ -46,14 +47,14 @@ final class QueryTracker {
     }
     if (progress instanceof Finished finished) {
       queries.remove(token);
-      running.result.completeAsync(() -> finished);
+      SharedThreads.complete(running.result, finished);
     }
   }
 
   void onKeysOperated(long token, KeyringReport report) {
     CompletableFuture<KeyringReport> result = keyOperations.remove(token);
     if (result != null) {
-      result.completeAsync(() -> report);
+      SharedThreads.complete(result, report);
     }
   }
 
@@ -88,6 +89,6 @@ final class QueryTracker {
 
   private static void fail(CompletableFuture<?> result) {
     IllegalStateException closed = new IllegalStateException("the node is closed");
-    result.defaultExecutor().execute(() -> result.completeExceptionally(closed));
+    SharedThreads.fail(result, closed);
   }
 }

@@ -3,7 +3,7 @@ package io.paceline.service;
 import io.paceline.service.internal.CatalogPublisher;
 import io.paceline.service.internal.Failover;
 import io.paceline.service.internal.LinkedCatalog;
-import io.paceline.service.internal.ListenerThreads;
+import io.paceline.service.internal.SharedThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +77,7 @@ public interface ServiceCatalog {
    * The listener may block; that delays no other listener.
    */
   default Subscription watch(String service, ServiceListener listener) {
-    return watch(service, listener, ListenerThreads.EXECUTOR);
+    return watch(service, listener, SharedThreads.EXECUTOR);
   }
 
   /**
@@ -92,7 +92,7 @@ public interface ServiceCatalog {
    * may block; that delays no other listener.
    */
   default Subscription watchAll(Consumer<? super CatalogSnapshot> listener) {
-    return watchAll(listener, ListenerThreads.EXECUTOR);
+    return watchAll(listener, SharedThreads.EXECUTOR);
   }
 
   /**
@@ -107,7 +107,7 @@ public interface ServiceCatalog {
 
   /** Like {@link #publisher(String, Executor)}, on Paceline's shared daemon threads. */
   default Flow.Publisher<CatalogEvent> publisher(String service) {
-    return publisher(service, ListenerThreads.EXECUTOR);
+    return publisher(service, SharedThreads.EXECUTOR);
   }
 
   /** Receives the events of a watched service. */

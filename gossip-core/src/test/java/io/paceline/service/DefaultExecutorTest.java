@@ -17,7 +17,7 @@ class DefaultExecutorTest {
     var thread = new CompletableFuture<Thread>();
     catalog.watch("web", event -> thread.complete(Thread.currentThread()));
     assertThat(thread.get(1, MINUTES).isDaemon()).isTrue();
-    assertThat(thread.get().getName()).startsWith("paceline-listener-");
+    assertThat(thread.get().getName()).startsWith("paceline-shared-");
   }
 
   @Test

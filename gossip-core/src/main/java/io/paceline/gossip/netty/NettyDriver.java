@@ -1,5 +1,6 @@
 package io.paceline.gossip.netty;
 
+import io.paceline.service.internal.SharedThreads;
 import io.netty.channel.Channel;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.GossipEngine;
@@ -217,26 +218,23 @@ public final class NettyDriver implements AutoCloseable {
     try {
       loops.engine().execute(() -> complete(result, task));
     } catch (RejectedExecutionException e) {
-      fail(result, engineLoop.stopped());
+      SharedThreads.fail(result, engineLoop.stopped());
     }
     return result;
   }
 
   private <T> void complete(CompletableFuture<T> result, Supplier<T> task) {
     try {
-      T value = task.get();
-      result.completeAsync(() -> value);
+      
+      SharedThreads.complete(result, task.get());
     } catch (IllegalArgumentException | IllegalStateException e) {
-      fail(result, e);
+      SharedThreads.fail(result, e);
     } catch (RuntimeException | AssertionError e) {
       faults.bug("engine", e);
-      fail(result, e);
+      SharedThreads.fail(result, e);
     }
   }
 
-  private static void fail(CompletableFuture<?> result, Throwable cause) {
-    result.defaultExecutor().execute(() -> result.completeExceptionally(cause));
-  }
 
   /** Whether the caller runs on either event loop. */
   public boolean isLoopThread() {

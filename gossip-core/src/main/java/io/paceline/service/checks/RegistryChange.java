@@ -1,5 +1,6 @@
 package io.paceline.service.checks;
 
+import io.paceline.service.internal.SharedThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +30,12 @@ final class RegistryChange<T> {
     }
   }
 
-  @SuppressWarnings("NullAway") // null is a valid result if T is nullable
+  
   void succeed() {
-    done.completeAsync(() -> result);
+    SharedThreads.complete(done, result);
   }
 
   void fail(Throwable cause) {
-    done.defaultExecutor().execute(() -> done.completeExceptionally(cause));
+    SharedThreads.fail(done, cause);
   }
 }

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.service.Check;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Subscription;
-import io.paceline.service.internal.ListenerThreads;
+import io.paceline.service.internal.SharedThreads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -56,7 +56,7 @@ public interface ServiceRegistry {
 
   /** Like {@link #watchNodeChecks(Runnable, Executor)}, on Paceline's shared daemon threads. */
   default Subscription watchNodeChecks(Runnable listener) {
-    return watchNodeChecks(listener, ListenerThreads.EXECUTOR);
+    return watchNodeChecks(listener, SharedThreads.EXECUTOR);
   }
 
   /**

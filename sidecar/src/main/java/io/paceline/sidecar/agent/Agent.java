@@ -1,5 +1,6 @@
 package io.paceline.sidecar.agent;
 
+import io.paceline.service.internal.SharedThreads;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.mdns.MdnsBridge;
@@ -311,7 +312,7 @@ public final class Agent implements AutoCloseable {
     ConsulIntegration side = consul;
     return side == null
         ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.runAsync(side::leave);
+        : CompletableFuture.runAsync(side::leave, SharedThreads.EXECUTOR);
   }
 
   private void onLeft(CompletableFuture<Void> done, @Nullable Throwable failure) {

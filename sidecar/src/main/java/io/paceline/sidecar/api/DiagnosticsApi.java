@@ -1,5 +1,6 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.service.internal.SharedThreads;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
@@ -29,7 +30,7 @@ final class DiagnosticsApi {
 
   /** What {@code jcmd} would print. */
   private static CompletionStage<HttpReply> command(String operation) {
-    return CompletableFuture.supplyAsync(() -> HttpReply.text(200, printed(operation)));
+    return CompletableFuture.supplyAsync(() -> HttpReply.text(200, printed(operation)), SharedThreads.EXECUTOR);
   }
 
   private static String printed(String operation) {
@@ -54,7 +55,7 @@ final class DiagnosticsApi {
     if (!recording.compareAndSet(false, true)) {
       throw new HttpProblem(409, "another recording is in progress");
     }
-    return CompletableFuture.supplyAsync(() -> FlightRecording.start())
+    return CompletableFuture.supplyAsync(() -> FlightRecording.start(), SharedThreads.EXECUTOR)
         .thenCompose(started -> started.after(seconds))
         .handle(
             (reply, failure) -> {
