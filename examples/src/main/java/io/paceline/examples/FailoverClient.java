@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Fetches pages from any healthy instance of a service. An unreachable instance counts as slow, so
+ * Fetches pages from any healthy instance of a service. An unreachable instance is ranked last, so
  * the retry and later calls go to other instances without waiting for failure detection.
  */
 final class FailoverClient {

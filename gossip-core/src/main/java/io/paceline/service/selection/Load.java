@@ -18,11 +18,17 @@ final class Load {
    */
   private static final double FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The cost of a recent failure: more than any latency, since a service may need over a second. */
+  private static final double RECENT_FAILURE_COST = TimeUnit.DAYS.toNanos(365);
+
+  private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final AtomicInteger underWay = new AtomicInteger();
 
-  // Written together under the lock, read without: a mixed pair is a slightly wrong estimate.
+  // Written together under the lock, read without: a mix is a slightly wrong estimate.
   private volatile double latencyNanos;
   private volatile long observedNanos;
+ private volatile long failuresInARow;
 
   void begin() {
     underWay.incrementAndGet();
@@ -34,7 +40,8 @@ final class Load {
     double weight = weightOfThePast(nowNanos);
     double average = latencyNanos * weight + sample * (1 - weight);
     latencyNanos = latencyNanos == 0 ? sample : Math.max(sample, average);
-    observedNanos = nowNanos;
+    failuresInARow = succeeded ? 0 : recentFailures(nowNanos) + 1;
+ observedNanos = nowNanos;
   }
 
   double cost(long nowNanos) {
@@ -42,7 +49,11 @@ final class Load {
     if (latencyNanos == 0) {
       return calls * FAILURE_NANOS; // latency unknown: measure it with one call, not a burst
     }
-    return (calls + 1) * latencyNanos * weightOfThePast(nowNanos);
+    return (calls + 1) * latencyNanos * weightOfThePast(nowNanos) + recentFailures(nowNanos) * RECENT_FAILURE_COST;
+  }
+
+  private long recentFailures(long nowNanos) {
+    return nowNanos - observedNanos < RECENT_NANOS ? failuresInARow : 0;
   }
 
   private double weightOfThePast(long nowNanos) {

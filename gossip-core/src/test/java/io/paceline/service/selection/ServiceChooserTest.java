@@ -141,6 +141,35 @@ class ServiceChooserTest {
   }
 
   @Test
+  void a_failed_instance_ranks_behind_a_slow_one_for_ten_seconds() {
+catalog.put(on("a"));
+    catalog.put(on("b"));
+    ServiceChooser chooser = chooser().build();
+call(chooser, "a", Duration.ofSeconds(30), true);
+    call(chooser, "b", Duration.ofMillis(1), false);
+
+    pass(Duration.ofSeconds(9));
+    assertThat(chosenNode(chooser)).isEqualTo("a");
+    pass(Duration.ofSeconds(1));
+    assertThat(chosenNode(chooser)).isEqualTo("b");
+  }
+
+  @Test
+  void of_two_failed_instances_the_one_with_fewer_failures_in_a_row_is_chosen() {
+catalog.put(on("a"));
+    catalog.put(on("b"));
+    ServiceChooser chooser = chooser().build();
+call(chooser, "a", Duration.ofSeconds(5), false);
+    call(chooser, "b", Duration.ofMillis(1), false);
+    call(chooser, "b", Duration.ofMillis(1), false);
+    assertThat(chosenNode(chooser)).isEqualTo("a");
+
+    call(chooser, "a", Duration.ofSeconds(2), true);
+    call(chooser, "a", Duration.ofSeconds(2), false);
+    assertThat(chosenNode(chooser)).isEqualTo("a");
+  }
+
+  @Test
   void what_is_known_of_an_instance_survives_changes_of_the_others_and_of_itself() {
     catalog.put(on("a"));
     catalog.put(on("b"));
