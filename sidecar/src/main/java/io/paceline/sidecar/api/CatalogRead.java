@@ -1,5 +1,9 @@
 package io.paceline.sidecar.api;
 
+import java.util.function.ToDoubleFunction;
+import java.util.function.Function;
+import java.util.Comparator;
+import java.util.HashMap;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.RemoteDatacenter;
@@ -95,15 +99,24 @@ final class CatalogRead {
   }
 
   List<NodeEntry> nodes() {
-    return catalog.nodes().stream().filter(this::admits).toList();
+    return nearestFirst(catalog.nodes().stream().filter(this::admits).toList(), node -> node);
   }
 
   /** The instances of one service that match the parameters. */
   List<ServiceEntry> service(String name) {
-    List<ServiceEntry> entries = catalog.service(name).select(this::admitsEntry);
-    return near().isEmpty()
-        ? entries
-        : entries.stream().sorted(roundTrips().nearestFirst()).toList();
+    return nearestFirst(catalog.service(name).select(this::admitsEntry), ServiceEntry::node);
+  }
+
+  /** The {@code ?near} node comes first, and nodes without an estimate (NaN) last. */
+  private <T> List<T> nearestFirst(List<T> items, Function<T, NodeEntry> node) {
+    if (near().isEmpty()) {
+      return items;
+    }
+    RoundTrips estimates = roundTrips();
+    Map<String, Double> seconds = new HashMap<>(); // estimates may change during the sort
+    seconds.put(member(near()), 0.0);
+    ToDoubleFunction<T> distance = item -> seconds.computeIfAbsent(node.apply(item).name(), estimates::seconds);
+    return items.stream().sorted(Comparator.comparingDouble(distance)).toList();
   }
 
   /** The round-trip times from the {@code ?near} member; unknown without that parameter. */

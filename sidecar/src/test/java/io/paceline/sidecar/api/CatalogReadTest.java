@@ -1,5 +1,6 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.service.NodeEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.service.Bytes;
@@ -27,6 +28,15 @@ class CatalogReadTest {
     assertThat(web(Map.of("near", List.of("SRV1")))).startsWith("webC");
     assertThat(web(Map.of("near", List.of("n3")))).startsWith("webD", "webC");
     assertThat(web(Map.of("near", List.of("unknown")))).startsWith("webA");
+  }
+
+  @Test
+  void near_sorts_nodes_and_puts_the_named_node_first() {
+    agent.roundTrips = member -> node -> node.equals("n3") ? 0.02 : Double.NaN;
+    var near = Map.of("near", List.of("_agent"));
+    HttpCall call = new HttpCall("GET", "/v1/catalog/nodes", "", near, Bytes.EMPTY);
+
+    assertThat(new CatalogRead(call, agent.local).nodes()).extracting(NodeEntry::name).containsExactly("srv1", "n3", "n1", "n2");
   }
 
   private List<String> web(Map<String, List<String>> parameters) {

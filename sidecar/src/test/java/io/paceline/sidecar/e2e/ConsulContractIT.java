@@ -1,5 +1,6 @@
 package io.paceline.sidecar.e2e;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ConsulDifferences} lists the intended differences with their reasons.
  */
 class ConsulContractIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final int REQUESTS = 146;
 
   /** Of the recorded catalog, what the requests do not register. */
@@ -60,7 +61,9 @@ class ConsulContractIT {
             .filter(e -> e.request().endsWith("/agent/self"))
             .findFirst()
             .orElseThrow();
-    AnswerComparison comparison = new AnswerComparison(ConsulDifferences.ALL);
+    List<Difference> listed = new ArrayList<>(ConsulDifferences.ALL);
+listed.addAll(ConsulDifferences.OF_RECORDING);
+AnswerComparison comparison = new AnswerComparison(listed);
     try (RunningAgent agent = start(self)) {
       for (HttpExchange exchange : recorded) {
         comparison.add(exchange, exchange.at(agent.http()));
@@ -76,6 +79,7 @@ class ConsulContractIT {
     try (ConsulProcess consul = ConsulProcess.startDev("-hcl=disable_coordinates=false");
         RunningAgent agent = start(HttpExchange.ask(consul.http(), "GET /v1/agent/self", ""))) {
       CATALOG.forEach(body -> register(consul.http(), body));
+storeCoordinate(consul);
       List<Difference> listed = new ArrayList<>(ConsulDifferences.ALL);
       listed.addAll(ConsulDifferences.OF_1_14);
       AnswerComparison comparison = new AnswerComparison(listed);
@@ -87,6 +91,15 @@ class ConsulContractIT {
           .as("listed, but not different")
           .doesNotContainAnyElementsOf(ConsulDifferences.OF_1_14);
     }
+  }
+
+  /** Consul would do this at a random time after 15 s, and only then sort by {@code ?near}. */
+  private static void storeCoordinate(ConsulProcess consul) throws IOException {
+    consul.put("/v1/coordinate/update",
+        """
+        {"Node": "srv1", "Coord": {"Vec": [0, 0, 0, 0, 0, 0, 0, 0], "Error": 1.5, "Height": 1e-5}}
+        """);
+    await().atMost(PATIENCE).until(() -> consul.get("/v1/coordinate/nodes").contains("srv1"));
   }
 
   /** A Consul agent syncs its state to the catalog with a short delay. */

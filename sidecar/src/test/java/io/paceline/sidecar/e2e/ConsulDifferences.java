@@ -64,7 +64,7 @@ final class ConsulDifferences {
           sometimes(".*/agent/checks", "$.service:api-2:2.Output", WORDS),
           sometimes(".*/health/state/.*", "$[srv1].Output", WORDS),
           sometimes(".*/health/service/.*", "$[].Checks[srv1].Output", WORDS),
-          difference(".*/coordinate/nodes", "$ size", "a member knows its own at once"),
+          
           difference(".*/event/fire/deploy", "$.LTime", "as in the list; Consul responds with 0"),
           difference(".*/event/fire/deploy", "$.ID", "Consul's is random"),
           difference(
@@ -109,6 +109,13 @@ final class ConsulDifferences {
           difference("GET /v1/coordinate/datacenters", "status", "501: there is one pool"),
           difference("GET /v1/(session|operator)/.*", "status", "501: there is no raft here"),
           difference("GET /v1/kv/nope", "status", "501: key/value needs --consul"));
+
+  private static final String NO_COORDINATE = "Consul stores its own coordinate only after 15 s";
+
+  /** The recorded Consul had just started. */
+  static final List<Difference> OF_RECORDING = List.of(
+      difference(".*/coordinate/nodes", "$ size", NO_COORDINATE),
+      difference(".*/catalog/nodes[?]near=_agent", "$", NO_COORDINATE));
 
   private static final String NEWER = "a field of newer versions";
 

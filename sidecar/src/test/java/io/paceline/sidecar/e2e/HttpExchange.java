@@ -40,8 +40,13 @@ record HttpExchange(
                         HttpExchange.class.getResourceAsStream("/consul-http.jsonl")),
                     StandardCharsets.UTF_8));
         Stream<String> all = lines.lines()) {
-      return all.map(line -> read(JsonParser.parseString(line).getAsJsonObject())).toList();
+      return all.map(HttpExchange::withLongTtl).map(line -> read(JsonParser.parseString(line).getAsJsonObject())).toList();
     }
+  }
+
+  /** The recorded TTL would expire during a slow replay. No response shows it. */
+  private static String withLongTtl(String line) {
+    return line.replace("\"TTL\":\"15s\"", "\"TTL\":\"1h\"");
   }
 
   private static HttpExchange read(JsonObject line) {
