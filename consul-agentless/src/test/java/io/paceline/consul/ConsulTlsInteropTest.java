@@ -36,7 +36,9 @@ final class ConsulTlsInteropTest {
     port = ConsulProcess.freePort();
     consul =
         ConsulProcess.startDev(
-            "-hcl=ports{https="
+            // The first handshake of a JVM on a busy machine exceeds the default of 5 s.
+ "-hcl=limits{https_handshake_timeout=\"1m\"}",
+"-hcl=ports{https="
                 + port
                 + "} tls{defaults{ca_file="
                 + quoted("consul-agent-ca.pem")

@@ -41,9 +41,8 @@ final class CatalogRestartsTest {
   }
 
   private static GossipNode start(int index, int port) throws IOException {
-    GossipTuning patient = GossipTuning.local().streamTimeout(PATIENCE).build();
     return GossipNode.start(
-        GossipConfig.local("n" + index).bind("127.0.0.1", port).tuning(patient).build());
+        GossipConfig.local("n" + index).bind("127.0.0.1", port).build());
   }
 
   /** The first attempt may fail: the seed is retried until it responds. */

@@ -26,8 +26,7 @@ final class ClusterSecurityTest {
 
   private GossipNode start(String name, String ip, UnaryOperator<GossipConfig.Builder> configure)
       throws IOException {
-    GossipTuning patient = GossipTuning.local().streamTimeout(Duration.ofSeconds(10)).build();
-    GossipConfig.Builder config = GossipConfig.local(name).bind(ip, 0).tuning(patient);
+    GossipConfig.Builder config = GossipConfig.local(name).bind(ip, 0);
     GossipNode node = GossipNode.start(configure.apply(config).build());
     nodes.add(node);
     return node;

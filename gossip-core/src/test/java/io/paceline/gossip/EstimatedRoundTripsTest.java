@@ -29,7 +29,7 @@ final class EstimatedRoundTripsTest {
   private static final GossipTuning EAGER =
       GossipTuning.local()
           .probe(Duration.ofMillis(120), Duration.ofMillis(100))
-          .streamTimeout(PATIENCE)
+          
           .build();
 
   private final List<AutoCloseable> open = new ArrayList<>();

@@ -38,8 +38,7 @@ final class GossipNodeTest {
   private final ExecutorService executor = Executors.newCachedThreadPool();
 
   private static GossipConfig.Builder config(String name) {
-    GossipTuning patient = GossipTuning.local().streamTimeout(PATIENCE).build();
-    return GossipConfig.local(name).bind("127.0.0.1", 0).tuning(patient);
+    return GossipConfig.local(name).bind("127.0.0.1", 0);
   }
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {

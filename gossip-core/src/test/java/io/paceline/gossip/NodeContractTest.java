@@ -33,7 +33,7 @@ final class NodeContractTest {
   private static GossipConfig.Builder config(String name) {
     return GossipConfig.local(name)
         .bind("127.0.0.1", 0)
-        .tuning(GossipTuning.local().streamTimeout(PATIENCE).build())
+        
         .leaveTimeout(Duration.ofHours(1));
   }
 

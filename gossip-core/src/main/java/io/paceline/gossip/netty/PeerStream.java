@@ -65,7 +65,8 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   private final StreamDecoder decoder;
 
   private @Nullable ChannelHandlerContext context;
-  private @Nullable ChannelFuture firstWrite;
+  private byte @Nullable [] firstEncoded;
+private @Nullable ChannelFuture firstWrite;
   private @Nullable Future<?> deadline;
   private @Nullable CloseReason reason;
   private long openedNanos;
@@ -109,16 +110,28 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     return id;
   }
 
+  /**
+   * Encodes before connecting, because the peer allows only a second or two for the first byte. The first encryption in a busy JVM can take longer.
+   */
+  @Override
+  public void channelRegistered(ChannelHandlerContext ctx) {
+    if (first != null) {
+      firstEncoded = shared.codec().encode(first, true);
+    }
+  }
+
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     context = ctx;
     openedNanos = System.nanoTime();
     long timeoutNanos = shared.timeout().toNanos();
-    if (first == null) {
+    byte[] encoded = firstEncoded;
+firstEncoded = null;
+if (encoded == null) {
       setDeadline(ctx, Math.min(FIRST_BYTE_TIMEOUT.toNanos(), timeoutNanos));
     } else {
       setDeadline(ctx, timeoutNanos);
-      firstWrite = write(ctx, first);
+      firstWrite = write(ctx, encoded);
       if (closing) {
         closeAfter(firstWrite);
       }
@@ -193,7 +206,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     if (id.outgoing() || problem.reason() == WireFormatException.Reason.BAD_LABEL) {
       ctx.close();
     } else {
-      closeAfter(write(ctx, new ErrorMessage(text)));
+      reply(ctx, new ErrorMessage(text));
     }
   }
 
@@ -202,7 +215,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     ChannelHandlerContext ctx = context;
     if (ctx != null && ctx.channel().isActive()) {
       setDeadline(ctx, shared.timeout().toNanos());
-      closeAfter(write(ctx, message));
+      reply(ctx, message);
     }
   }
 
@@ -217,8 +230,11 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private ChannelFuture write(ChannelHandlerContext ctx, Message message) {
-    byte[] encoded = shared.codec().encode(message, id.outgoing());
+  private void reply(ChannelHandlerContext ctx, Message message) {
+    closeAfter(write(ctx, shared.codec().encode(message, false)));
+  }
+
+  private ChannelFuture write(ChannelHandlerContext ctx, byte[] encoded) {
     if (!shared.limits().takeBytes(encoded.length)) {
       shared.faults().count("stream closed: too little memory to send", peer, "");
       reason = CloseReason.IO_ERROR;

@@ -48,9 +48,8 @@ final class LabelInteropTest {
   }
 
   private GossipNode node(String ip, String label, boolean encrypted) throws IOException {
-    GossipTuning patient = GossipTuning.local().streamTimeout(Duration.ofSeconds(30)).build();
     GossipConfig.Builder config =
-        GossipConfig.local("node").bind(ip, 7946).label(label).tuning(patient); // a busy machine
+        GossipConfig.local("node").bind(ip, 7946).label(label);
     GossipNode node = GossipNode.start((encrypted ? config.key(KEY) : config).build());
     ends.add(node::shutdown);
     return node;

@@ -1,5 +1,8 @@
 package io.paceline.gossip.netty;
 
+import io.paceline.gossip.message.Nack;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -218,6 +221,20 @@ final class PeerStreamTest {
     socket.getOutputStream().write(new StreamCodec(WireOptions.plain()).encode(ping(1), true));
 
     driver.awaitInput(new Closed(new StreamId(false, 1), CloseReason.TIMED_OUT)::equals);
+  }
+
+  @Test
+  void a_connection_is_opened_only_after_its_message_is_encoded() throws IOException {
+    RunningDriver driver = driver();
+    ServerSocketChannel server = remember(ServerSocketChannel.open());
+    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).configureBlocking(false);
+    PeerAddress address = PeerAddress.of((InetSocketAddress) server.getLocalAddress());
+    Message onlyForPackets = new Nack(1);
+
+    driver.act(() -> driver.engine.out.openStream(OUTGOING, address, onlyForPackets));
+
+    driver.awaitInput(Closed.class::isInstance);
+    assertThat(server.accept()).isNull();
   }
 
   @Test

@@ -36,13 +36,13 @@ class SerfIT {
                 "-bind=" + bind,
                 "-rpc-addr=" + rpc,
                 "-encrypt=" + KEY,
-                "-profile=local")
+                "-profile=lan") // local allows a starting JVM only 1 s for its join
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("serf.log").toFile())
             .start();
     try (RunningAgent a =
-            RunningAgent.start(directory, "a", "--join", bind, "--key-file", keys, "--tag", "x=y");
-        RunningAgent b = RunningAgent.start(directory, "b", "--join", bind, "--key-file", keys)) {
+            start("a", bind, keys);
+        RunningAgent b = start("b", bind, keys)) {
       eventually(() -> members(serf, rpc).stream().filter(m -> m.contains("alive")).count() == 3);
       assertThat(members(serf, rpc)).anyMatch(m -> m.startsWith("a ") && m.contains("x=y"));
       eventually(() -> a.cli("members").out().contains("real"));
@@ -58,6 +58,10 @@ class SerfIT {
       real.destroyForcibly();
     }
     assertThat(serfLog()).as("what Serf has to complain of").isEmpty();
+  }
+
+  private RunningAgent start(String name, String seed, String keys) {
+    return RunningAgent.start(directory, name, "--profile", "lan", "--join", seed, "--key-file", keys, "--tag", "x=y");
   }
 
   /** Serf's warnings about our nodes while they were alive. The failure of b is expected. */
