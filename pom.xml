@@ -374,11 +374,6 @@
         <artifactId>reactive-streams-tck-flow</artifactId>
         <version>1.0.4</version>
       </dependency>
-      <dependency>
-        <groupId>org.junit.support</groupId>
-        <artifactId>testng-engine</artifactId>
-        <version>1.0.6</version>
-      </dependency>
 
       <dependency>
         <groupId>io.grpc</groupId>

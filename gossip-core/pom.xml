@@ -57,12 +57,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Runs the TCK's TestNG tests with the other tests. -->
-      <groupId>org.junit.support</groupId>
-      <artifactId>testng-engine</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <!-- io.paceline.testing.DockerEngine -->
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>

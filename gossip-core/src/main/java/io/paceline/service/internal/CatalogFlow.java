@@ -37,7 +37,10 @@ final class CatalogFlow implements Flow.Subscription {
   private volatile Flow.@Nullable Subscriber<? super CatalogEvent> subscriber;
 
   private volatile @Nullable Subscription watch;
-  private volatile @Nullable IllegalArgumentException badRequest;
+  private volatile @Nullable RuntimeException failure;
+
+/** Whether {@code onSubscribe} has returned; no signal may overlap it (1.3). */
+private volatile boolean subscribed;
 
   /** The state delivered to the subscriber; accessed only by the running task. */
   private @Nullable List<ServiceEntry> known;
@@ -51,15 +54,16 @@ final class CatalogFlow implements Flow.Subscription {
     this.service = service;
     this.executor = executor;
     this.subscriber = subscriber;
-    this.task = new CoalescedTask("a subscriber", this::run, run -> executeOrCancel(executor, run));
+    this.task = new CoalescedTask("a subscriber", this::run, this::execute);
   }
 
-  /** A Flow subscription that cannot signal any more counts as cancelled. */
-  private void executeOrCancel(Executor executor, Runnable run) {
+  /** A rejected task runs on a shared thread, only to signal the failure (1.4). */
+  private void execute( Runnable run) {
     try {
       executor.execute(run);
     } catch (RejectedExecutionException e) {
-      cancel();
+failure = e;
+SharedThreads.EXECUTOR.execute(run);
     }
   }
 
@@ -69,7 +73,9 @@ final class CatalogFlow implements Flow.Subscription {
     if (to != null) {
       to.onSubscribe(this);
     }
-    watch = catalog.watch(service, event -> task.wake(), executor);
+    subscribed = true;
+watch = catalog.watch(service, event -> task.wake(), this::execute);
+task.wake(); // for requests during onSubscribe
     if (subscriber == null) {
       cancel(); // it was cancelled while the watch began
     }
@@ -78,7 +84,7 @@ final class CatalogFlow implements Flow.Subscription {
   @Override
   public void request(long n) {
     if (n <= 0) {
-      badRequest = new IllegalArgumentException("requested " + n + ", must be positive (3.9)");
+      failure = new IllegalArgumentException("requested " + n + ", must be positive (3.9)");
     } else {
       requested.accumulateAndGet(n, (a, b) -> a + b < 0 ? Long.MAX_VALUE : a + b); // 3.17
     }
@@ -96,11 +102,11 @@ final class CatalogFlow implements Flow.Subscription {
 
   private void run() {
     Flow.Subscriber<? super CatalogEvent> to = subscriber;
-    if (to == null) {
+    if (to == null || !subscribed) {
       return;
     }
     try {
-      IllegalArgumentException bad = badRequest;
+      RuntimeException bad = failure;
       if (bad != null) {
         cancel();
         to.onError(bad);

@@ -35,7 +35,7 @@ class CatalogPublisherTest {
   }
 
   /** Records the events and the resulting state. */
-  private static final class Noting implements Flow.Subscriber<CatalogEvent> {
+  private static class Noting implements Flow.Subscriber<CatalogEvent> {
     final List<String> notifications = new ArrayList<>();
     final Map<String, Integer> state = new TreeMap<>();
     Flow.@Nullable Subscription subscription;
@@ -173,6 +173,23 @@ class CatalogPublisherTest {
     assertThat(throwing.notifications).containsExactly("Current");
     assertThat(cancelling.notifications).containsExactly("Current");
     assertThat(tasks).isEmpty();
+  }
+
+  @Test
+  void no_event_overlaps_on_subscribe() {
+    Noting subscriber = new Noting() {
+      @Override
+      public void onSubscribe(Flow.Subscription begun) {
+        begun.request(1);
+        runAll();
+        notifications.add("subscribed");
+      }
+    };
+
+    catalog.publisher("web", tasks::add).subscribe(subscriber);
+    runAll();
+
+    assertThat(subscriber.notifications).containsExactly("subscribed", "Current");
   }
 
   @Test
