@@ -49,6 +49,7 @@ module io.paceline.gossip {
       io.paceline.sidecar,
       io.paceline.simulator;
   exports io.paceline.service.internal to
+      io.paceline.benchmarks,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.sidecar,

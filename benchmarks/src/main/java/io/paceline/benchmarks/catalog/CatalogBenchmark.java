@@ -1,5 +1,6 @@
 package io.paceline.benchmarks.catalog;
 
+import io.paceline.service.internal.CatalogWatches;
 import io.paceline.gossip.catalog.RecordCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
@@ -47,18 +48,6 @@ public class CatalogBenchmark {
   private static final int SERVICES = 1_000;
   private static final long DIGEST_MILLIS = 4_000;
 
-  /** Its own snapshot, as a node shows it. */
-  private record Fixed(CatalogSnapshot snapshot) implements ServiceCatalog {
-    @Override
-    public Subscription watch(String service, ServiceListener listener, Executor executor) {
-      throw new UnsupportedOperationException("nothing changes here");
-    }
-
-    @Override
-    public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-      throw new UnsupportedOperationException();
-    }
-  }
 
   private final Replica replica = new Replica(0);
   private final Replica changing = new Replica(1);
@@ -67,7 +56,7 @@ public class CatalogBenchmark {
   private final ServiceInstance instance = Replica.instance(1, 1, 80);
   private final Bytes encoded = RecordCodec.encode(instance);
 
-  private ServiceCatalog catalog = new Fixed(replica.catalog.snapshot());
+  private final CatalogWatches catalog = new CatalogWatches();
   private ServiceChooser roundRobin = chooser(Strategy.roundRobin());
   private ServiceChooser leastLoaded = chooser(Strategy.leastLoaded());
   private ServiceChooser rendezvous = chooser(Strategy.rendezvousHash());
@@ -92,7 +81,7 @@ public class CatalogBenchmark {
       replica.receive(from, from.sent);
       from.sent.clear();
     }
-    catalog = new Fixed(replica.catalog.snapshot());
+    catalog.publish(replica.catalog.snapshot());
     int shown = catalog.snapshot().services().stream().mapToInt(v -> v.entries().size()).sum();
     if (shown != OWNERS * INSTANCES_PER_OWNER) {
       throw new IllegalStateException("the replica shows " + shown + " instances");
