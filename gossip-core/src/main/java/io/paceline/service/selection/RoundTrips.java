@@ -1,5 +1,6 @@
 package io.paceline.service.selection;
 
+import java.util.function.Function;
 import io.paceline.service.ServiceEntry;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,9 +24,14 @@ public interface RoundTrips {
    * sort.
    */
   default Comparator<ServiceEntry> nearestFirst() {
+    return nearestFirst(entry -> entry.node().name());
+  }
+
+  /** Like {@link #nearestFirst()}, for any value that belongs to a node. */
+  default <T> Comparator<T> nearestFirst(Function<? super T, String> nodeName) {
     Map<String, Double> asked = new HashMap<>();
     // NaN is the greatest number in Double's order
     return Comparator.comparingDouble(
-        entry -> asked.computeIfAbsent(entry.node().name(), this::seconds));
+        value -> asked.computeIfAbsent(nodeName.apply(value), this::seconds));
   }
 }

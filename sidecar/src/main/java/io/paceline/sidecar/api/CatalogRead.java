@@ -107,16 +107,15 @@ final class CatalogRead {
     return nearestFirst(catalog.service(name).select(this::admitsEntry), ServiceEntry::node);
   }
 
-  /** The {@code ?near} node comes first, and nodes without an estimate (NaN) last. */
+  /** The {@code ?near} node comes first, and nodes without an estimate last. */
   private <T> List<T> nearestFirst(List<T> items, Function<T, NodeEntry> node) {
     if (near().isEmpty()) {
       return items;
     }
     RoundTrips estimates = roundTrips();
-    Map<String, Double> seconds = new HashMap<>(); // estimates may change during the sort
-    seconds.put(member(near()), 0.0);
-    ToDoubleFunction<T> distance = item -> seconds.computeIfAbsent(node.apply(item).name(), estimates::seconds);
-    return items.stream().sorted(Comparator.comparingDouble(distance)).toList();
+    String origin = member(near());
+    RoundTrips fromOrigin = name -> name.equals(origin) ? 0 : estimates.seconds(name);
+    return items.stream().sorted(fromOrigin.nearestFirst(node.andThen(NodeEntry::name))).toList();
   }
 
   /** The round-trip times from the {@code ?near} member; unknown without that parameter. */
