@@ -2,7 +2,7 @@
  * Cluster membership on the memberlist and Serf protocol, and a service catalog that is replicated
  * by gossip. Start with {@link io.paceline.gossip.GossipNode}.
  */
-// Our other modules are compiled later. RE2/J and Micrometer have no module descriptor.
+// Our other modules are compiled later. Micrometer has no module descriptor. RE2/J: see Re2jModule.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.gossip {
   requires static micrometer.core;
@@ -15,7 +15,6 @@ module io.paceline.gossip {
   requires io.netty.transport.classes.epoll;
   requires io.netty.transport.unix.common;
   requires org.slf4j;
-  requires re2j;
 
   exports io.paceline.gossip;
   exports io.paceline.service;

@@ -1,5 +1,6 @@
 package io.paceline.examples;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,10 +66,7 @@ class StableApiIT {
       String paths, @TempDir Path directory) throws IOException {
     // Not its jar, whose manifest names the baseline's libraries.
     Path example = RealProgram.API_BASELINE.pathIfInHistory().resolve("classes");
-    String libraries =
-        jars(CURRENT, "(?!sidecar|jdk-resolver).*").stream()
-            .map(Path::toString)
-            .collect(joining(File.pathSeparator));
+    String libraries = path("(?!sidecar|jdk-resolver).*");
     try (ConsulProcess consul = ConsulProcess.startDev();
         Shell shell = new Shell(directory, Map.of())) {
       consul.put(
@@ -81,6 +79,34 @@ class StableApiIT {
       assertThat(shell.run(java + " io.paceline.examples.ConsulDnsExample " + consul.http()))
           .contains("web.service.consul [8080]", "db.service.consul [5432]");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-cp re2j.jar -p $LIB, filtered",
+    "-p re2j.jar:$LIB --add-modules re2j, filtered",
+    "-p $LIB, could not load RE2/J"
+  })
+  void the_gossip_module_finds_re2j_on_either_path_or_fails_at_the_start(String paths, String output, @TempDir Path directory) throws IOException {
+    Files.copy(jars(CURRENT, "re2j-.*").get(0), directory.resolve("re2j.jar"));
+    Files.writeString(directory.resolve("Filter.java"),
+        """
+        import io.paceline.gossip.*;
+        class Filter {
+          public static void main(String[] args) throws Exception {
+            GossipNode.start(GossipConfig.local("a").bind("127.0.0.1", 0).build()).shutdown();
+            QueryRequest.builder("uptime").filterTag("role", "db.*");
+            System.out.println("filtered");
+          }
+        }
+        """);
+    try (Shell shell = new Shell(directory, Map.of("LIB", path("(gossip-core|netty|slf4j|jspecify)-.*")))) {
+      assertThat(shell.run("java " + paths + " --add-modules io.paceline.gossip Filter.java 2>&1 || true")).contains(output);
+    }
+  }
+
+  private static String path(String pattern) throws IOException {
+    return jars(CURRENT, pattern).stream().map(Path::toString).collect(joining(File.pathSeparator));
   }
 
   /** The public types of the packages that the old jars export. */

@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import io.paceline.service.internal.Re2jModule;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.JoinPolicy;
 import io.paceline.gossip.internal.GossipSecurity;
@@ -139,6 +140,7 @@ final class NodeSettings {
   NettyDriver.Settings driver(Optional<Keyring> keyring) {
     WireOptions wire =
         new WireOptions(label, keyring.orElse(null), compression, verifyIncoming, verifyOutgoing);
-    return new NettyDriver.Settings(name, bind, wire, tuning.streamTimeout(), joinPolicy::allows);
+    Re2jModule.require(); // fail at the start, not at a peer's first filtered query
+return new NettyDriver.Settings(name, bind, wire, tuning.streamTimeout(), joinPolicy::allows);
   }
 }

@@ -1,5 +1,6 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.service.internal.Re2jModule;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Optional;
@@ -13,7 +14,11 @@ public final class BoundedPattern {
   /** Roughly the limit of Go's regexp package, which allows a thousand repetitions. */
   static final int COST_MAX = 4096;
 
-  private BoundedPattern() {}
+  static {
+Re2jModule.require();
+}
+
+private BoundedPattern() {}
 
   /** Tests whether a text contains a match; empty if the expression is malformed or too costly. */
   public static Optional<Predicate<String>> compile(String expression) {
