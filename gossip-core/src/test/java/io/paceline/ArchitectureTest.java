@@ -1,8 +1,5 @@
 package io.paceline;
 
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
@@ -34,6 +31,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Reads the table of packages in docs/ARCHITECTURE.md, and checks each of its rows. */
@@ -187,13 +187,19 @@ final class ArchitectureTest {
   /** On fewer than three cores, the default executor starts a thread for each task. */
   @ArchTest
   static final ArchRule futuresDoNotUseTheDefaultExecutor =
-      noClasses().should().callMethodWhere(
-          call(CompletableFuture.class, ".*(Async|Executor)")
-              .or(call(CompletionStage.class, ".*Async")).and(withoutExecutor()));
+      noClasses()
+          .should()
+          .callMethodWhere(
+              call(CompletableFuture.class, ".*(Async|Executor)")
+                  .or(call(CompletionStage.class, ".*Async"))
+                  .and(withoutExecutor()));
 
   private static DescribedPredicate<JavaCall<?>> withoutExecutor() {
-    return DescribedPredicate.describe("without an executor",
-        call -> call.getTarget().getRawParameterTypes().stream().noneMatch(type -> type.isEquivalentTo(Executor.class)));
+    return DescribedPredicate.describe(
+        "without an executor",
+        call ->
+            call.getTarget().getRawParameterTypes().stream()
+                .noneMatch(type -> type.isEquivalentTo(Executor.class)));
   }
 
   private static DescribedPredicate<JavaClass> concurrency() {

@@ -37,8 +37,8 @@ final class ConsulTlsInteropTest {
     consul =
         ConsulProcess.startDev(
             // The first handshake of a JVM on a busy machine exceeds the default of 5 s.
- "-hcl=limits{https_handshake_timeout=\"1m\"}",
-"-hcl=ports{https="
+            "-hcl=limits{https_handshake_timeout=\"1m\"}",
+            "-hcl=ports{https="
                 + port
                 + "} tls{defaults{ca_file="
                 + quoted("consul-agent-ca.pem")

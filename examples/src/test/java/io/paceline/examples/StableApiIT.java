@@ -1,6 +1,5 @@
 package io.paceline.examples;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of docs/api.md. */
@@ -87,9 +87,11 @@ class StableApiIT {
     "-p re2j.jar:$LIB --add-modules re2j, filtered",
     "-p $LIB, could not load RE2/J"
   })
-  void the_gossip_module_finds_re2j_on_either_path_or_fails_at_the_start(String paths, String output, @TempDir Path directory) throws IOException {
+  void the_gossip_module_finds_re2j_on_either_path_or_fails_at_the_start(
+      String paths, String output, @TempDir Path directory) throws IOException {
     Files.copy(jars(CURRENT, "re2j-.*").get(0), directory.resolve("re2j.jar"));
-    Files.writeString(directory.resolve("Filter.java"),
+    Files.writeString(
+        directory.resolve("Filter.java"),
         """
         import io.paceline.gossip.*;
         class Filter {
@@ -100,8 +102,12 @@ class StableApiIT {
           }
         }
         """);
-    try (Shell shell = new Shell(directory, Map.of("LIB", path("(gossip-core|netty|slf4j|jspecify)-.*")))) {
-      assertThat(shell.run("java " + paths + " --add-modules io.paceline.gossip Filter.java 2>&1 || true")).contains(output);
+    try (Shell shell =
+        new Shell(directory, Map.of("LIB", path("(gossip-core|netty|slf4j|jspecify)-.*")))) {
+      assertThat(
+              shell.run(
+                  "java " + paths + " --add-modules io.paceline.gossip Filter.java 2>&1 || true"))
+          .contains(output);
     }
   }
 

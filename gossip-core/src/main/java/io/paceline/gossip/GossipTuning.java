@@ -31,7 +31,10 @@ public final class GossipTuning {
     return new Builder(SwimConfig.wan());
   }
 
-  /** A builder with the preset for a single host. Its stream timeout is 10 s instead of memberlist's 1 s, which a starting JVM on a busy host exceeds in its first join. */
+  /**
+   * A builder with the preset for a single host. Its stream timeout is 10 s instead of memberlist's
+   * 1 s, which a starting JVM on a busy host exceeds in its first join.
+   */
   public static Builder local() {
     return new Builder(SwimConfig.local()).streamTimeout(Duration.ofSeconds(10));
   }

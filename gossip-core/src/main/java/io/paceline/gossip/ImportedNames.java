@@ -1,8 +1,8 @@
 package io.paceline.gossip;
 
-import io.paceline.service.internal.SharedThreads;
 import io.paceline.gossip.wan.WanNames;
 import io.paceline.service.Subscription;
+import io.paceline.service.internal.SharedThreads;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,7 +52,9 @@ final class ImportedNames {
     if (imported == null) {
       imported = WanNames.isValid(name) ? add(name, linked) : DONE;
     }
-    return imported.isDone() ? imported : imported.thenApplyAsync(done -> null, SharedThreads.EXECUTOR); // off the loop
+    return imported.isDone()
+        ? imported
+        : imported.thenApplyAsync(done -> null, SharedThreads.EXECUTOR); // off the loop
   }
 
   private synchronized CompletableFuture<Void> add(String name, boolean linked) {

@@ -1,6 +1,5 @@
 package io.paceline.gossip;
 
-import io.paceline.service.internal.SharedThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.engine.EngineEvent;
@@ -11,6 +10,7 @@ import io.paceline.gossip.netty.NodeState;
 import io.paceline.service.Subscription;
 import io.paceline.service.Transport;
 import io.paceline.service.internal.CatalogWatches;
+import io.paceline.service.internal.SharedThreads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

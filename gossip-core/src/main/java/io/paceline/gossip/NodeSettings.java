@@ -1,6 +1,5 @@
 package io.paceline.gossip;
 
-import io.paceline.service.internal.Re2jModule;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.JoinPolicy;
 import io.paceline.gossip.internal.GossipSecurity;
@@ -12,6 +11,7 @@ import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.service.Bytes;
 import io.paceline.service.HostAndPort;
+import io.paceline.service.internal.Re2jModule;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -141,6 +141,6 @@ final class NodeSettings {
     WireOptions wire =
         new WireOptions(label, keyring.orElse(null), compression, verifyIncoming, verifyOutgoing);
     Re2jModule.require(); // fail at the start, not at a peer's first filtered query
-return new NettyDriver.Settings(name, bind, wire, tuning.streamTimeout(), joinPolicy::allows);
+    return new NettyDriver.Settings(name, bind, wire, tuning.streamTimeout(), joinPolicy::allows);
   }
 }

@@ -1,6 +1,5 @@
 package io.paceline.gossip;
 
-import io.paceline.service.internal.SharedThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.netty.NettyDriver;
@@ -15,6 +14,7 @@ import io.paceline.service.ServiceCatalog;
 import io.paceline.service.Subscription;
 import io.paceline.service.internal.CoalescedTask;
 import io.paceline.service.internal.PemTls;
+import io.paceline.service.internal.SharedThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -263,7 +263,9 @@ final class NodeWan implements Wan, AutoCloseable {
     }
     return running == null
         ? CompletableFuture.completedFuture(idleStatus())
-        : running.status().thenApplyAsync(status -> status.orElseGet(this::idleStatus), SharedThreads.EXECUTOR);
+        : running
+            .status()
+            .thenApplyAsync(status -> status.orElseGet(this::idleStatus), SharedThreads.EXECUTOR);
   }
 
   private WanStatus idleStatus() {

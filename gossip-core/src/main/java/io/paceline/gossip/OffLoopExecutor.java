@@ -1,9 +1,9 @@
 package io.paceline.gossip;
 
-import io.paceline.service.internal.SharedThreads;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.netty.NettyDriver;
+import io.paceline.service.internal.SharedThreads;
 import java.util.concurrent.Executor;
 
 /**

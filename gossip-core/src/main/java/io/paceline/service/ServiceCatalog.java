@@ -97,7 +97,8 @@ public interface ServiceCatalog {
 
   /**
    * A watch as a Reactive Streams publisher. Subscribers receive no more than they request; changes
-   * are coalesced for a slow subscriber. The stream never completes. It fails if the executor rejects a task.
+   * are coalesced for a slow subscriber. The stream never completes. It fails if the executor
+   * rejects a task.
    *
    * @param executor delivers the events; must run tasks on another thread
    */

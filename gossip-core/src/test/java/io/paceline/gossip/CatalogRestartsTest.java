@@ -41,8 +41,7 @@ final class CatalogRestartsTest {
   }
 
   private static GossipNode start(int index, int port) throws IOException {
-    return GossipNode.start(
-        GossipConfig.local("n" + index).bind("127.0.0.1", port).build());
+    return GossipNode.start(GossipConfig.local("n" + index).bind("127.0.0.1", port).build());
   }
 
   /** The first attempt may fail: the seed is retried until it responds. */

@@ -27,10 +27,7 @@ import org.junit.jupiter.api.Timeout;
 final class EstimatedRoundTripsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final GossipTuning EAGER =
-      GossipTuning.local()
-          .probe(Duration.ofMillis(120), Duration.ofMillis(100))
-          
-          .build();
+      GossipTuning.local().probe(Duration.ofMillis(120), Duration.ofMillis(100)).build();
 
   private final List<AutoCloseable> open = new ArrayList<>();
   private final List<CompletableFuture<Map<String, Coordinate>>> asked = new ArrayList<>();

@@ -45,8 +45,9 @@ final class GossipTuningTest {
     assertThat(SerfConfig.of(tuning.swim()).memory().membersMax()).isEqualTo(30_000);
   }
 
-@Test
+  @Test
   void local_preset_allows_a_join_as_much_time_as_the_lan_preset() {
-    assertThat(GossipTuning.local().build().streamTimeout()).isEqualTo(GossipTuning.lan().build().streamTimeout());
+    assertThat(GossipTuning.local().build().streamTimeout())
+        .isEqualTo(GossipTuning.lan().build().streamTimeout());
   }
 }

@@ -31,10 +31,7 @@ final class NodeContractTest {
   }
 
   private static GossipConfig.Builder config(String name) {
-    return GossipConfig.local(name)
-        .bind("127.0.0.1", 0)
-        
-        .leaveTimeout(Duration.ofHours(1));
+    return GossipConfig.local(name).bind("127.0.0.1", 0).leaveTimeout(Duration.ofHours(1));
   }
 
   private GossipNode start(GossipConfig.Builder config) throws IOException {

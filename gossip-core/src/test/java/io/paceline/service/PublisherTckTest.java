@@ -17,11 +17,13 @@ import org.reactivestreams.tck.flow.FlowPublisherVerification;
 import org.reactivestreams.tck.flow.support.PublisherVerificationRules;
 
 /**
- * The rules for publishers, tested by the Reactive Streams technology compatibility kit. A rule that the kit would skip fails here.
+ * The rules for publishers, tested by the Reactive Streams technology compatibility kit. A rule
+ * that the kit would skip fails here.
  */
 public final class PublisherTckTest {
   /**
-   * The kit's empty placeholders; completion (1.5, 1.7), because a catalog never completes; and the optional multicast, because events are coalesced for each subscriber.
+   * The kit's empty placeholders; completion (1.5, 1.7), because a catalog never completes; and the
+   * optional multicast, because events are coalesced for each subscriber.
    */
   private static final String NOT_APPLICABLE = "untested_.*|.*_spec10[57]_.*|.*_multicast_.*";
 
@@ -35,7 +37,9 @@ public final class PublisherTckTest {
     return Stream.of(PublisherVerificationRules.class.getMethods())
         .filter(rule -> !rule.getName().matches(NOT_APPLICABLE))
         .sorted(Comparator.comparing(Method::getName))
-        .map(rule -> dynamicTest(rule.getName(), () -> ReflectionSupport.invokeMethod(rule, new Kit())));
+        .map(
+            rule ->
+                dynamicTest(rule.getName(), () -> ReflectionSupport.invokeMethod(rule, new Kit())));
   }
 
   private static final class Kit extends FlowPublisherVerification<CatalogEvent> {
@@ -53,12 +57,18 @@ public final class PublisherTckTest {
 
     @Override
     public Flow.Publisher<CatalogEvent> createFailedFlowPublisher() {
-      return new WatchedCatalog().publisher("web", task -> { throw new RejectedExecutionException(); });
+      return new WatchedCatalog()
+          .publisher(
+              "web",
+              task -> {
+                throw new RejectedExecutionException();
+              });
     }
   }
 
   /**
-   * Gives a stream the length that the kit asks for: each event causes the next change, and the last one ends the stream. Requests and cancellation go directly to the publisher.
+   * Gives a stream the length that the kit asks for: each event causes the next change, and the
+   * last one ends the stream. Requests and cancellation go directly to the publisher.
    */
   private static final class Finite implements Flow.Subscriber<CatalogEvent> {
     private final WatchedCatalog catalog;

@@ -1,25 +1,21 @@
 package io.paceline.benchmarks.catalog;
 
-import io.paceline.service.internal.CatalogWatches;
 import io.paceline.gossip.catalog.RecordCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceFilter;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.ServiceView;
-import io.paceline.service.Subscription;
+import io.paceline.service.internal.CatalogWatches;
 import io.paceline.service.selection.Chosen;
 import io.paceline.service.selection.ServiceChooser;
 import io.paceline.service.selection.Strategy;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -47,7 +43,6 @@ public class CatalogBenchmark {
   private static final int INSTANCES_PER_OWNER = 100;
   private static final int SERVICES = 1_000;
   private static final long DIGEST_MILLIS = 4_000;
-
 
   private final Replica replica = new Replica(0);
   private final Replica changing = new Replica(1);

@@ -1,12 +1,10 @@
 package io.paceline.gossip.netty;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollEventLoopGroup;
@@ -20,6 +18,8 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -80,11 +80,12 @@ final class EventLoops implements AutoCloseable {
 
   /** Netty 4.2 leaves the sockets open if a shutdown begins while the loop runs a task. */
   private static void closeChannelsAtShutdown(SingleThreadEventLoop loop) {
-    loop.addShutdownHook(() -> {
-      List<Channel> open = new ArrayList<>();
-      loop.registeredChannelsIterator().forEachRemaining(open::add);
-      open.forEach(Channel::close);
-    });
+    loop.addShutdownHook(
+        () -> {
+          List<Channel> open = new ArrayList<>();
+          loop.registeredChannelsIterator().forEachRemaining(open::add);
+          open.forEach(Channel::close);
+        });
   }
 
   private static OwnedThreads threads(String name) {

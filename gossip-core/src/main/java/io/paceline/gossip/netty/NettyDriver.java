@@ -1,6 +1,5 @@
 package io.paceline.gossip.netty;
 
-import io.paceline.service.internal.SharedThreads;
 import io.netty.channel.Channel;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.GossipEngine;
@@ -9,6 +8,7 @@ import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.service.internal.SharedThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -225,7 +225,7 @@ public final class NettyDriver implements AutoCloseable {
 
   private <T> void complete(CompletableFuture<T> result, Supplier<T> task) {
     try {
-      
+
       SharedThreads.complete(result, task.get());
     } catch (IllegalArgumentException | IllegalStateException e) {
       SharedThreads.fail(result, e);
@@ -234,7 +234,6 @@ public final class NettyDriver implements AutoCloseable {
       SharedThreads.fail(result, e);
     }
   }
-
 
   /** Whether the caller runs on either event loop. */
   public boolean isLoopThread() {

@@ -66,7 +66,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   private @Nullable ChannelHandlerContext context;
   private byte @Nullable [] firstEncoded;
-private @Nullable ChannelFuture firstWrite;
+  private @Nullable ChannelFuture firstWrite;
   private @Nullable Future<?> deadline;
   private @Nullable CloseReason reason;
   private long openedNanos;
@@ -111,7 +111,8 @@ private @Nullable ChannelFuture firstWrite;
   }
 
   /**
-   * Encodes before connecting, because the peer allows only a second or two for the first byte. The first encryption in a busy JVM can take longer.
+   * Encodes before connecting, because the peer allows only a second or two for the first byte. The
+   * first encryption in a busy JVM can take longer.
    */
   @Override
   public void channelRegistered(ChannelHandlerContext ctx) {
@@ -126,8 +127,8 @@ private @Nullable ChannelFuture firstWrite;
     openedNanos = System.nanoTime();
     long timeoutNanos = shared.timeout().toNanos();
     byte[] encoded = firstEncoded;
-firstEncoded = null;
-if (encoded == null) {
+    firstEncoded = null;
+    if (encoded == null) {
       setDeadline(ctx, Math.min(FIRST_BYTE_TIMEOUT.toNanos(), timeoutNanos));
     } else {
       setDeadline(ctx, timeoutNanos);

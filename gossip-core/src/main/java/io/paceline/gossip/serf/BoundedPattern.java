@@ -1,8 +1,8 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.service.internal.Re2jModule;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.paceline.service.internal.Re2jModule;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -15,10 +15,10 @@ public final class BoundedPattern {
   static final int COST_MAX = 4096;
 
   static {
-Re2jModule.require();
-}
+    Re2jModule.require();
+  }
 
-private BoundedPattern() {}
+  private BoundedPattern() {}
 
   /** Tests whether a text contains a match; empty if the expression is malformed or too costly. */
   public static Optional<Predicate<String>> compile(String expression) {

@@ -30,7 +30,6 @@ final class RegistryChange<T> {
     }
   }
 
-  
   void succeed() {
     SharedThreads.complete(done, result);
   }

@@ -39,8 +39,8 @@ final class CatalogFlow implements Flow.Subscription {
   private volatile @Nullable Subscription watch;
   private volatile @Nullable RuntimeException failure;
 
-/** Whether {@code onSubscribe} has returned; no signal may overlap it (1.3). */
-private volatile boolean subscribed;
+  /** Whether {@code onSubscribe} has returned; no signal may overlap it (1.3). */
+  private volatile boolean subscribed;
 
   /** The state delivered to the subscriber; accessed only by the running task. */
   private @Nullable List<ServiceEntry> known;
@@ -58,12 +58,12 @@ private volatile boolean subscribed;
   }
 
   /** A rejected task runs on a shared thread, only to signal the failure (1.4). */
-  private void execute( Runnable run) {
+  private void execute(Runnable run) {
     try {
       executor.execute(run);
     } catch (RejectedExecutionException e) {
-failure = e;
-SharedThreads.EXECUTOR.execute(run);
+      failure = e;
+      SharedThreads.EXECUTOR.execute(run);
     }
   }
 
@@ -74,8 +74,8 @@ SharedThreads.EXECUTOR.execute(run);
       to.onSubscribe(this);
     }
     subscribed = true;
-watch = catalog.watch(service, event -> task.wake(), this::execute);
-task.wake(); // for requests during onSubscribe
+    watch = catalog.watch(service, event -> task.wake(), this::execute);
+    task.wake(); // for requests during onSubscribe
     if (subscriber == null) {
       cancel(); // it was cancelled while the watch began
     }

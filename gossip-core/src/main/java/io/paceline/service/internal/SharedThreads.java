@@ -1,19 +1,22 @@
 package io.paceline.service.internal;
 
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that complete futures, and that run listeners without an executor of their own. They are daemon threads, start on demand, and end after a minute without work, so there is nothing to close.
+ * The threads that complete futures, and that run listeners without an executor of their own. They
+ * are daemon threads, start on demand, and end after a minute without work, so there is nothing to
+ * close.
  *
  * <p>A task never waits for a thread, so a blocked listener delays no other listener. Callers must
  * submit one task at a time per listener, as {@link CoalescedTask} does. That keeps the events in
  * order, and keeps the number of threads proportional to the number of listeners.
  *
- * <p>They replace the default executor of {@link CompletableFuture}, which on JDK 17 starts a thread for each task if there are fewer than three cores.
+ * <p>They replace the default executor of {@link CompletableFuture}, which on JDK 17 starts a
+ * thread for each task if there are fewer than three cores.
  */
 public final class SharedThreads {
   private static final AtomicInteger STARTED = new AtomicInteger();

@@ -45,7 +45,10 @@ public final class Chosen {
     return nanoTime.getAsLong();
   }
 
-  /** Records the end of a call. After a failure the instance ranks behind those without one, for 10 s or until a call succeeds. The failure also counts as a latency of at least 1 s. */
+  /**
+   * Records the end of a call. After a failure the instance ranks behind those without one, for 10
+   * s or until a call succeeds. The failure also counts as a latency of at least 1 s.
+   */
   public void end(long begun, boolean succeeded) {
     long now = nanoTime.getAsLong();
     load.end(now, now - begun, succeeded);

@@ -18,7 +18,9 @@ final class Load {
    */
   private static final double FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The cost of a recent failure: more than any latency, since a service may need over a second. */
+  /**
+   * The cost of a recent failure: more than any latency, since a service may need over a second.
+   */
   private static final double RECENT_FAILURE_COST = TimeUnit.DAYS.toNanos(365);
 
   private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -28,7 +30,7 @@ final class Load {
   // Written together under the lock, read without: a mix is a slightly wrong estimate.
   private volatile double latencyNanos;
   private volatile long observedNanos;
- private volatile long failuresInARow;
+  private volatile long failuresInARow;
 
   void begin() {
     underWay.incrementAndGet();
@@ -41,7 +43,7 @@ final class Load {
     double average = latencyNanos * weight + sample * (1 - weight);
     latencyNanos = latencyNanos == 0 ? sample : Math.max(sample, average);
     failuresInARow = succeeded ? 0 : recentFailures(nowNanos) + 1;
- observedNanos = nowNanos;
+    observedNanos = nowNanos;
   }
 
   double cost(long nowNanos) {
@@ -49,7 +51,8 @@ final class Load {
     if (latencyNanos == 0) {
       return calls * FAILURE_NANOS; // latency unknown: measure it with one call, not a burst
     }
-    return (calls + 1) * latencyNanos * weightOfThePast(nowNanos) + recentFailures(nowNanos) * RECENT_FAILURE_COST;
+    return (calls + 1) * latencyNanos * weightOfThePast(nowNanos)
+        + recentFailures(nowNanos) * RECENT_FAILURE_COST;
   }
 
   private long recentFailures(long nowNanos) {

@@ -1,10 +1,10 @@
 package io.paceline.service.selection;
 
-import java.util.function.Function;
 import io.paceline.service.ServiceEntry;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Estimates of the round trip from the caller to nodes, for instance by network coordinates. Must

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import java.io.IOException;
@@ -48,8 +47,7 @@ final class LabelInteropTest {
   }
 
   private GossipNode node(String ip, String label, boolean encrypted) throws IOException {
-    GossipConfig.Builder config =
-        GossipConfig.local("node").bind(ip, 7946).label(label);
+    GossipConfig.Builder config = GossipConfig.local("node").bind(ip, 7946).label(label);
     GossipNode node = GossipNode.start((encrypted ? config.key(KEY) : config).build());
     ends.add(node::shutdown);
     return node;

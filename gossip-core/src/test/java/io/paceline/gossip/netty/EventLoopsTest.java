@@ -1,10 +1,10 @@
 package io.paceline.gossip.netty;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import io.netty.channel.epoll.Epoll;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.channel.Channel;
+import io.netty.channel.epoll.Epoll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

@@ -1,14 +1,12 @@
 package io.paceline.gossip.netty;
 
-import io.paceline.gossip.message.Nack;
-import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.ErrorMessage;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Nack;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.PushPull;
@@ -29,8 +27,10 @@ import io.paceline.service.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -227,7 +227,9 @@ final class PeerStreamTest {
   void a_connection_is_opened_only_after_its_message_is_encoded() throws IOException {
     RunningDriver driver = driver();
     ServerSocketChannel server = remember(ServerSocketChannel.open());
-    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).configureBlocking(false);
+    server
+        .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .configureBlocking(false);
     PeerAddress address = PeerAddress.of((InetSocketAddress) server.getLocalAddress());
     Message onlyForPackets = new Nack(1);
 

@@ -177,14 +177,15 @@ class CatalogPublisherTest {
 
   @Test
   void no_event_overlaps_on_subscribe() {
-    Noting subscriber = new Noting() {
-      @Override
-      public void onSubscribe(Flow.Subscription begun) {
-        begun.request(1);
-        runAll();
-        notifications.add("subscribed");
-      }
-    };
+    Noting subscriber =
+        new Noting() {
+          @Override
+          public void onSubscribe(Flow.Subscription begun) {
+            begun.request(1);
+            runAll();
+            notifications.add("subscribed");
+          }
+        };
 
     catalog.publisher("web", tasks::add).subscribe(subscriber);
     runAll();

@@ -142,10 +142,10 @@ class ServiceChooserTest {
 
   @Test
   void a_failed_instance_ranks_behind_a_slow_one_for_ten_seconds() {
-catalog.put(on("a"));
+    catalog.put(on("a"));
     catalog.put(on("b"));
     ServiceChooser chooser = chooser().build();
-call(chooser, "a", Duration.ofSeconds(30), true);
+    call(chooser, "a", Duration.ofSeconds(30), true);
     call(chooser, "b", Duration.ofMillis(1), false);
 
     pass(Duration.ofSeconds(9));
@@ -156,10 +156,10 @@ call(chooser, "a", Duration.ofSeconds(30), true);
 
   @Test
   void of_two_failed_instances_the_one_with_fewer_failures_in_a_row_is_chosen() {
-catalog.put(on("a"));
+    catalog.put(on("a"));
     catalog.put(on("b"));
     ServiceChooser chooser = chooser().build();
-call(chooser, "a", Duration.ofSeconds(5), false);
+    call(chooser, "a", Duration.ofSeconds(5), false);
     call(chooser, "b", Duration.ofMillis(1), false);
     call(chooser, "b", Duration.ofMillis(1), false);
     assertThat(chosenNode(chooser)).isEqualTo("a");

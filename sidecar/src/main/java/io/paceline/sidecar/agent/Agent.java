@@ -1,6 +1,5 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.service.internal.SharedThreads;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.mdns.MdnsBridge;
@@ -12,6 +11,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.Faults;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.internal.LinkedCatalog;
+import io.paceline.service.internal.SharedThreads;
 import io.paceline.sidecar.api.HttpApi;
 import io.paceline.sidecar.api.LocalAgent;
 import io.paceline.sidecar.api.MemberServiceCatalog;

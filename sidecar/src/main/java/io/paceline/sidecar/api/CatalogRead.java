@@ -1,9 +1,5 @@
 package io.paceline.sidecar.api;
 
-import java.util.function.ToDoubleFunction;
-import java.util.function.Function;
-import java.util.Comparator;
-import java.util.HashMap;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.RemoteDatacenter;
@@ -18,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**

@@ -30,7 +30,8 @@ final class DiagnosticsApi {
 
   /** What {@code jcmd} would print. */
   private static CompletionStage<HttpReply> command(String operation) {
-    return CompletableFuture.supplyAsync(() -> HttpReply.text(200, printed(operation)), SharedThreads.EXECUTOR);
+    return CompletableFuture.supplyAsync(
+        () -> HttpReply.text(200, printed(operation)), SharedThreads.EXECUTOR);
   }
 
   private static String printed(String operation) {

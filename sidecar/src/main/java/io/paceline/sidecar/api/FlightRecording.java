@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.internal.SharedThreads;
 import io.paceline.service.Bytes;
+import io.paceline.service.internal.SharedThreads;
 import io.paceline.sidecar.http.HttpReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,7 +39,8 @@ final class FlightRecording {
   /** The recording after that duration, as a file for JDK Mission Control. */
   CompletionStage<HttpReply> after(int seconds) {
     return CompletableFuture.supplyAsync(
-        this::end, CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, SharedThreads.EXECUTOR));
+        this::end,
+        CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, SharedThreads.EXECUTOR));
   }
 
   private HttpReply end() {

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.NodeEntry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.service.Bytes;
+import io.paceline.service.NodeEntry;
 import io.paceline.sidecar.http.HttpCall;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,9 @@ class CatalogReadTest {
     var near = Map.of("near", List.of("_agent"));
     HttpCall call = new HttpCall("GET", "/v1/catalog/nodes", "", near, Bytes.EMPTY);
 
-    assertThat(new CatalogRead(call, agent.local).nodes()).extracting(NodeEntry::name).containsExactly("srv1", "n3", "n1", "n2");
+    assertThat(new CatalogRead(call, agent.local).nodes())
+        .extracting(NodeEntry::name)
+        .containsExactly("srv1", "n3", "n1", "n2");
   }
 
   private List<String> web(Map<String, List<String>> parameters) {

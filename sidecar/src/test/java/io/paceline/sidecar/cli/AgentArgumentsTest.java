@@ -2,6 +2,9 @@ package io.paceline.sidecar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -78,5 +81,12 @@ class AgentArgumentsTest {
 
   private static List<String> words(String line) {
     return line.isEmpty() ? List.of() : List.of(line.split(" "));
+  }
+
+  @Test
+  void the_readme_lists_every_option() throws IOException {
+    String readme = Files.readString(Path.of("README.md"));
+
+    assertThat(AgentOption.values()).allMatch(option -> readme.contains("`" + option.flag()));
   }
 }

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.e2e;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import io.paceline.sidecar.e2e.ConsulDifferences.Difference;
@@ -62,8 +62,8 @@ class ConsulContractIT {
             .findFirst()
             .orElseThrow();
     List<Difference> listed = new ArrayList<>(ConsulDifferences.ALL);
-listed.addAll(ConsulDifferences.OF_RECORDING);
-AnswerComparison comparison = new AnswerComparison(listed);
+    listed.addAll(ConsulDifferences.OF_RECORDING);
+    AnswerComparison comparison = new AnswerComparison(listed);
     try (RunningAgent agent = start(self)) {
       for (HttpExchange exchange : recorded) {
         comparison.add(exchange, exchange.at(agent.http()));
@@ -79,7 +79,7 @@ AnswerComparison comparison = new AnswerComparison(listed);
     try (ConsulProcess consul = ConsulProcess.startDev("-hcl=disable_coordinates=false");
         RunningAgent agent = start(HttpExchange.ask(consul.http(), "GET /v1/agent/self", ""))) {
       CATALOG.forEach(body -> register(consul.http(), body));
-storeCoordinate(consul);
+      storeCoordinate(consul);
       List<Difference> listed = new ArrayList<>(ConsulDifferences.ALL);
       listed.addAll(ConsulDifferences.OF_1_14);
       AnswerComparison comparison = new AnswerComparison(listed);
@@ -95,7 +95,8 @@ storeCoordinate(consul);
 
   /** Consul would do this at a random time after 15 s, and only then sort by {@code ?near}. */
   private static void storeCoordinate(ConsulProcess consul) throws IOException {
-    consul.put("/v1/coordinate/update",
+    consul.put(
+        "/v1/coordinate/update",
         """
         {"Node": "srv1", "Coord": {"Vec": [0, 0, 0, 0, 0, 0, 0, 0], "Error": 1.5, "Height": 1e-5}}
         """);

@@ -64,7 +64,6 @@ final class ConsulDifferences {
           sometimes(".*/agent/checks", "$.service:api-2:2.Output", WORDS),
           sometimes(".*/health/state/.*", "$[srv1].Output", WORDS),
           sometimes(".*/health/service/.*", "$[].Checks[srv1].Output", WORDS),
-          
           difference(".*/event/fire/deploy", "$.LTime", "as in the list; Consul responds with 0"),
           difference(".*/event/fire/deploy", "$.ID", "Consul's is random"),
           difference(
@@ -113,9 +112,10 @@ final class ConsulDifferences {
   private static final String NO_COORDINATE = "Consul stores its own coordinate only after 15 s";
 
   /** The recorded Consul had just started. */
-  static final List<Difference> OF_RECORDING = List.of(
-      difference(".*/coordinate/nodes", "$ size", NO_COORDINATE),
-      difference(".*/catalog/nodes[?]near=_agent", "$", NO_COORDINATE));
+  static final List<Difference> OF_RECORDING =
+      List.of(
+          difference(".*/coordinate/nodes", "$ size", NO_COORDINATE),
+          difference(".*/catalog/nodes[?]near=_agent", "$", NO_COORDINATE));
 
   private static final String NEWER = "a field of newer versions";
 

@@ -40,7 +40,9 @@ record HttpExchange(
                         HttpExchange.class.getResourceAsStream("/consul-http.jsonl")),
                     StandardCharsets.UTF_8));
         Stream<String> all = lines.lines()) {
-      return all.map(HttpExchange::withLongTtl).map(line -> read(JsonParser.parseString(line).getAsJsonObject())).toList();
+      return all.map(HttpExchange::withLongTtl)
+          .map(line -> read(JsonParser.parseString(line).getAsJsonObject()))
+          .toList();
     }
   }
 

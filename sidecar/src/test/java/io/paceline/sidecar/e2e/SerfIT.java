@@ -40,8 +40,7 @@ class SerfIT {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("serf.log").toFile())
             .start();
-    try (RunningAgent a =
-            start("a", bind, keys);
+    try (RunningAgent a = start("a", bind, keys);
         RunningAgent b = start("b", bind, keys)) {
       eventually(() -> members(serf, rpc).stream().filter(m -> m.contains("alive")).count() == 3);
       assertThat(members(serf, rpc)).anyMatch(m -> m.startsWith("a ") && m.contains("x=y"));
@@ -61,7 +60,8 @@ class SerfIT {
   }
 
   private RunningAgent start(String name, String seed, String keys) {
-    return RunningAgent.start(directory, name, "--profile", "lan", "--join", seed, "--key-file", keys, "--tag", "x=y");
+    return RunningAgent.start(
+        directory, name, "--profile", "lan", "--join", seed, "--key-file", keys, "--tag", "x=y");
   }
 
   /** Serf's warnings about our nodes while they were alive. The failure of b is expected. */
