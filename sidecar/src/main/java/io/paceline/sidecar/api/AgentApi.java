@@ -37,15 +37,7 @@ final class AgentApi {
     Predicate<Member> filter = ConsulFilters.of(call, ConsulFilters.MEMBER);
     List<Member> members =
         call.has("wan") ? List.of() : agent.members().stream().filter(filter).toList();
-    return json(
-        call,
-        out -> {
-          out.beginArray();
-          for (Member member : members) {
-            ConsulJson.member(out, member);
-          }
-          out.endArray();
-        });
+    return json(call, out -> Json.array(out, members, ConsulJson::member));
   }
 
   private CompletionStage<HttpReply> watchService(HttpCall call) {

@@ -92,13 +92,7 @@ final class AgentHealthApi {
         call,
         found,
         "ServiceName " + name + " Not Found",
-        out -> {
-          out.beginArray();
-          for (ServiceInstance instance : found) {
-            service(out, instance);
-          }
-          out.endArray();
-        });
+        out -> Json.array(out, found, this::service));
   }
 
   private static String named(HttpCall call, String what) {
@@ -139,12 +133,10 @@ final class AgentHealthApi {
     out.name("Service");
     ConsulJson.agentService(out, instance, agent.datacenter());
     out.name("Checks");
-    out.beginArray();
-    for (ShownCheck check :
-        new ShownChecks(agent.registry(), agent.localMember().name()).ofAgent(List.of(instance))) {
-      check(out, check);
-    }
-    out.endArray();
+    Json.array(
+        out,
+        new ShownChecks(agent.registry(), agent.localMember().name()).ofAgent(List.of(instance)),
+        AgentHealthApi::check);
     out.endObject();
   }
 

@@ -90,14 +90,7 @@ final class CatalogApi {
     CatalogRead read = new CatalogRead(call, agent);
     List<NodeEntry> nodes =
         read.nodes().stream().filter(ConsulFilters.of(call, ConsulFilters.NODE)).toList();
-    return read.reply(
-        out -> {
-          out.beginArray();
-          for (NodeEntry node : nodes) {
-            ConsulJson.node(out, node);
-          }
-          out.endArray();
-        });
+    return read.reply(out -> Json.array(out, nodes, ConsulJson::node));
   }
 
   /** Names and the tags that any of the instances has. */
@@ -129,14 +122,7 @@ final class CatalogApi {
         read.service(call.rest()).stream()
             .filter(ConsulFilters.of(call, ConsulFilters.CATALOG_SERVICE))
             .toList();
-    return read.reply(
-        out -> {
-          out.beginArray();
-          for (ServiceEntry entry : entries) {
-            ConsulJson.catalogService(out, entry);
-          }
-          out.endArray();
-        });
+    return read.reply(out -> Json.array(out, entries, ConsulJson::catalogService));
   }
 
   /** One node with its services by id; {@code null} if there is no such node. */

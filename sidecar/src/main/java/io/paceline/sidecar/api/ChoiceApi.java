@@ -49,13 +49,9 @@ final class ChoiceApi {
         Selector.select(read.service(call.rest()), policy, context(call, read))
             .shuffled(max(call), ThreadLocalRandom.current());
     return read.reply(
-        out -> {
-          out.beginArray();
-          for (ServiceEntry entry : chosen) {
-            PacelineApi.instance(out, entry, read.isRemote());
-          }
-          out.endArray();
-        });
+        out ->
+            Json.array(
+                out, chosen, (json, entry) -> PacelineApi.instance(json, entry, read.isRemote())));
   }
 
   /** A client that gives no location gets instances from any location. */

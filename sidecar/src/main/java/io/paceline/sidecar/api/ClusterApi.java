@@ -134,11 +134,7 @@ final class ClusterApi {
 
   private static void answers(JsonWriter out, Finished done) throws IOException {
     out.beginObject();
-    out.name("Acks").beginArray();
-    for (String from : done.acknowledged()) {
-      out.value(from);
-    }
-    out.endArray();
+    Json.strings(out, "Acks", done.acknowledged());
     out.name("Responses").beginArray();
     for (Map.Entry<String, Bytes> answer : done.responses().entrySet()) {
       out.beginObject();

@@ -174,11 +174,7 @@ final class ConsulJson {
   }
 
   static void checks(JsonWriter out, List<ShownCheck> checks) throws IOException {
-    out.beginArray();
-    for (ShownCheck check : checks) {
-      check(out, check);
-    }
-    out.endArray();
+    Json.array(out, checks, ConsulJson::check);
   }
 
   /** The leading fields of every check format: the result and its service. */

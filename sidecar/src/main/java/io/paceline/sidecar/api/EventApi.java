@@ -60,16 +60,7 @@ final class EventApi {
   }
 
   private static HttpReply reply(HttpCall call, List<EventLog.Entry> entries) {
-    return HttpReply.json(
-            Json.bytes(
-                call.has("pretty"),
-                out -> {
-                  out.beginArray();
-                  for (EventLog.Entry entry : entries) {
-                    event(out, entry);
-                  }
-                  out.endArray();
-                }))
+    return Json.reply(call, out -> Json.array(out, entries, EventApi::event))
         .withHeader(QueryIndexes.HEADER, Long.toUnsignedString(index(entries)));
   }
 

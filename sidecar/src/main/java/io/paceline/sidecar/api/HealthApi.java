@@ -88,14 +88,7 @@ final class HealthApi {
             .map(entry -> new HealthEntry(entry, shown.of(entry)))
             .filter(filter)
             .toList();
-    return read.reply(
-        out -> {
-          out.beginArray();
-          for (HealthEntry entry : entries) {
-            ConsulJson.healthEntry(out, entry);
-          }
-          out.endArray();
-        });
+    return read.reply(out -> Json.array(out, entries, ConsulJson::healthEntry));
   }
 
   /** The checks of a service, without those of the nodes that it runs on. */

@@ -21,6 +21,12 @@ final class Json {
     void writeTo(JsonWriter out) throws IOException;
   }
 
+  /** Writes one element of an array. */
+  @FunctionalInterface
+  interface Element<T> {
+    void write(JsonWriter out, T value) throws IOException;
+  }
+
   /** A response with status 200, indented if the request has {@code ?pretty}. */
   static HttpReply reply(HttpCall call, Body body) {
     return HttpReply.json(bytes(call.has("pretty"), body));
@@ -40,12 +46,17 @@ final class Json {
     return Bytes.utf8(text.toString());
   }
 
-  static void strings(JsonWriter out, String name, Collection<String> values) throws IOException {
-    out.name(name).beginArray();
-    for (String value : values) {
-      out.value(value);
+  static <T> void array(JsonWriter out, Collection<T> values, Element<T> element)
+      throws IOException {
+    out.beginArray();
+    for (T value : values) {
+      element.write(out, value);
     }
     out.endArray();
+  }
+
+  static void strings(JsonWriter out, String name, Collection<String> values) throws IOException {
+    array(out.name(name), values, JsonWriter::value);
   }
 
   static void strings(JsonWriter out, String name, Map<String, String> values) throws IOException {

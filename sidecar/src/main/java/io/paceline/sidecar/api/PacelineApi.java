@@ -32,13 +32,7 @@ final class PacelineApi {
     CatalogRead read = new CatalogRead(call, agent);
     List<ServiceEntry> entries = read.named();
     return read.reply(
-        out -> {
-          out.beginArray();
-          for (ServiceEntry entry : entries) {
-            instance(out, entry, read.isRemote());
-          }
-          out.endArray();
-        });
+        out -> Json.array(out, entries, (json, entry) -> instance(json, entry, read.isRemote())));
   }
 
   static void instance(JsonWriter out, ServiceEntry entry, boolean remote) throws IOException {

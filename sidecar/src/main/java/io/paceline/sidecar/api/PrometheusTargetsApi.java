@@ -43,14 +43,7 @@ final class PrometheusTargetsApi {
             .filter(ServiceFilter.atLeast(worst))
             .filter(entry -> entry.instance().port() > 0)
             .toList();
-    return read.reply(
-        out -> {
-          out.beginArray();
-          for (ServiceEntry entry : entries) {
-            group(out, entry);
-          }
-          out.endArray();
-        });
+    return read.reply(out -> Json.array(out, entries, PrometheusTargetsApi::group));
   }
 
   private static void group(JsonWriter out, ServiceEntry entry) throws IOException {

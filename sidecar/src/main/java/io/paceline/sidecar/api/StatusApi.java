@@ -34,15 +34,12 @@ final class StatusApi {
   HttpReply peers(HttpCall call) {
     Datacenters.requireKnown(call, agent);
     List<Member> up = agent.members().stream().filter(m -> m.status().isUp()).toList();
-    return HttpReply.json(
-        Json.bytes(
-            call.has("pretty"),
-            out -> {
-              out.beginArray();
-              for (Member member : up) {
-                out.value(PeerAddress.of(member.address()).toString());
-              }
-              out.endArray();
-            }));
+    return Json.reply(
+        call,
+        out ->
+            Json.array(
+                out,
+                up,
+                (json, member) -> json.value(PeerAddress.of(member.address()).toString())));
   }
 }
