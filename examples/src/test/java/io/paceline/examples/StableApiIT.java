@@ -106,7 +106,11 @@ class StableApiIT {
         new Shell(directory, Map.of("LIB", path("(gossip-core|netty|slf4j|jspecify)-.*")))) {
       assertThat(
               shell.run(
-                  "java " + paths + " --add-modules io.paceline.gossip Filter.java 2>&1 || true"))
+                  "cd '"
+                      + directory
+                      + "'; java "
+                      + paths
+                      + " --add-modules io.paceline.gossip Filter.java 2>&1 || true"))
           .contains(output);
     }
   }
