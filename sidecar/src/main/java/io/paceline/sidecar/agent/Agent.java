@@ -219,7 +219,8 @@ public final class Agent implements AutoCloseable {
     CompletableFuture<List<String>> services =
         defined == null ? CompletableFuture.completedFuture(List.of()) : defined.reload();
     return services.thenApplyAsync(
-        errors -> Stream.concat(errors.stream(), reloadUpdateKeys().stream()).toList());
+        errors -> Stream.concat(errors.stream(), reloadUpdateKeys().stream()).toList(),
+        SharedThreads.EXECUTOR);
   }
 
   /** Returns the error. Synchronized, so that an earlier read cannot replace a later one. */
