@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.service.Suspicion;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.internal.SortedTree;
 import java.util.List;
@@ -25,12 +26,13 @@ final class Peers {
       return peer == null ? incapable.get(name) : peer;
     }
 
-    /** The name must be new. */
+    /** The name must be new. A suspect does not take its address from a successor. */
     Index with(CatalogPeer peer) {
+      boolean owns = peer.suspicion() == Suspicion.NONE || byAddress.get(peer.address()) == null;
       return new Index(
           peer.isCapable() ? capable.with(peer.name(), peer) : capable,
           peer.isCapable() ? incapable : incapable.with(peer.name(), peer),
-          byAddress.with(peer.address(), peer));
+          owns ? byAddress.with(peer.address(), peer) : byAddress);
     }
 
     Index without(String name) {

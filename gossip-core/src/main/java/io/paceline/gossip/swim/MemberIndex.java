@@ -1,5 +1,6 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.internal.SortedTree;
 import java.util.List;
@@ -38,7 +39,10 @@ public final class MemberIndex {
         replaced == null || replaced.member.address().equals(address)
             ? byAddress
             : addressesWithout(replaced);
-    return new MemberIndex(byName.with(slot.member.name(), slot), addresses.with(address, slot));
+    // The failure of a member must not take its address from a successor.
+    Slot owner = addresses.get(address);
+    boolean owns = owner == null || owner.number == slot.number || slot.member.state() == SwimState.ALIVE;
+    return new MemberIndex(byName.with(slot.member.name(), slot), owns ? addresses.with(address, slot) : addresses);
   }
 
   MemberIndex without(Slot slot) {
