@@ -9,14 +9,16 @@ import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceView;
 import io.paceline.service.Subscription;
 import io.paceline.service.internal.CatalogWatches;
+import io.paceline.service.internal.Difference;
 import io.paceline.service.internal.SnapshotBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -62,7 +64,9 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   // owned by the merging thread
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private long mergedVersions; // the sum of both catalogs' versions
-  private Set<String> nodes = Set.of();
+  private Collection<NodeEntry> ourNodes = List.of();
+  private Collection<NodeEntry> theirNodes = List.of();
+  private final Map<String, ServiceView> unshared = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
   private MergedCatalog(
       Cluster peers, ConsulCatalog consul, SharedServices shared, String cluster) {
@@ -165,27 +169,52 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     CatalogSnapshot theirs = consul.snapshot();
     mergedVersions = ours.version() + theirs.version();
     for (String service : names(ours, theirs)) {
-      builder.replace(service, entries(service, ours.service(service)));
+      mergeService(service, ours.service(service));
     }
-    Map<String, NodeEntry> shown = new LinkedHashMap<>();
-    ours.nodes().forEach(node -> shown.put(node.name(), node));
-    theirs.nodes().forEach(node -> shown.put(node.name(), node));
-    shown.values().forEach(builder::putNode);
-    nodes.stream().filter(name -> !shown.containsKey(name)).forEach(builder::removeNode);
-    nodes = shown.keySet();
+    mergeNodes(ours, theirs);
     watches.publish(builder.snapshot());
   }
 
-  private List<ServiceEntry> entries(String service, ServiceView ours) {
+  private void mergeNodes(CatalogSnapshot ours, CatalogSnapshot theirs) {
+    List<Difference<NodeEntry>> changes =
+        new ArrayList<>(Difference.ofNodes(ourNodes, ours.nodes()));
+    changes.addAll(Difference.ofNodes(theirNodes, theirs.nodes()));
+    ourNodes = ours.nodes();
+    theirNodes = theirs.nodes();
+    for (Difference<NodeEntry> change : changes) {
+      String name = change.latest().name();
+      theirs
+          .node(name)
+          .or(() -> ours.node(name))
+          .ifPresentOrElse(builder::putNode, () -> builder.removeNode(name));
+    }
+  }
+
+  private void mergeService(String service, ServiceView ours) {
     // Asked before its view is read: a name becomes Consul's after its first view was published.
     boolean consuls = consul.names().owns(service);
     ServiceView theirs = consul.snapshot().service(service);
-    if (!shared.contains(service)) {
-      return consuls ? theirs.entries() : ours.entries();
+    if (shared.contains(service)) {
+      List<ServiceEntry> both = new ArrayList<>(ours.entries());
+      both.addAll(added(theirs, ours));
+      builder.replace(service, both);
+    } else {
+      follow(service, consuls ? theirs : ours);
     }
-    List<ServiceEntry> both = new ArrayList<>(ours.entries());
-    both.addAll(added(theirs, ours));
-    return both;
+  }
+
+  /** Applies what has changed in the only source of a service. */
+  private void follow(String service, ServiceView source) {
+    ServiceView before =
+        source.isEmpty() ? unshared.remove(service) : unshared.put(service, source);
+    for (Difference<ServiceEntry> change : Difference.ofService(before, source)) {
+      ServiceEntry entry = change.latest();
+      if (change.after() == null) {
+        builder.remove(service, entry.node().name(), entry.instance().id());
+      } else {
+        builder.put(entry);
+      }
+    }
   }
 
   /** The instances of a shared service that only Consul has, except those of dead members. */

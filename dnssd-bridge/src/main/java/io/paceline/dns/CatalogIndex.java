@@ -5,33 +5,45 @@ import io.paceline.dns.internal.Labels;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
+import io.paceline.service.ServiceInstance;
 import io.paceline.service.ServiceView;
-import java.util.LinkedHashSet;
+import io.paceline.service.internal.Difference;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes of one catalog snapshot for queries that name no service or node: the owners of
- * addresses, and the datacenters. Each index is built lazily and lives as long as the snapshot.
- * Thread-safe; two threads may build the same index.
+ * addresses, and the datacenters. Each index is built lazily and passed on to the next snapshot.
+ * Thread-safe.
  */
 final class CatalogIndex {
   /** A service at an address, as PTR records name it. */
   record Located(String name, String datacenter) {}
 
+  /** Separates the parts of a key. */
+  private static final String END = "\0";
+
+  private static final class Indexes {
+    final PrefixIndex<NodeEntry, NodeEntry> byDatacenter =
+        new PrefixIndex<>(
+            Difference::ofNodes, node -> Labels.lowerCase(node.datacenter()) + END + node.name());
+    final PrefixIndex<NodeEntry, NodeEntry> byReversedName =
+        new PrefixIndex<>(Difference::ofNodes, node -> reverse(node.name()));
+    final PrefixIndex<NodeEntry, NodeEntry> byAddress =
+        new PrefixIndex<>(
+            Difference::ofNodes, node -> addressKey(node.address(), Labels.lowerCase(node.name())));
+    final PrefixIndex<ServiceView, ServiceEntry> instancesByAddress =
+        new PrefixIndex<>(
+            (before, after) -> Difference.ofInstances(before, after).toList(),
+            CatalogIndex::instanceKey);
+  }
+
   private final CatalogSnapshot catalog;
+  private final Indexes indexes;
 
-  private volatile @Nullable Set<String> datacenters;
-  private volatile @Nullable TreeSet<String> reversedNodeNames;
-  private volatile @Nullable NavigableMap<String, Set<Located>> nodes;
-  private volatile @Nullable NavigableMap<String, Set<Located>> services;
-
-  CatalogIndex(CatalogSnapshot catalog) {
+  CatalogIndex(CatalogSnapshot catalog, @Nullable CatalogIndex previous) {
     this.catalog = catalog;
+    this.indexes = previous == null ? new Indexes() : previous.indexes;
   }
 
   CatalogSnapshot catalog() {
@@ -39,123 +51,81 @@ final class CatalogIndex {
   }
 
   boolean hasDatacenter(String datacenter) {
-    Set<String> known = datacenters;
-    if (known == null) {
-      known = new TreeSet<>();
-      for (NodeEntry node : catalog.nodes()) {
-        known.add(Labels.lowerCase(node.datacenter()));
-      }
-      datacenters = known;
-    }
-    return known.contains(Labels.lowerCase(datacenter));
+    return !indexes
+        .byDatacenter
+        .find(catalog.nodes(), Labels.lowerCase(datacenter) + END)
+        .isEmpty();
   }
 
   /** Whether some node's name ends in a dot and this text. */
   boolean hasNodeBelow(String suffix) {
-    TreeSet<String> reversed = reversedNodeNames;
-    if (reversed == null) {
-      reversed = new TreeSet<>();
-      for (NodeEntry node : catalog.nodes()) {
-        reversed.add(reverse(node.name()));
-      }
-      reversedNodeNames = reversed;
-    }
-    String prefix = reverse("." + suffix);
-    String next = reversed.ceiling(prefix);
-    return next != null && next.startsWith(prefix);
-  }
-
-  private static String reverse(String name) {
-    return new StringBuilder(Labels.lowerCase(name)).reverse().toString();
+    return !indexes.byReversedName.find(catalog.nodes(), reverse("." + suffix)).isEmpty();
   }
 
   /** The nodes with an address, by its {@link IpAddress#hex}. */
   List<Located> nodesAt(String hex) {
-    return List.copyOf(nodes().getOrDefault(hex, Set.of()));
+    return nodes(hex, hex.length()).stream()
+        .map(node -> new Located(node.name(), node.datacenter()))
+        .toList();
   }
 
   /** The services with an instance that has this address of its own. */
   List<Located> servicesAt(String hex) {
-    return List.copyOf(services().getOrDefault(hex, Set.of()));
+    return instances(hex, hex.length()).stream().map(this::service).distinct().toList();
+  }
+
+  private Located service(ServiceEntry entry) {
+    ServiceView view = catalog.service(entry.instance().service());
+    return new Located(view.service(), entry.node().datacenter());
   }
 
   /**
    * The first node with an address in a network; null if there is none.
    *
    * @param hex the network's address
-   * @param bits the length of its prefix
+   * @param bits the length of its prefix, at least 1
    */
   @Nullable String memberIn(String hex, int bits) {
-    String prefix = hex.substring(0, bits / 4);
-    int mask = 0xf & ~(0xf >> bits % 4);
-    for (var at : nodes().tailMap(prefix).entrySet()) {
-      String known = at.getKey();
-      if (!known.startsWith(prefix)) {
-        return null;
-      }
-      if (known.length() == hex.length() && isSame(known, hex, bits / 4, mask)) {
-        return at.getValue().iterator().next().name();
+    int last = (bits - 1) / 4;
+    int hostMask = 0xf >> (bits - 4 * last);
+    int digit = Character.digit(hex.charAt(last), 16);
+    for (int value = digit & ~hostMask; value <= (digit | hostMask); value++) {
+      List<NodeEntry> found =
+          nodes(hex.substring(0, last) + Character.forDigit(value, 16), hex.length());
+      if (!found.isEmpty()) {
+        return found.get(0).name();
       }
     }
     return null;
   }
 
-  /** Whether the bits of one digit are the same; a digit that is not there has none. */
-  private static boolean isSame(String a, String b, int digit, int mask) {
-    return mask == 0
-        || ((Character.digit(a.charAt(digit), 16) ^ Character.digit(b.charAt(digit), 16)) & mask)
-            == 0;
-  }
-
   /** Whether an address is known whose hexadecimal form has as many digits and begins like this. */
   boolean hasAddressBelow(String hexPrefix, int digits) {
-    return hasBelow(nodes(), hexPrefix, digits) || hasBelow(services(), hexPrefix, digits);
+    return !nodes(hexPrefix, digits).isEmpty() || !instances(hexPrefix, digits).isEmpty();
   }
 
-  private static boolean hasBelow(NavigableMap<String, ?> map, String prefix, int digits) {
-    // IPv4 and IPv6 share the map: 8 digits and 32
-    for (String hex : map.tailMap(prefix).keySet()) {
-      if (!hex.startsWith(prefix)) {
-        return false;
-      }
-      if (hex.length() == digits) {
-        return true;
-      }
-    }
-    return false;
+  private List<NodeEntry> nodes(String hexPrefix, int digits) {
+    return indexes.byAddress.find(catalog.nodes(), digits + END + hexPrefix);
   }
 
-  private NavigableMap<String, Set<Located>> nodes() {
-    NavigableMap<String, Set<Located>> map = nodes;
-    if (map == null) {
-      map = new TreeMap<>();
-      for (NodeEntry node : catalog.nodes()) {
-        add(map, node.address(), new Located(node.name(), node.datacenter()));
-      }
-      nodes = map;
-    }
-    return map;
+  private List<ServiceEntry> instances(String hexPrefix, int digits) {
+    return indexes.instancesByAddress.find(catalog.services(), digits + END + hexPrefix);
   }
 
-  private NavigableMap<String, Set<Located>> services() {
-    NavigableMap<String, Set<Located>> map = services;
-    if (map == null) {
-      map = new TreeMap<>();
-      for (ServiceView view : catalog.services()) {
-        for (ServiceEntry entry : view.entries()) {
-          Located service = new Located(view.service(), entry.node().datacenter());
-          add(map, entry.instance().address().orElse(""), service);
-        }
-      }
-      services = map;
-    }
-    return map;
+  private static String instanceKey(ServiceEntry entry) {
+    ServiceInstance instance = entry.instance();
+    String owner =
+        String.join(END, Labels.lowerCase(instance.service()), entry.node().name(), instance.id());
+    return addressKey(instance.address().orElse(""), owner);
   }
 
-  private static void add(NavigableMap<String, Set<Located>> map, String text, Located who) {
+  /** The number of digits separates IPv4 from IPv6. A host name has no key. */
+  private static String addressKey(String text, String owner) {
     IpAddress address = text.isEmpty() ? null : IpAddress.parse(text);
-    if (address != null) {
-      map.computeIfAbsent(address.hex(), hex -> new LinkedHashSet<>()).add(who);
-    }
+    return address == null ? "" : address.hex().length() + END + address.hex() + END + owner;
+  }
+
+  private static String reverse(String name) {
+    return new StringBuilder(Labels.lowerCase(name)).reverse().toString();
   }
 }

@@ -203,7 +203,7 @@ final class DnsResponder {
   private CatalogIndex indexOf(CatalogSnapshot catalog) {
     CatalogIndex known = index;
     if (known == null || known.catalog() != catalog) {
-      known = new CatalogIndex(catalog);
+      known = new CatalogIndex(catalog, known);
       index = known;
     }
     return known;

@@ -2,6 +2,7 @@ package io.paceline.service;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.service.internal.SortedTree;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ public final class ServiceView {
 
   private ServiceView(String service, List<ServiceEntry> entries) {
     this.service = requireNonNull(service, "service");
-    this.entries = List.copyOf(entries);
+    this.entries = SortedTree.immutable(entries);
   }
 
   /** A view of entries that are already in {@link #ORDER}, for implementations of a catalog. */

@@ -5,11 +5,13 @@ import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.VersionRange;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
+import io.paceline.service.internal.Difference;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Converts the engine's types to the public {@link Member}, and finds one in the engine's list. */
+/** Converts the engine's types to the public {@link Member}, and searches the engine's list. */
 public final class Members {
   private Members() {}
 
@@ -27,6 +29,11 @@ public final class Members {
       high = order < 0 ? high : middle;
     }
     return Optional.empty();
+  }
+
+  /** The differences between two lists that are ordered by name. */
+  public static List<Difference<Member>> differences(List<Member> before, List<Member> after) {
+    return Difference.between(before, after, Comparator.comparing(Member::name));
   }
 
   /** A member with these values. */

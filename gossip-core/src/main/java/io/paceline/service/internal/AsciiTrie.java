@@ -1,7 +1,7 @@
 package io.paceline.service.internal;
 
 import java.util.Arrays;
-import java.util.function.Consumer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * <p>It is a hash array mapped trie [1]: five bits of the hash choose one of 32 branches, a bitmap
  * says which of them exist, and only those take space. At 10,000 names a lookup passes three levels
  * and a change copies three arrays of at most 32 references. Removal does not shrink a branch that
- * has become sparse: it is removed with its last name.
+ * has become sparse: it is removed with its last name. A {@link SortedTree} beside it keeps the
+ * order.
  *
  * <p>[1] P. Bagwell, "Ideal Hash Trees", EPFL 2001.
  */
 final class AsciiTrie<V> {
   private static final int BITS = 5;
-  private static final AsciiTrie<?> EMPTY = new AsciiTrie<>(null, 0);
+  private static final AsciiTrie<?> EMPTY =
+      new AsciiTrie<>(null, SortedTree.<String, Object>empty());
 
   /** A branch or a leaf. */
   private sealed interface Slot<V> permits Branch, Leaf {}
@@ -43,11 +45,13 @@ final class AsciiTrie<V> {
       implements Slot<V> {}
 
   private final @Nullable Slot<V> root;
-  private final int size;
+  private final SortedTree<String, V> sorted;
+  private final List<V> values;
 
-  private AsciiTrie(@Nullable Slot<V> root, int size) {
+  private AsciiTrie(@Nullable Slot<V> root, SortedTree<String, V> sorted) {
     this.root = root;
-    this.size = size;
+    this.sorted = sorted;
+    this.values = sorted.values();
   }
 
   @SuppressWarnings("unchecked") // it holds no value of any type
@@ -55,8 +59,9 @@ final class AsciiTrie<V> {
     return (AsciiTrie<V>) EMPTY;
   }
 
-  int size() {
-    return size;
+  /** The values, ordered by their names in {@link #lowerCase}. */
+  List<V> values() {
+    return values;
   }
 
   /** The value of a name, without allocation. */
@@ -73,8 +78,8 @@ final class AsciiTrie<V> {
   /** This map with a name set to a value, which may replace another one. */
   AsciiTrie<V> with(String key, V value) {
     Leaf<V> leaf = new Leaf<>(hash(key), key, value, null);
-    int grown = get(key) == null ? size + 1 : size;
-    return new AsciiTrie<>(root == null ? leaf : put(root, leaf, 0), grown);
+    return new AsciiTrie<>(
+        root == null ? leaf : put(root, leaf, 0), sorted.with(lowerCase(key), value));
   }
 
   /** This map without a name; this same map if it does not have it. */
@@ -82,33 +87,19 @@ final class AsciiTrie<V> {
     if (root == null || get(key) == null) {
       return this;
     }
-    return new AsciiTrie<>(remove(root, hash(key), key, 0), size - 1);
+    return new AsciiTrie<>(remove(root, hash(key), key, 0), sorted.without(lowerCase(key)));
   }
 
-  /** Visits every value in unspecified order. */
-  void forEach(Consumer<? super V> action) {
-    visit(root, null, action);
-  }
-
-  /** Visits at least the values that another map lacks, and skips the branches that both share. */
-  void forEachNotSharedWith(AsciiTrie<V> other, Consumer<? super V> action) {
-    visit(root, other.root, action);
-  }
-
-  private static <V> void visit(
-      @Nullable Slot<V> slot, @Nullable Slot<V> skipped, Consumer<? super V> action) {
-    if (slot == skipped) {
-      return;
-    }
-    if (slot instanceof Branch<V> branch) {
-      for (int bits = branch.bitmap; bits != 0; bits &= bits - 1) {
-        int bit = Integer.lowestOneBit(bits);
-        visit(branch.at(bit), skipped instanceof Branch<V> other ? other.at(bit) : null, action);
+  /** A name with its ASCII letters in lower case; the same object if they already are. */
+  static String lowerCase(String name) {
+    char[] lowered = null;
+    for (int i = 0; i < name.length(); i++) {
+      if (lower(name.charAt(i)) != name.charAt(i)) {
+        lowered = lowered == null ? name.toCharArray() : lowered;
+        lowered[i] = lower(lowered[i]);
       }
     }
-    for (Leaf<V> l = slot instanceof Leaf<V> first ? first : null; l != null; l = l.next) {
-      action.accept(l.value);
-    }
+    return lowered == null ? name : new String(lowered);
   }
 
   private static <V> Slot<V> put(Slot<V> slot, Leaf<V> leaf, int shift) {

@@ -2,19 +2,17 @@ package io.paceline.service.internal;
 
 import io.paceline.service.CatalogEvent;
 import io.paceline.service.CatalogEvent.Current;
-import io.paceline.service.CatalogEvent.Deregistered;
-import io.paceline.service.CatalogEvent.Registered;
-import io.paceline.service.CatalogEvent.Updated;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceView;
 import io.paceline.service.Subscription;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,28 +137,15 @@ final class CatalogFlow implements Flow.Subscription {
       List<ServiceEntry> before,
       List<ServiceEntry> after,
       Flow.Subscriber<? super CatalogEvent> to) {
-    List<ServiceEntry> delivered = new ArrayList<>(after.size());
-    int b = 0;
-    int a = 0;
-    while (b < before.size() || a < after.size()) {
-      int order = Watch.order(before, b, after, a);
-      boolean same = order == 0 && before.get(b).equals(after.get(a));
-      if (!same && !take()) {
-        delivered.addAll(before.subList(b, before.size()));
-        return delivered;
+    for (Difference<ServiceEntry> next : Difference.between(before, after, ServiceView.ORDER)) {
+      if (!take()) {
+        Predicate<ServiceEntry> signalled =
+            entry -> ServiceView.ORDER.compare(entry, next.latest()) < 0;
+        return Stream.concat(
+                after.stream().takeWhile(signalled), before.stream().dropWhile(signalled))
+            .toList();
       }
-      if (order < 0) {
-        to.onNext(Deregistered.of(service, before.get(b)));
-      } else {
-        delivered.add(after.get(a));
-        if (order > 0) {
-          to.onNext(Registered.of(service, after.get(a)));
-        } else if (!same) {
-          to.onNext(Updated.of(service, after.get(a)));
-        }
-      }
-      b += order <= 0 ? 1 : 0;
-      a += order >= 0 ? 1 : 0;
+      to.onNext(Watch.event(service, next));
     }
     return after;
   }

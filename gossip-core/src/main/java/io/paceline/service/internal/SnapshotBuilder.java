@@ -4,27 +4,28 @@ import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceView;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Builds a sequence of snapshots from individual changes. Each snapshot shares unchanged data with
- * its predecessor: an unchanged service keeps the same {@link ServiceView} object. The changes of
- * one service between two snapshots cost one copy of its list.
+ * its predecessor: an unchanged service keeps the same {@link ServiceView} object. A change costs
+ * O(log n), and so does finding it with {@link Difference}.
  *
  * <p>Not safe for use by many threads; the snapshots are.
  */
 public final class SnapshotBuilder {
-  private static final Comparator<EntryKey> KEY_ORDER =
-      Comparator.comparing(EntryKey::node).thenComparing(EntryKey::id);
-
   /** Identifies an instance and determines its position in a view. */
-  private record EntryKey(String node, String id) {
+  private record EntryKey(String node, String id) implements Comparable<EntryKey> {
+    @Override
+    public int compareTo(EntryKey other) {
+      int byNode = node.compareTo(other.node);
+      return byNode != 0 ? byNode : id.compareTo(other.id);
+    }
+
     static EntryKey of(ServiceEntry entry) {
       return new EntryKey(entry.node().name(), entry.instance().id());
     }
@@ -33,7 +34,7 @@ public final class SnapshotBuilder {
   /** The changes to one service since the last snapshot; an absent entry is a removal. */
   private static final class Pending {
     final String service;
-    final TreeMap<EntryKey, Optional<ServiceEntry>> changes = new TreeMap<>(KEY_ORDER);
+    final TreeMap<EntryKey, Optional<ServiceEntry>> changes = new TreeMap<>();
     boolean replaced;
 
     Pending(String service) {
@@ -94,20 +95,19 @@ public final class SnapshotBuilder {
     return last;
   }
 
-  /**
-   * The services of one snapshot that a later one lacks, ordered by name. For two snapshots of one
-   * builder, the cost depends only on the changes between them.
-   */
-  public static List<ServiceView> removedServices(CatalogSnapshot before, CatalogSnapshot after) {
-    List<ServiceView> removed = new ArrayList<>();
-    if (before instanceof PersistentSnapshot old && after instanceof PersistentSnapshot current) {
-      old.serviceMap().forEachNotSharedWith(current.serviceMap(), removed::add);
-    } else {
-      removed.addAll(before.services());
-    }
-    removed.removeIf(view -> !after.service(view.service()).isEmpty());
-    removed.sort(Comparator.comparing(ServiceView::service, String.CASE_INSENSITIVE_ORDER));
-    return removed;
+  /** The services of a snapshot, with one view added or replaced. */
+  public static List<ServiceView> servicesWith(CatalogSnapshot snapshot, ServiceView view) {
+    Function<ServiceView, String> key = service -> AsciiTrie.lowerCase(service.service());
+    return SortedTree.of(snapshot.services(), key).with(key.apply(view), view).values();
+  }
+
+  /** The instances at one node, by service. It takes one search in each service. */
+  public static List<ServiceEntry> instancesAt(CatalogSnapshot snapshot, String node) {
+    EntryKey from = new EntryKey(node, "");
+    EntryKey to = new EntryKey(node + '\0', "");
+    return snapshot.services().stream()
+        .flatMap(view -> SortedTree.of(view.entries(), EntryKey::of).range(from, to).stream())
+        .toList();
   }
 
   private Pending pending(String service) {
@@ -117,62 +117,33 @@ public final class SnapshotBuilder {
   private static AsciiTrie<ServiceView> apply(AsciiTrie<ServiceView> services, Pending change) {
     ServiceView before = services.get(change.service);
     List<ServiceEntry> old = before == null ? List.of() : before.entries();
-    List<ServiceEntry> kept = change.replaced ? namedAgain(old, change) : old;
-    List<ServiceEntry> entries = new ArrayList<>(kept.size() + change.changes.size());
-    if (!merge(kept, change, entries) && kept.size() == old.size()) {
+    if (change.replaced) {
+      old.forEach(entry -> change.changes.putIfAbsent(EntryKey.of(entry), Optional.empty()));
+    }
+    SortedTree<EntryKey, ServiceEntry> unchanged = SortedTree.of(old, EntryKey::of);
+    SortedTree<EntryKey, ServiceEntry> entries = changed(unchanged, change);
+    if (entries == unchanged) {
       return services;
     }
-    if (entries.isEmpty()) {
+    if (entries.size() == 0) {
       return services.without(change.service);
     }
-    String service = entries.get(0).instance().service();
-    return services.with(service, ServiceView.of(service, entries));
+    String service = entries.values().get(0).instance().service();
+    return services.with(service, ServiceView.of(service, entries.values()));
   }
 
-  /** The old entries that are also in the replacement list. */
-  private static List<ServiceEntry> namedAgain(List<ServiceEntry> old, Pending change) {
-    return old.stream().filter(e -> change.changes.containsKey(EntryKey.of(e))).toList();
-  }
-
-  /**
-   * Merges two sorted sequences; a change replaces the old entry with the same key. An equal entry
-   * keeps its old object, so that watches can compare by reference.
-   *
-   * @return whether the result differs from the old sequence
-   */
-  private static boolean merge(List<ServiceEntry> old, Pending change, List<ServiceEntry> merged) {
-    boolean differs = false;
-    int next = 0;
-    for (Map.Entry<EntryKey, Optional<ServiceEntry>> entry : change.changes.entrySet()) {
-      int found = find(old, next, entry.getKey());
-      int at = found < 0 ? -found - 1 : found;
-      merged.addAll(old.subList(next, at));
-      next = found < 0 ? at : at + 1;
-      ServiceEntry before = found < 0 ? null : old.get(found);
-      ServiceEntry after = entry.getValue().orElse(null);
-      boolean same = Objects.equals(before, after);
-      differs |= !same;
-      if (after != null) {
-        merged.add(same && before != null ? before : after);
+  /** An equal entry keeps its old object, so that readers can compare by reference. */
+  private static SortedTree<EntryKey, ServiceEntry> changed(
+      SortedTree<EntryKey, ServiceEntry> old, Pending change) {
+    SortedTree<EntryKey, ServiceEntry> entries = old;
+    for (Map.Entry<EntryKey, Optional<ServiceEntry>> one : change.changes.entrySet()) {
+      ServiceEntry after = one.getValue().orElse(null);
+      if (after == null) {
+        entries = entries.without(one.getKey());
+      } else if (!after.equals(old.get(one.getKey()))) {
+        entries = entries.with(one.getKey(), after);
       }
     }
-    merged.addAll(old.subList(next, old.size()));
-    return differs;
-  }
-
-  /** Binary search: the index of the key at or after {@code from}, or where it would go as -i-1. */
-  private static int find(List<ServiceEntry> entries, int from, EntryKey key) {
-    int low = from;
-    int high = entries.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      int order = KEY_ORDER.compare(EntryKey.of(entries.get(middle)), key);
-      if (order == 0) {
-        return middle;
-      }
-      low = order < 0 ? middle + 1 : low;
-      high = order < 0 ? high : middle;
-    }
-    return -low - 1;
+    return entries;
   }
 }

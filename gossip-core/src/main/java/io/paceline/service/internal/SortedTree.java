@@ -3,6 +3,7 @@ package io.paceline.service.internal;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,52 @@ public final class SortedTree<K extends Comparable<K>, V> {
   /** A map without entries. */
   public static <K extends Comparable<K>, V> SortedTree<K, V> empty() {
     return new SortedTree<>(EMPTY);
+  }
+
+  /**
+   * The map of values that are ordered by their distinct keys. If they are the {@link #values()} of
+   * a map with the same keys, this takes constant time.
+   */
+  public static <K extends Comparable<K>, V> SortedTree<K, V> of(
+      Collection<V> values, Function<V, K> key) {
+    if (values instanceof Values<?, ?> view && view.part == Function.identity()) {
+      return new SortedTree<>(view.root);
+    }
+    if (values.size() <= WIDTH_MAX) {
+      return new SortedTree<>(Node.of(true, values.stream().map(key).toArray(), values.toArray()));
+    }
+    SortedTree<K, V> tree = empty();
+    for (V value : values) {
+      tree = tree.with(key.apply(value), value);
+    }
+    return tree;
+  }
+
+  /**
+   * Like {@link List#copyOf}, but returns the values of a large map as they are. For a small one,
+   * the copy takes less memory and is faster to read.
+   */
+  public static <V> List<V> immutable(Collection<V> values) {
+    return values instanceof Values<?, V> view && !view.root.leaf ? view : List.copyOf(values);
+  }
+
+  /** How many elements from these positions on are equal because two maps share them; may be 0. */
+  static int shared(List<?> first, int firstAt, List<?> second, int secondAt) {
+    if (!(first instanceof Values<?, ?> one
+        && second instanceof Values<?, ?> other
+        && one.part == other.part)) {
+      return 0;
+    }
+    Node a = one.root.startingAt(firstAt);
+    Node b = other.root.startingAt(secondAt);
+    while (a != null && b != null && a != b) {
+      if (a.size >= b.size) {
+        a = a.leaf ? null : a.child(0);
+      } else {
+        b = b.leaf ? null : b.child(0);
+      }
+    }
+    return a == null || b == null ? 0 : a.size;
   }
 
   /** The number of entries. */
@@ -81,6 +128,11 @@ public final class SortedTree<K extends Comparable<K>, V> {
   /** Like {@link #values()}, but shows a part of each value. */
   public <P> List<P> values(Function<V, P> part) {
     return new Values<>(root, part);
+  }
+
+  /** The values from one key, inclusive, to another, exclusive. */
+  public List<V> range(K from, K to) {
+    return values().subList(root.countBelow(from), root.countBelow(to));
   }
 
   /**
@@ -139,6 +191,32 @@ public final class SortedTree<K extends Comparable<K>, V> {
     int childFor(Object key) {
       int at = Arrays.binarySearch(keys, key);
       return at >= 0 ? at : Math.max(0, -at - 2);
+    }
+
+    int countBelow(Object key) {
+      if (leaf) {
+        int at = Arrays.binarySearch(keys, key);
+        return at < 0 ? -at - 1 : at;
+      }
+      int at = childFor(key);
+      int count = child(at).countBelow(key);
+      for (int i = 0; i < at; i++) {
+        count += child(i).size;
+      }
+      return count;
+    }
+
+    /** The largest node that begins with the value at a position, if any. */
+    @Nullable Node startingAt(int position) {
+      if (position == 0 || leaf) {
+        return position == 0 ? this : null;
+      }
+      int at = 0;
+      int rest = position;
+      while (rest >= child(at).size) {
+        rest -= child(at++).size;
+      }
+      return child(at).startingAt(rest);
     }
 
     Node with(Object key, Object value) {
@@ -218,6 +296,24 @@ public final class SortedTree<K extends Comparable<K>, V> {
         last = cursor;
       }
       return part.apply((V) cursor.leaf.items[index - cursor.first]);
+    }
+
+    /** Skips shared nodes: caches compare these lists at each read. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      if (!(other instanceof Values<?, ?> that)) {
+        return super.equals(other);
+      }
+      boolean equal = size() == that.size();
+      for (int i = 0; equal && i < size(); i += Math.max(1, shared(this, i, that, i))) {
+        equal = Objects.equals(get(i), that.get(i));
+      }
+      return equal;
+    }
+
+    @Override
+    public int hashCode() {
+      return super.hashCode();
     }
 
     private Cursor descendTo(int index) {

@@ -10,7 +10,6 @@ import io.paceline.service.ServiceCatalog.ServiceListener;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceView;
 import io.paceline.service.Subscription;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -68,38 +67,16 @@ final class Watch implements Subscription {
     if (before == null) {
       emit(Current.of(service, view));
     } else if (differs(before, view)) {
-      emitDifferences(before.entries(), view.entries());
+      Difference.ofService(before, view).forEach(difference -> emit(event(service, difference)));
     }
   }
 
-  /** Delivers the differences between two sorted lists. */
-  private void emitDifferences(List<ServiceEntry> before, List<ServiceEntry> after) {
-    int b = 0;
-    int a = 0;
-    while (b < before.size() || a < after.size()) {
-      int order = order(before, b, after, a);
-      if (order < 0) {
-        emit(Deregistered.of(service, before.get(b++)));
-      } else if (order > 0) {
-        emit(Registered.of(service, after.get(a++)));
-      } else {
-        ServiceEntry entry = after.get(a++);
-        if (!entry.equals(before.get(b++))) {
-          emit(Updated.of(service, entry));
-        }
-      }
+  static CatalogEvent event(String service, Difference<ServiceEntry> difference) {
+    ServiceEntry entry = difference.latest();
+    if (difference.after() == null) {
+      return Deregistered.of(service, entry);
     }
-  }
-
-  /**
-   * Which of two lists, both in {@link ServiceView#ORDER}, has the next entry; below 0 for the
-   * first.
-   */
-  static int order(List<ServiceEntry> before, int b, List<ServiceEntry> after, int a) {
-    if (b == before.size() || a == after.size()) {
-      return b == before.size() ? 1 : -1;
-    }
-    return ServiceView.ORDER.compare(before.get(b), after.get(a));
+    return difference.before() == null ? Registered.of(service, entry) : Updated.of(service, entry);
   }
 
   private void emit(CatalogEvent event) {

@@ -2,8 +2,6 @@ package io.paceline.service.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -25,11 +23,9 @@ class AsciiTrieTest {
         trie = trie.with(key, step);
       }
       assertThat(trie.get(key)).as("seed %s step %s", seed, step).isEqualTo(model.get(key));
-      assertThat(trie.size()).as("seed %s step %s", seed, step).isEqualTo(model.size());
+      assertThat(trie.values().size()).as("seed %s step %s", seed, step).isEqualTo(model.size());
     }
-    List<Integer> values = new ArrayList<>();
-    trie.forEach(values::add);
-    assertThat(values).as("seed %s", seed).containsExactlyInAnyOrderElementsOf(model.values());
+    assertThat(trie.values()).as("seed %s", seed).containsExactlyElementsOf(model.values());
   }
 
   @Test
@@ -62,22 +58,11 @@ class AsciiTrieTest {
     assertThat(trie.get("1@")).isEqualTo("again");
     assertThat(trie.get("0_")).isEqualTo("0_");
     assertThat(trie.get("2!")).isNull();
-    assertThat(trie.size()).isEqualTo(2);
-    assertThat(trie.without("1@").without("0_").size()).isZero();
+    assertThat(trie.values().size()).isEqualTo(2);
+    assertThat(trie.without("1@").without("0_").values()).isEmpty();
   }
 
   private static String randomCase(Random random, String text) {
     return random.nextBoolean() ? text : text.toUpperCase(java.util.Locale.ROOT);
-  }
-
-  @Test
-  void a_comparison_skips_what_two_versions_share() {
-    AsciiTrie<Integer> before = AsciiTrie.empty();
-    for (int i = 0; i < 5_000; i++) {
-      before = before.with("s" + i, i);
-    }
-    List<Integer> visited = new ArrayList<>();
-    before.forEachNotSharedWith(before.without("s7").with("s4000", -1), visited::add);
-    assertThat(visited).containsExactlyInAnyOrder(7, 4_000);
   }
 }

@@ -7,11 +7,13 @@ import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.ServiceView;
+import io.paceline.testing.Allocation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SnapshotBuilderTest {
@@ -143,5 +145,38 @@ class SnapshotBuilderTest {
     ServiceInstance instance =
         ServiceInstance.builder(service).node(node).id(id).port(port).build();
     return ServiceEntry.of(instance, node(node));
+  }
+
+  @Test
+  void a_change_copies_neither_the_instances_nor_the_nodes() throws Exception {
+    for (int i = 0; i < 10_000; i++) {
+      builder.putNode(node("n" + i));
+      builder.put(entry("web", "n" + i, "w", 80));
+    }
+    AtomicInteger next = new AtomicInteger();
+    assertThat(Allocation.within(16_000, () -> differencesOfRemoving("n" + next.incrementAndGet())))
+        .isEqualTo(2);
+  }
+
+  private long differencesOfRemoving(String node) {
+    CatalogSnapshot before = builder.snapshot();
+    builder.removeNode(node);
+    builder.remove("web", node, "w");
+    CatalogSnapshot after = builder.snapshot();
+    return Difference.ofNodes(before.nodes(), after.nodes()).size()
+        + Difference.ofInstances(before.services(), after.services()).count();
+  }
+
+  @Test
+  void the_instances_at_a_node_are_found_in_small_and_large_services() {
+    for (int i = 0; i < 200; i++) {
+      builder.put(entry("web", "n" + i, "w", 80));
+    }
+    builder.put(entry("db", "n1", "d1", 1));
+    builder.put(entry("db", "n1", "d2", 2));
+    builder.put(entry("db", "n10", "d3", 3));
+    assertThat(SnapshotBuilder.instancesAt(builder.snapshot(), "n1"))
+        .extracting(entry -> entry.instance().id())
+        .containsExactly("d1", "d2", "w");
   }
 }

@@ -67,4 +67,12 @@ class SortedTreeTest {
     List<Integer> visited = new ArrayList<>();
     assertThat(upTo(1_000).random(new Random(1), 3, visited::add)).hasSize(3).isEqualTo(visited);
   }
+
+  @Test
+  void a_range_includes_its_start_and_excludes_its_end() {
+    SortedTree<Integer, Integer> tree = upTo(2_000).without(1_024);
+    assertThat(tree.range(1_022, 1_026)).containsExactly(1_022, 1_023, 1_025);
+    assertThat(tree.range(1_024, 1_025)).isEmpty();
+    assertThat(tree.range(-5, 5_000)).hasSize(1_999);
+  }
 }

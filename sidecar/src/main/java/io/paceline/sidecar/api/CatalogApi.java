@@ -5,6 +5,7 @@ import io.paceline.service.NodeEntry;
 import io.paceline.service.RemoteDatacenter;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.SnapshotBuilder;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
@@ -184,9 +185,7 @@ final class CatalogApi {
   }
 
   private static List<ServiceInstance> on(NodeEntry node, HttpCall call, CatalogRead read) {
-    return read.catalog().services().stream()
-        .flatMap(view -> view.entries().stream())
-        .filter(entry -> entry.node().name().equals(node.name()))
+    return SnapshotBuilder.instancesAt(read.catalog(), node.name()).stream()
         .map(ServiceEntry::instance)
         .filter(ConsulFilters.of(call, ConsulFilters.SERVICE))
         .toList();

@@ -128,11 +128,7 @@ final class CatalogRead {
   private String member(String near) {
     return near.equals("_agent")
         ? agent.localMember().name()
-        : catalog.nodes().stream()
-            .map(NodeEntry::name)
-            .filter(near::equalsIgnoreCase)
-            .findFirst()
-            .orElse(near);
+        : catalog.node(near).map(NodeEntry::name).orElse(near);
   }
 
   boolean admitsEntry(ServiceEntry entry) {

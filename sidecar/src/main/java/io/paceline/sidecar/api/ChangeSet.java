@@ -2,14 +2,13 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
 import io.paceline.gossip.Member;
+import io.paceline.gossip.serf.Members;
 import io.paceline.service.Bytes;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceView;
+import io.paceline.service.internal.Difference;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +20,15 @@ import org.jspecify.annotations.Nullable;
 final class ChangeSet {
   private ChangeSet() {}
 
-  /** Added and changed members, followed by removed ones. */
   static Stream<Bytes> ofMembers(List<Member> before, List<Member> now) {
-    if (before == now) {
-      return Stream.empty();
-    }
-    Map<String, Member> gone = new LinkedHashMap<>();
-    before.forEach(member -> gone.put(member.name(), member));
-    List<Member> changed =
-        now.stream().filter(member -> !member.equals(gone.remove(member.name()))).toList();
-    return Stream.concat(
-        changed.stream().map(member -> event("member", out -> ConsulJson.member(out, member))),
-        gone.keySet().stream().map(name -> event("member-gone", out -> gone(out, name))));
+    return Members.differences(before, now).stream().map(ChangeSet::ofMember);
+  }
+
+  private static Bytes ofMember(Difference<Member> difference) {
+    Member member = difference.latest();
+    return difference.after() == null
+        ? event("member-gone", out -> gone(out, member.name()))
+        : event("member", out -> ConsulJson.member(out, member));
   }
 
   private static void gone(JsonWriter out, String name) throws IOException {
@@ -40,8 +36,7 @@ final class ChangeSet {
   }
 
   /**
-   * The same for services. A change replaces only its own service's view, so unchanged services are
-   * skipped.
+   * The same for instances.
    *
    * @param only the service to include; empty for all
    */
@@ -49,43 +44,24 @@ final class ChangeSet {
     if (before == now) {
       return Stream.empty();
     }
-    if (!only.isEmpty()) {
-      return ofService(before.service(only), now.service(only));
-    }
-    Stream<Bytes> shown =
-        now.services().stream().flatMap(view -> ofRegistered(before.service(view.service()), view));
-    Stream<Bytes> ended =
-        before.services().stream()
-            .filter(view -> now.service(view.service()).isEmpty())
-            .flatMap(view -> ofRegistered(view, now.service(view.service())));
-    return Stream.concat(shown, ended);
+    Stream<Difference<ServiceEntry>> differences =
+        only.isEmpty()
+            ? Difference.ofInstances(before.services(), now.services())
+                .map(one -> new Difference<>(ifRegistered(one.before()), ifRegistered(one.after())))
+                .filter(one -> one.before() != null || one.after() != null)
+            : Difference.ofService(before.service(only), now.service(only)).stream();
+    return differences.map(ChangeSet::ofInstance);
   }
 
-  private static Stream<Bytes> ofRegistered(ServiceView before, ServiceView now) {
-    return before.equals(now) ? Stream.empty() : ofService(registered(before), registered(now));
+  private static @Nullable ServiceEntry ifRegistered(@Nullable ServiceEntry entry) {
+    return entry == null || MemberServiceCatalog.isDerived(entry) ? null : entry;
   }
 
-  private static ServiceView registered(ServiceView view) {
-    return ServiceView.of(
-        view.service(), view.select(entry -> !MemberServiceCatalog.isDerived(entry)));
-  }
-
-  private static Stream<Bytes> ofService(ServiceView before, ServiceView now) {
-    if (before.equals(now)) {
-      return Stream.empty();
-    }
-    Map<List<String>, ServiceEntry> gone = new LinkedHashMap<>();
-    before.entries().forEach(entry -> gone.put(key(entry), entry));
-    List<ServiceEntry> changed =
-        now.entries().stream().filter(entry -> !entry.equals(gone.remove(key(entry)))).toList();
-    return Stream.concat(
-        changed.stream()
-            .map(entry -> event("service", out -> PacelineApi.instance(out, entry, false))),
-        gone.values().stream().map(entry -> event("service-gone", out -> gone(out, entry))));
-  }
-
-  private static List<String> key(ServiceEntry entry) {
-    return List.of(entry.node().name(), entry.instance().id());
+  private static Bytes ofInstance(Difference<ServiceEntry> difference) {
+    ServiceEntry entry = difference.latest();
+    return difference.after() == null
+        ? event("service-gone", out -> gone(out, entry))
+        : event("service", out -> PacelineApi.instance(out, entry, false));
   }
 
   private static void gone(JsonWriter out, ServiceEntry entry) throws IOException {

@@ -3,7 +3,7 @@ package io.paceline.sidecar.api;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceView;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.service.internal.Difference;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -51,7 +51,12 @@ final class DownServices {
     Instant expired = now.minus(RETENTION);
     down.removeIf(
         one -> !one.since().isAfter(expired) || !current.service(one.service()).isEmpty());
-    for (ServiceView view : SnapshotBuilder.removedServices(previous, current)) {
+    for (Difference<ServiceView> change :
+        Difference.ofServices(previous.services(), current.services())) {
+      if (change.after() != null) {
+        continue;
+      }
+      ServiceView view = change.latest();
       view.entries().stream()
           .filter(entry -> lostItsMember(entry, current))
           .findFirst()

@@ -3,6 +3,7 @@ package io.paceline.sidecar.api;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceFilter;
+import io.paceline.service.internal.SnapshotBuilder;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpHandler;
 import io.paceline.sidecar.http.HttpProblem;
@@ -112,7 +113,10 @@ final class HealthApi {
         read.catalog()
             .node(call.rest())
             .filter(read::admits)
-            .map(node -> new ShownChecks(agent, outputs()).ofNodes(List.of(node), read.catalog()))
+            .map(
+                node ->
+                    new ShownChecks(agent, outputs())
+                        .ofNode(node, SnapshotBuilder.instancesAt(read.catalog(), node.name())))
             .orElse(List.of());
     return checks(
         read, checks.stream().filter(ConsulFilters.of(call, ConsulFilters.CHECK)).toList());

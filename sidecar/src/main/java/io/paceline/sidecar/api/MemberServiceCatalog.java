@@ -3,6 +3,7 @@ package io.paceline.sidecar.api;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.catalog.CatalogProtocol;
+import io.paceline.gossip.serf.Members;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.RemoteDatacenter;
@@ -13,15 +14,14 @@ import io.paceline.service.ServiceInstance;
 import io.paceline.service.ServiceView;
 import io.paceline.service.Subscription;
 import io.paceline.service.internal.CatalogWatches;
-import java.util.ArrayList;
+import io.paceline.service.internal.Difference;
+import io.paceline.service.internal.SnapshotBuilder;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -40,7 +40,7 @@ public final class MemberServiceCatalog implements ServiceCatalog {
 
   private final GossipNode node;
   private final CatalogWatches watches = new CatalogWatches();
-  private volatile ServiceView lastView = ServiceView.of(SERVICE, List.of());
+  private final Instances instances = new Instances();
 
   private MemberServiceCatalog(GossipNode node) {
     this.node = node;
@@ -115,13 +115,9 @@ public final class MemberServiceCatalog implements ServiceCatalog {
 
     @Override
     public Collection<ServiceView> services() {
-      List<ServiceView> all = new ArrayList<>(registered.services());
-      all.removeIf(service -> service.service().equalsIgnoreCase(SERVICE));
-      if (!view().isEmpty()) {
-        all.add(view());
-        all.sort(Comparator.comparing(ServiceView::service, String.CASE_INSENSITIVE_ORDER));
-      }
-      return Collections.unmodifiableList(all);
+      return view().isEmpty()
+          ? registered.services()
+          : SnapshotBuilder.servicesWith(registered, view());
     }
 
     @Override
@@ -142,25 +138,49 @@ public final class MemberServiceCatalog implements ServiceCatalog {
     private ServiceView view() {
       ServiceView known = view;
       if (known == null) {
-        ServiceView derived = derive();
-        ServiceView last = lastView;
-        known = derived.equals(last) ? last : derived; // caches compare views by identity
+        known = instances.view(registered, members);
         view = known;
-        lastView = known;
       }
       return known;
     }
+  }
 
-    private ServiceView derive() {
-      Set<ServiceEntry> entries = new TreeSet<>(ServiceView.ORDER);
-      entries.addAll(registered.service(SERVICE).entries());
-      for (Member member : members) {
-        if (member.status().isUp() && member.tags().containsKey(CatalogProtocol.TAG)) {
-          node(member.name()).ifPresent(at -> entries.add(ServiceEntry.of(instance(member), at)));
-        }
+  /** Updates the service from the differences to the state of the previous call. Thread-safe. */
+  static final class Instances {
+    private final SnapshotBuilder builder = new SnapshotBuilder();
+    private List<Member> lastMembers = List.of();
+    private Collection<NodeEntry> lastNodes = List.of();
+    private List<ServiceEntry> lastRegistered = List.of();
+
+    synchronized ServiceView view(CatalogSnapshot catalog, List<Member> members) {
+      Set<String> changed = new HashSet<>();
+      Members.differences(lastMembers, members).forEach(one -> changed.add(one.latest().name()));
+      Difference.ofNodes(lastNodes, catalog.nodes())
+          .forEach(one -> changed.add(one.latest().name()));
+      for (ServiceEntry entry : lastRegistered) {
+        builder.remove(SERVICE, entry.node().name(), entry.instance().id());
+        changed.add(entry.node().name());
       }
-      return ServiceView.of(SERVICE, List.copyOf(entries));
+      for (String name : changed) {
+        builder.remove(SERVICE, name, SERVICE);
+        Members.find(members, name)
+            .flatMap(member -> entry(member, catalog))
+            .ifPresent(builder::put);
+      }
+      lastMembers = members;
+      lastNodes = catalog.nodes();
+      lastRegistered = catalog.service(SERVICE).entries();
+      lastRegistered.forEach(builder::put); // a registration replaces a derived instance
+      return builder.snapshot().service(SERVICE);
     }
+  }
+
+  private static Optional<ServiceEntry> entry(Member member, CatalogSnapshot catalog) {
+    boolean shown = member.status().isUp() && member.tags().containsKey(CatalogProtocol.TAG);
+    return catalog
+        .node(member.name())
+        .filter(node -> shown && node.name().equals(member.name()))
+        .map(node -> ServiceEntry.of(instance(member), node));
   }
 
   private static ServiceInstance instance(Member member) {

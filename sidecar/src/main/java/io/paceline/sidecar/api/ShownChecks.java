@@ -2,6 +2,7 @@ package io.paceline.sidecar.api;
 
 import io.paceline.gossip.Member;
 import io.paceline.gossip.catalog.CatalogProtocol;
+import io.paceline.gossip.serf.Members;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.Check;
 import io.paceline.service.NodeEntry;
@@ -31,7 +32,7 @@ final class ShownChecks {
   private final ServiceRegistry registry;
   private final String self;
   private final LocalOutputs outputs;
-  private final Set<String> members = new LinkedHashSet<>();
+  private final List<Member> members;
   private final Set<String> linked = new LinkedHashSet<>();
 
   /** For {@link #ofAgent}, which reads the registry alone. */
@@ -39,15 +40,14 @@ final class ShownChecks {
     this.registry = registry;
     this.self = self;
     this.outputs = new LocalOutputs(self, List.of());
+    this.members = List.of();
   }
 
   ShownChecks(LocalAgent agent, LocalOutputs outputs) {
     this.registry = agent.registry();
     this.self = agent.localMember().name();
     this.outputs = outputs;
-    for (Member member : agent.members()) {
-      members.add(member.name());
-    }
+    this.members = agent.members();
     agent.catalog().remotes().forEach(remote -> linked.add(remote.name()));
   }
 
@@ -79,7 +79,8 @@ final class ShownChecks {
         .toList();
   }
 
-  private List<ShownCheck> ofNode(NodeEntry at, List<ServiceEntry> entries) {
+  /** All checks of one node and of its instances. */
+  List<ShownCheck> ofNode(NodeEntry at, List<ServiceEntry> entries) {
     String node = at.name();
     Map<List<String>, ShownCheck> checks = new LinkedHashMap<>();
     if (isMember(at)) {
@@ -121,7 +122,7 @@ final class ShownChecks {
   private boolean isMember(NodeEntry node) {
     return isRemote(node)
         ? node.meta().containsKey(CatalogProtocol.TAG)
-        : members.contains(node.name());
+        : Members.find(members, node.name()).isPresent();
   }
 
   private static void put(Map<List<String>, ShownCheck> checks, ShownCheck check) {

@@ -2,10 +2,20 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.gossip.Member;
+import io.paceline.gossip.catalog.CatalogProtocol;
+import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.ServiceView;
+import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.service.internal.SortedTree;
 import io.paceline.sidecar.http.HttpReply;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,5 +59,45 @@ class MemberServiceCatalogTest {
     assertThat(a.get("/v1/paceline/targets").body().utf8()).isEqualTo("[]");
     assertThat(a.get("/v1/paceline/services").body().utf8()).isEqualTo("[]");
     assertThat(a.get("/v1/paceline/services?service=consul").body().utf8()).contains("consul");
+  }
+
+  @Test
+  void a_registration_replaces_the_derived_instance_until_it_is_removed() {
+    ServiceView derived = a.local.services().lookup("consul");
+    a.registry().register(ServiceInstance.builder("consul").port(1).build()).join();
+    assertThat(a.local.services().lookup("consul").entries())
+        .extracting(entry -> entry.instance().port())
+        .containsExactly(1);
+    a.registry().deregister("consul").join();
+    assertThat(a.local.services().lookup("consul")).isEqualTo(derived);
+  }
+
+  @Test
+  void a_membership_change_reads_few_of_ten_thousand_members() {
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    SortedTree<String, Member> members = SortedTree.empty();
+    InetSocketAddress address = a.node.address();
+    for (int i = 0; i < 10_000; i++) {
+      catalog.putNode(NodeEntry.builder("n" + i, "10.0.0.1", "dc1").build());
+      members =
+          members.with(
+              "n" + i,
+              Member.builder("n" + i, address).tags(Map.of(CatalogProtocol.TAG, "1")).build());
+    }
+    AtomicInteger reads = new AtomicInteger();
+    Function<Member, Member> counted =
+        member -> {
+          reads.incrementAndGet();
+          return member;
+        };
+    List<Member> before = members.values(counted);
+    List<Member> after = members.without("n77").values(counted);
+    MemberServiceCatalog.Instances instances = new MemberServiceCatalog.Instances();
+    instances.view(catalog.snapshot(), before);
+    reads.set(0);
+
+    assertThat(instances.view(catalog.snapshot(), after).entries()).hasSize(9_999);
+    assertThat(ChangeSet.ofMembers(before, after)).hasSize(1);
+    assertThat(reads.get()).isLessThan(1_000);
   }
 }
