@@ -138,7 +138,8 @@ final class AntiEntropy {
 
   private void compare(
       CatalogPeer sender, HashRange part, boolean theirsIsEmpty, List<HashRange> toList) {
-    boolean tooManyOwners = replicas.shownIn(part).size() > CatalogLimits.LISTED_OWNERS;
+    int listedMax = CatalogLimits.LISTED_OWNERS;
+    boolean tooManyOwners = replicas.shownIn(part, listedMax + 1).size() > listedMax;
     if (tooManyOwners && !theirsIsEmpty && !part.isTiny()) {
       transmitter.send(sender, digest(part, false));
     } else {

@@ -1,7 +1,7 @@
 package io.paceline.gossip.catalog;
 
-import io.paceline.service.Suspicion;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.service.Suspicion;
 import io.paceline.service.internal.SortedTree;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,29 +83,31 @@ final class Replicas {
 
   /** The logs of owners in a range that are shown, in the order of their hashes. */
   List<OwnerLog> shownIn(HashRange range) {
+    return shownIn(range, Integer.MAX_VALUE);
+  }
+
+  /** The first of those logs, at most {@code max}. */
+  List<OwnerLog> shownIn(HashRange range, int max) {
     List<OwnerLog> found = new ArrayList<>();
-    eachIn(range, found::add);
+    for (OwnerLog log : shown.tailMap(new RingKey(range.first(), ""), true).values()) {
+      if (found.size() == max || !range.contains(log.hash())) {
+        break;
+      }
+      found.add(log);
+    }
     return found;
   }
 
   /** One fold for each part of a range. The sum does not depend on the order. */
   List<Long> folds(HashRange range) {
-    return range.isAll() ? folds.folds() : sums(range);
+    List<Long> kept = folds.folds(range);
+    return kept == null ? sums(range) : kept;
   }
 
   private List<Long> sums(HashRange range) {
     long[] sums = new long[HashRange.PARTS];
-    eachIn(range, log -> sums[range.partOf(log.hash())] += log.fold());
+    shownIn(range).forEach(log -> sums[range.partOf(log.hash())] += log.fold());
     return Arrays.stream(sums).boxed().toList();
-  }
-
-  private void eachIn(HashRange range, Consumer<OwnerLog> action) {
-    for (OwnerLog log : shown.tailMap(new RingKey(range.first(), ""), true).values()) {
-      if (!range.contains(log.hash())) {
-        return;
-      }
-      action.accept(log);
-    }
   }
 
   /** The local log takes part from now on. Its changes do not pass through here. */

@@ -6,7 +6,6 @@ import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +20,7 @@ final class NetworkCoordinates {
   private final String localName;
   private final Vivaldi vivaldi;
   private final Counters<SerfDrop> drops;
+  private CoordinateMap peers = CoordinateMap.EMPTY;
   private @Nullable Bytes payload;
   private @Nullable Set<String> members;
 
@@ -43,11 +43,12 @@ final class NetworkCoordinates {
     if (received.isEmpty()) {
       return;
     }
-    boolean first = vivaldi.coordinateOf(peer) == null;
     try {
-      if (vivaldi.update(peer, SerfCodec.decodeCoordinate(received), rttNanos)) {
+      Coordinate coordinate = SerfCodec.decodeCoordinate(received);
+      if (vivaldi.update(peer, coordinate, rttNanos)) {
         payload = null;
-        members = first ? null : members;
+        members = peers.containsKey(peer) ? members : null;
+        peers = peers.with(peer, coordinate);
       }
     } catch (WireFormatException e) {
       drops.increment(SerfDrop.MALFORMED);
@@ -56,29 +57,28 @@ final class NetworkCoordinates {
 
   void forget(String peer) {
     vivaldi.forget(peer);
-    members = null;
+    members = peers.containsKey(peer) ? null : members;
+    peers = peers.without(peer);
   }
 
   /** The keys of {@link #all}; the same object while they do not change. */
   Set<String> members() {
     if (members == null) {
-      members = Collections.unmodifiableSet(all().keySet());
+      members = all().keySet();
     }
     return members;
   }
 
   /** The coordinates of this member and of all peers that acked its pings, by name. */
   Map<String, Coordinate> all() {
-    Map<String, Coordinate> all = vivaldi.coordinates();
-    all.put(localName, vivaldi.coordinate());
-    return all;
+    return peers.with(localName, vivaldi.coordinate());
   }
 
   /** The coordinate of a member, if it answered a ping of ours. */
   private Optional<Coordinate> coordinate(String name) {
     return name.equals(localName)
         ? Optional.of(vivaldi.coordinate())
-        : Optional.ofNullable(vivaldi.coordinateOf(name));
+        : Optional.ofNullable(peers.get(name));
   }
 
   /** The estimated round trip between two members. */

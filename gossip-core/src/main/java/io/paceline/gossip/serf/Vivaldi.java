@@ -5,7 +5,6 @@ import io.paceline.gossip.message.Vector;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +43,8 @@ public final class Vivaldi {
   private final double[] adjustments = new double[ADJUSTMENT_WINDOW];
   private int adjustmentIndex;
 
-  /** All state of one peer. Kept together, because each ack reads it with a cold CPU cache. */
+  /** The latest round trips to one peer. */
   private static final class Peer {
-    Coordinate coordinate = ORIGIN;
-
     private int samples;
     private double last;
     private double second;
@@ -91,26 +88,13 @@ public final class Vivaldi {
     return coordinate;
   }
 
-  /** The last accepted coordinate of a peer. */
-  @Nullable Coordinate coordinateOf(String peer) {
-    Peer known = peers.get(peer);
-    return known == null ? null : known.coordinate;
-  }
-
-  /** Those of all such peers, by name. */
-  Map<String, Coordinate> coordinates() {
-    Map<String, Coordinate> coordinates = new TreeMap<>();
-    peers.forEach((name, peer) -> coordinates.put(name, peer.coordinate));
-    return coordinates;
-  }
-
   /** Forgets a peer that is gone. */
   void forget(String peer) {
     peers.remove(peer);
   }
 
   /**
-   * Moves by one measurement, and remembers where the peer is.
+   * Moves by one measurement.
    *
    * @return false if the peer's coordinate or the round trip makes no sense; nothing is changed
    */
@@ -120,7 +104,6 @@ public final class Vivaldi {
       return false;
     }
     Peer known = peers.computeIfAbsent(peer, name -> new Peer());
-    known.coordinate = other;
     double rtt = known.measured(measured);
     coordinate = null;
     updateVivaldi(other, Math.max(rtt, ZERO));

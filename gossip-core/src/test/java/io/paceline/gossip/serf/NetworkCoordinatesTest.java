@@ -8,7 +8,11 @@ import io.paceline.gossip.message.Vector;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
+import io.paceline.testing.Allocation;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class NetworkCoordinatesTest {
@@ -66,5 +70,26 @@ class NetworkCoordinatesTest {
     assertThat(a.serf.coordinates()).containsKey("b");
     a.serf.forceLeave(a.nowNanos, "b", true);
     assertThat(a.serf.coordinates()).doesNotContainKey("b");
+  }
+
+  @Test
+  void a_new_coordinate_is_published_without_copying_the_others() throws Exception {
+    Bytes origin = SerfCodec.encodeCoordinate(Vivaldi.ORIGIN);
+    for (int i = 0; i < 2_000; i++) {
+      a.up("m" + i);
+      acked("m" + i, origin);
+    }
+    Iterator<String> joiners = List.of("b", "c", "d", "e", "f").iterator();
+    a.knows("d", "e", "f");
+    Set<String> before = a.serf.membersWithCoordinate();
+    Set<String> after =
+        Allocation.within(
+            16_000,
+            () -> {
+              acked(joiners.next(), origin);
+              return a.serf.membersWithCoordinate();
+            });
+    assertThat(after).contains("a", "b", "m7");
+    assertThat(before).doesNotContain("b");
   }
 }
