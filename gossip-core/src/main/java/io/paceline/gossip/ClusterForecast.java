@@ -42,6 +42,9 @@ public final class ClusterForecast {
   /** Gossip intervals that a join saves because the first hops do not wait, from simulation. */
   private static final double HEAD_START_INTERVALS = 0.75;
 
+  /** In larger clusters a join takes hardly longer: peers forward it without a ping (ADR 57). */
+  private static final int JOIN_PLATEAU_MEMBERS = 128;
+
   /** The size of a digest when replicas are equal; docs/catalog.md has the measurement. */
   private static final int DIGEST_BYTES = 296;
 
@@ -151,7 +154,8 @@ public final class ClusterForecast {
   /** In each gossip interval, every member that has the broadcast sends it to random peers. */
   private static Duration membershipBroadcasts(SwimConfig swim, int members) {
     double intervals =
-        Math.log(members) / Math.log(swim.gossip().nodes() + 1) - HEAD_START_INTERVALS;
+        Math.log(Math.min(members, JOIN_PLATEAU_MEMBERS)) / Math.log(swim.gossip().nodes() + 1)
+            - HEAD_START_INTERVALS;
     return Duration.ofNanos((long) (Math.max(0, intervals) * swim.gossip().interval().toNanos()));
   }
 

@@ -120,6 +120,11 @@ final class Layers implements SwimDelegate {
   }
 
   @Override
+  public boolean verifiesMembers(SwimMember peer) {
+    return serf.tags(peer.meta()).containsKey(CatalogProtocol.TAG);
+  }
+
+  @Override
   public void onNameLost(long nowNanos, PeerAddress winner) {
     serf.onNameLost(nowNanos, winner);
   }

@@ -1,5 +1,6 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
@@ -52,6 +53,11 @@ final class Dissemination {
   /** Drops the queued broadcast about a member, if there is one. */
   void cancel(String about) {
     queue.cancel(about);
+  }
+
+  /** Drops the queued broadcasts that declare a member dead. */
+  void cancelDeaths() {
+    queue.cancelIf(message -> message instanceof Dead dead && !dead.left());
   }
 
   /** Sends one message, with broadcasts beside it if an alive member has the address. */
@@ -110,7 +116,7 @@ final class Dissemination {
       // It is an extra target, or alive members would get little gossip after a mass failure.
       long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
       SwimMember dead = core.table().randomDead(nowNanos - recentNanos);
-      if (dead != null && core.drawsNotifier()) {
+      if (dead != null && core.drawsContact()) {
         gossip(nowNanos, dead);
       }
     } else {

@@ -1,7 +1,7 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.SwimState;
 import io.paceline.service.internal.SortedTree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +41,10 @@ public final class MemberIndex {
             : addressesWithout(replaced);
     // The failure of a member must not take its address from a successor.
     Slot owner = addresses.get(address);
-    boolean owns = owner == null || owner.number == slot.number || slot.member.state() == SwimState.ALIVE;
-    return new MemberIndex(byName.with(slot.member.name(), slot), owns ? addresses.with(address, slot) : addresses);
+    boolean owns =
+        owner == null || owner.number == slot.number || slot.member.state() == SwimState.ALIVE;
+    return new MemberIndex(
+        byName.with(slot.member.name(), slot), owns ? addresses.with(address, slot) : addresses);
   }
 
   MemberIndex without(Slot slot) {

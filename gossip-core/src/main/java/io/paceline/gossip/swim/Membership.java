@@ -5,6 +5,7 @@ import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.swim.SuspicionRecord.Kind;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +51,13 @@ final class Membership {
 
   // ---- alive ----
 
-  /** Handles an alive message. */
-  void onAlive(long nowNanos, Alive claim) {
-    onAlive(nowNanos, claim, core.admission().isAuthenticated());
+  /**
+   * Handles an alive message.
+   *
+   * @param sender as with {@link #onSuspect}
+   */
+  void onAlive(long nowNanos, @Nullable PeerAddress sender, Alive claim) {
+    onAlive(nowNanos, sender, claim, core.admission().isAuthenticated());
   }
 
   /**
@@ -60,7 +65,7 @@ final class Membership {
    * node accepts the members that its seed lists.
    */
   void onTrustedAlive(long nowNanos, Alive claim) {
-    onAlive(nowNanos, claim, true);
+    onAlive(nowNanos, null, claim, true);
   }
 
   /** Like {@link #onTrustedAlive}, but a new member is not broadcast: the peers know it. */
@@ -72,21 +77,25 @@ final class Membership {
     }
   }
 
-  private void onAlive(long nowNanos, Alive claim, boolean trusted) {
+  private void onAlive(long nowNanos, @Nullable PeerAddress sender, Alive claim, boolean trusted) {
     Alive alive = withAddress(claim);
     SwimMember known = core.table().get(alive.node());
     if (known != null && isStale(alive, known)) {
       return; // the common case, and the cheapest check
     }
     boolean elsewhere = known != null && !known.address().equals(alive.address());
+    boolean joins = known == null || (known.state().isDown() && !core.isLocal(known.name()));
     if (!SwimLimits.isPlausible(alive, core.versions())) {
       core.counters().increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
     } else if (core.isLocal(alive.node()) && !elsewhere) {
       onAliveAboutLocal(nowNanos, alive);
-    } else if (core.admission().admits(alive)) {
-      onAdmitted(nowNanos, known, alive, trusted);
-    } else { // it can change nothing, not even cause a conflict
+    } else if (!core.admission()
+        .admits(alive)) { // it can change nothing, not even cause a conflict
       core.counters().increment(SwimCounter.CLAIMS_REFUSED);
+    } else if (joins && unverified.acceptsForwarded(nowNanos, sender, alive)) {
+      onConfirmed(nowNanos, alive);
+    } else {
+      onAdmitted(nowNanos, known, alive, trusted);
     }
   }
 
@@ -166,6 +175,10 @@ final class Membership {
   private void accept(long nowNanos, @Nullable SwimMember known, Alive claim) {
     Alive alive = known == null ? claim : atLeast(known.incarnation(), claim);
     suspicions.drop(alive.node());
+    if (core.clusterSize() == 1) {
+      // This node was probably cut off. Its unsent broadcasts would declare healthy members dead.
+      gossip.cancelDeaths();
+    }
     long sinceNanos =
         known != null && known.state() == SwimState.ALIVE ? known.stateSinceNanos() : nowNanos;
     SwimMember member =
@@ -201,32 +214,15 @@ final class Membership {
   private void noteAlive(long nowNanos, @Nullable SwimMember known, Alive alive) {
     if (known != null && known.state() == SwimState.SUSPECT) {
       core.counters().increment(SwimCounter.SUSPICIONS_REFUTED);
-      note(
-          nowNanos,
-          alive.node(),
-          SuspicionRecord.Kind.REFUTED,
-          alive.incarnation(),
-          alive.node(),
-          "");
+      note(nowNanos, alive.node(), Kind.REFUTED, alive.incarnation(), alive.node(), "");
     } else if (known != null && known.state().isDown()) {
       String where = "at " + alive.address();
-      note(
-          nowNanos,
-          alive.node(),
-          SuspicionRecord.Kind.BACK,
-          alive.incarnation(),
-          alive.node(),
-          where);
+      note(nowNanos, alive.node(), Kind.BACK, alive.incarnation(), alive.node(), where);
     }
   }
 
   private void note(
-      long nowNanos,
-      String member,
-      SuspicionRecord.Kind kind,
-      long incarnation,
-      String by,
-      String detail) {
+      long nowNanos, String member, Kind kind, long incarnation, String by, String detail) {
     core.suspicionHistory()
         .add(member, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
   }
@@ -289,13 +285,7 @@ final class Membership {
     gossip.broadcast(suspect.node(), suspect);
     suspicions.begin(nowNanos, suspect);
     core.counters().increment(SwimCounter.SUSPICIONS_RAISED);
-    note(
-        nowNanos,
-        suspect.node(),
-        SuspicionRecord.Kind.SUSPECTED,
-        suspect.incarnation(),
-        suspect.from(),
-        "");
+    note(nowNanos, suspect.node(), Kind.SUSPECTED, suspect.incarnation(), suspect.from(), "");
     core.delegate().onUpdated(nowNanos, known, member);
     if (!core.isLocal(suspect.from())) {
       early.onSuspected(suspect.node());
@@ -312,13 +302,7 @@ final class Membership {
     if (counts || firstConfirmation) {
       gossip.broadcast(node, suspect);
       String count = counts ? running.progress() : "";
-      note(
-          nowNanos,
-          node,
-          SuspicionRecord.Kind.CONFIRMED,
-          suspect.incarnation(),
-          suspect.from(),
-          count);
+      note(nowNanos, node, Kind.CONFIRMED, suspect.incarnation(), suspect.from(), count);
     }
     if (firstConfirmation) {
       core.delegate().onSuspicionConfirmed(nowNanos, known);
@@ -375,8 +359,7 @@ final class Membership {
 
   private void noteDown(long nowNanos, Dead dead) {
     core.counters().increment(dead.left() ? SwimCounter.LEAVES : SwimCounter.DEATHS);
-    SuspicionRecord.Kind kind =
-        dead.left() ? SuspicionRecord.Kind.LEFT : SuspicionRecord.Kind.DECLARED_DEAD;
+    Kind kind = dead.left() ? Kind.LEFT : Kind.DECLARED_DEAD;
     note(nowNanos, dead.node(), kind, dead.incarnation(), dead.from(), "");
   }
 

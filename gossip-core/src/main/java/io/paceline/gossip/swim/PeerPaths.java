@@ -16,8 +16,8 @@ import java.util.Set;
  * ack, after a stream that failed, and when it pings over TCP, because then it got no ack from
  * here. A check is a TCP ping and up to {@value #PINGS} pings over UDP: with 40 % loss, one check
  * in a hundred mistakes the loss for a firewall. A blocked peer is checked again about once per
- * push/pull interval. A firewall usually concerns all peers, so each blocked peer triggers checks
- * of others.
+ * push/pull interval while it gets messages. A firewall usually concerns all peers, so each blocked
+ * peer triggers checks of others.
  */
 final class PeerPaths {
   static final int PINGS = 5;
@@ -77,7 +77,7 @@ final class PeerPaths {
     }
     known.add(peer);
     long waitNanos = TCP_PROBE_INTERVALS * core.config().probe().interval().toNanos();
-    Check check = new Check(peer, pings.add(member.name(), peer), nowNanos + waitNanos);
+    Check check = new Check(peer, pings.addForAddress(member.name(), peer), nowNanos + waitNanos);
     running++;
     check.ping.whenAcked((now, from, ack) -> onAck(now, check, from == null));
     check.ping.whenStreamEnded(now -> onStreamEnded(now, check));
@@ -108,9 +108,13 @@ final class PeerPaths {
   }
 
   private void onAck(long nowNanos, Check check, boolean overTcp) {
+    boolean lateTcp = overTcp && !check.tcpAcked && check.pings > 1;
     check.tcpAcked |= overTcp;
     check.udpAcked |= !overTcp;
-    if (check.isDecided()) {
+    if (lateTcp && !check.udpAcked) {
+      check.pings = 0; // the peer may have started after the datagrams were sent
+      pingAgain(nowNanos, check);
+    } else if (check.isDecided()) {
       end(nowNanos, check);
     }
   }
@@ -157,7 +161,20 @@ final class PeerPaths {
     long interval = core.config().pushPull().interval().toNanos();
     long pause = SwimMath.pushPullIntervalNanos(interval, core.clusterSize());
     long wait = pause / 2 + core.random().nextLong(pause);
-    core.timers().at(nowNanos + wait, now -> begin(now, peer));
+    core.timers().at(nowNanos + wait, now -> onCheckDue(now, peer));
+  }
+
+  /**
+   * Most paths of a large cluster are idle. Checking them all would cost n connections (ADR 57).
+   */
+  private void onCheckDue(long nowNanos, PeerAddress peer) {
+    if (fallback.hasDiverted(peer) || core.drawsContact()) {
+      begin(nowNanos, peer);
+    } else if (core.table().at(peer) == null) {
+      forget(peer);
+    } else {
+      checkAgain(nowNanos, peer);
+    }
   }
 
   private void forget(PeerAddress peer) {

@@ -43,14 +43,17 @@ final class PendingPings {
     return put(freeSeqNo(false), name, address, null);
   }
 
-  /** A ping that the process acks only if it also advertises this address. */
+  /**
+   * A ping that the process acks only if it also advertises this address. It does not count as
+   * contact there (ADR 15).
+   */
   PendingPing addForAddress(String name, PeerAddress address) {
     return put(freeSeqNo(false), name, address, address);
   }
 
-  /** A ping with a random number, so that only its receiver can ack it. */
+  /** The same with a random number, so that only its receiver can ack it. */
   PendingPing addUnguessable(String name, PeerAddress address) {
-    return put(freeSeqNo(true), name, address, null);
+    return put(freeSeqNo(true), name, address, address);
   }
 
   /** Unsigned 32 bits. Never 0, which is what an ack without a number is read as. */

@@ -48,7 +48,10 @@ final class PingResponder {
     }
     PeerAddress to = replyAddress(from, ping.source());
     boolean isItself = to.equals(from);
-    boolean postponesProbe = isItself && core.uses(Mechanism.LONGEST_SILENT_FIRST);
+    // A ping with a target is no probe, and may go to all members. None would then probe its
+    // sender.
+    boolean postponesProbe =
+        isItself && ping.target() == null && core.uses(Mechanism.LONGEST_SILENT_FIRST);
     SwimMember member = postponesProbe ? core.table().recordContact(to) : core.table().at(to);
     Bytes payload = member == null ? Bytes.EMPTY : core.delegate().ackPayload();
     Ack ack =

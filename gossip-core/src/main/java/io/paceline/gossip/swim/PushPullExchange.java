@@ -96,7 +96,7 @@ final class PushPullExchange {
   void openToRandom(long nowNanos) {
     for (SwimMember peer :
         core.table().random(1, MemberTable.othersIn(SwimState.ALIVE, core.localName()))) {
-      if (fallback.isBlocked(peer.address(), Transport.TCP)) {
+      if (fallback.diverts(peer.address(), Transport.TCP)) {
         gossipMembers(peer);
       } else {
         open(nowNanos, peer.address(), false);
@@ -223,7 +223,7 @@ final class PushPullExchange {
       core.out().reply(stream, new ErrorMessage("join refused by the merge hook"));
     } else {
       core.out().reply(stream, localState(nowNanos, state.join()));
-      merge(nowNanos, state, membership::onAlive);
+      merge(nowNanos, state, (now, alive) -> membership.onAlive(now, null, alive));
     }
   }
 

@@ -57,7 +57,7 @@ final class SuspicionReminders {
     for (SwimMember member : asked) {
       core.out().packet(member.address(), List.of(original), false);
     }
-    if (core.drawsNotifier()) {
+    if (core.drawsContact()) {
       core.out()
           .packet(
               suspect.address(), List.of(suspect.suspectOrDeadMessage(core.localName())), false);

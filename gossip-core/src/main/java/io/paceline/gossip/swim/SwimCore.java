@@ -42,13 +42,16 @@ record SwimCore(
     return table.up() + (table.isDown(localName) ? 1 : 0);
   }
 
+  boolean isSmallCluster() {
+    return clusterSize() <= SwimLimits.SMALL_CLUSTER_MAX;
+  }
+
   /**
-   * Draws whether to tell a suspect or dead member its state now. All members decide this at about
-   * the same time, and 10,000 of them would flood a member that is already slow.
+   * Draws whether to contact a peer that all members have a reason to contact, such as a suspect.
+   * About {@value SwimLimits#SMALL_CLUSTER_MAX} members do, because 10,000 would flood it.
    */
-  boolean drawsNotifier() {
-    int n = clusterSize();
-    return n <= SwimLimits.NOTIFIERS_MAX || random.nextInt(n) < SwimLimits.NOTIFIERS_MAX;
+  boolean drawsContact() {
+    return isSmallCluster() || random.nextInt(clusterSize()) < SwimLimits.SMALL_CLUSTER_MAX;
   }
 
   /** The address that the local member currently advertises. */

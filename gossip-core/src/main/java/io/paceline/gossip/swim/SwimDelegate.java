@@ -51,6 +51,11 @@ public interface SwimDelegate {
     return false;
   }
 
+  /** Whether a peer verifies members before it broadcasts them. memberlist does not. */
+  default boolean verifiesMembers(SwimMember peer) {
+    return false;
+  }
+
   /**
    * Another process has the local member's name, and keeps it: this one must shut down.
    *

@@ -27,8 +27,11 @@ final class SwimLimits {
   /** Unverified members per second that are also pinged indirectly and over TCP. */
   static final int UNVERIFIED_FALLBACKS_PER_SECOND = 16;
 
-  /** About so many members tell a suspect or dead member its state in one gossip interval. */
-  static final int NOTIFIERS_MAX = 128;
+  /** New names per second that an unauthenticated node accepts because a peer has verified them. */
+  static final int FORWARDED_MEMBERS_PER_SECOND = 16;
+
+  /** Up to this size, all members may contact the same peer at once (ADRs 52 and 57). */
+  static final int SMALL_CLUSTER_MAX = 128;
 
   /** Concurrent indirect pings on behalf of peers. */
   static final int INDIRECT_PINGS_MAX = 1_024;

@@ -142,7 +142,7 @@ public final class SwimProtocol implements SwimView {
       case INDIRECT_PING -> responder.onIndirectPing(nowNanos, from, (IndirectPing) message);
       case ACK -> pings.onAck(nowNanos, from, (Ack) message);
       case NACK -> pings.onNack((Nack) message);
-      case ALIVE -> membership.onAlive(nowNanos, (Alive) message);
+      case ALIVE -> membership.onAlive(nowNanos, from, (Alive) message);
       case SUSPECT -> membership.onSuspect(nowNanos, from, (Suspect) message);
       case DEAD -> membership.onDead(nowNanos, from, (Dead) message);
       case USER -> {} // belongs to the layers above
@@ -282,7 +282,7 @@ public final class SwimProtocol implements SwimView {
 
   /** Whether streams to a peer are blocked, so that only datagrams reach it. */
   public boolean isTcpBlocked(PeerAddress peer) {
-    return fallback.isBlocked(peer, Transport.TCP);
+    return fallback.diverts(peer, Transport.TCP);
   }
 
   @Override

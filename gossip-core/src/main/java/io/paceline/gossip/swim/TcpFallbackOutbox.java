@@ -5,6 +5,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ final class TcpFallbackOutbox implements SwimOutbox {
   private final SwimOutbox out;
   private final Streams streams;
   private final Map<PeerAddress, Transport> blocked = new HashMap<>(); // looked up, never iterated
+  private final Set<PeerAddress> diverted = new HashSet<>(); // looked up, never iterated
   private final Set<PeerAddress> behind = new LinkedHashSet<>();
 
   TcpFallbackOutbox(SwimOutbox out, Streams streams) {
@@ -38,11 +40,13 @@ final class TcpFallbackOutbox implements SwimOutbox {
   /** From now on one of the two protocols is not used for this peer. */
   void block(PeerAddress peer, Transport transport) {
     blocked.put(peer, transport);
+    diverted.remove(peer);
   }
 
   /** Both protocols are used again. */
   void unblock(PeerAddress peer) {
     blocked.remove(peer);
+    diverted.remove(peer);
     behind.remove(peer);
   }
 
@@ -55,9 +59,23 @@ final class TcpFallbackOutbox implements SwimOutbox {
     return !blocked.isEmpty() && blocked.get(peer) == transport;
   }
 
+  /** Whether a message has to avoid this protocol. If so, that is recorded. */
+  boolean diverts(PeerAddress peer, Transport transport) {
+    if (!isBlocked(peer, transport)) {
+      return false;
+    }
+    diverted.add(peer);
+    return true;
+  }
+
+  /** Whether a message to this peer was diverted since the last {@link #block}. */
+  boolean hasDiverted(PeerAddress peer) {
+    return diverted.contains(peer);
+  }
+
   @Override
   public void packet(PeerAddress to, List<Message> parts, boolean checksum) {
-    if (isBlocked(to, Transport.UDP)) {
+    if (diverts(to, Transport.UDP)) {
       fallback(to, parts, checksum);
     } else {
       out.packet(to, parts, checksum);

@@ -10,6 +10,7 @@ import io.paceline.service.internal.TokenBucket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Names from alive messages that have yet to ack a ping. Without a key a non-member can invent
@@ -50,12 +51,30 @@ final class UnverifiedMembers {
   private final SwimCore core;
   private final PendingPings pings;
   private final TokenBucket names = new TokenBucket(SwimLimits.UNVERIFIED_MEMBERS_PER_SECOND);
+  private final TokenBucket forwarded = new TokenBucket(SwimLimits.FORWARDED_MEMBERS_PER_SECOND);
   private final TokenBucket fallbacks = new TokenBucket(SwimLimits.UNVERIFIED_FALLBACKS_PER_SECOND);
   private final Map<Key, Candidate> asked = new HashMap<>(); // looked up, never iterated
 
   UnverifiedMembers(SwimCore core, PendingPings pings) {
     this.core = core;
     this.pings = pings;
+  }
+
+  /**
+   * Whether a claim needs no ping, because it comes from a peer that has admitted the member. In a
+   * large cluster, a joiner would otherwise receive thousands of pings within a second (ADR 57).
+   *
+   * @param sender where the packet came from; null for a push/pull
+   */
+  boolean acceptsForwarded(long nowNanos, @Nullable PeerAddress sender, Alive claim) {
+    if (sender == null || sender.equals(claim.address()) || core.isSmallCluster()) {
+      return false;
+    }
+    SwimMember peer = core.table().at(sender);
+    return peer != null
+        && peer.state() == SwimState.ALIVE
+        && core.delegate().verifiesMembers(peer)
+        && (core.admission().isAuthenticated() || forwarded.tryTake(nowNanos));
   }
 
   /** Pings the claimed name at its address, unless it is being verified already or too many are. */

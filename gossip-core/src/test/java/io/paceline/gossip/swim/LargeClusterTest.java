@@ -2,8 +2,10 @@ package io.paceline.gossip.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.Suspect;
@@ -12,17 +14,22 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What one member must not do because thousands of others would do it too (ADR 52). */
+/** What one member must not do because thousands of others would do it too (ADRs 52 and 57). */
 class LargeClusterTest {
   private final TestEngine engine = new TestEngine();
+
+  private static PeerAddress address(int member) {
+    return new PeerAddress(TestEngine.B.ip(), member);
+  }
 
   private void join(int members) {
     List<PushPullNode> nodes = new ArrayList<>();
     for (int i = 1; i <= members; i++) {
-      PeerAddress address = new PeerAddress(TestEngine.B.ip(), i);
-      nodes.add(new PushPullNode("m" + i, address, Bytes.EMPTY, 1, SwimState.ALIVE, Versions.SERF));
+      nodes.add(
+          new PushPullNode("m" + i, address(i), Bytes.EMPTY, 1, SwimState.ALIVE, Versions.SERF));
     }
     engine.swim.pushPull(0, TestEngine.B, true);
     engine.swim.onStream(
@@ -53,5 +60,65 @@ class LargeClusterTest {
     assertThat(engine.stateOf("c")).isEqualTo(SwimState.DEAD);
     assertThat(engine.out.messagesTo(TestEngine.C, Suspect.class)).hasSizeLessThan(3);
     assertThat(engine.out.messagesTo(TestEngine.C, Dead.class)).hasSizeLessThan(3);
+  }
+
+  @Test
+  void a_joiner_is_pinged_unless_a_verifying_member_forwards_it() {
+    join(200);
+    engine.withoutKey().delegate.verifying.addAll(List.of("m1", "m3"));
+    engine.receive(address(1), new Suspect(1, "m3", "m1"));
+    engine.receive(address(1), TestEngine.alive(1, "c"));
+    engine.receive(address(2), TestEngine.alive(1, "d")); // from a Serf agent
+    engine.receive(address(3), TestEngine.alive(1, "e")); // from a suspect
+    engine.receive(address(999), TestEngine.alive(1, "f")); // from a non-member
+    engine.receive(address(1), new Alive(1, "g", address(1), Bytes.EMPTY, Versions.SERF));
+    assertThat(engine.delegate.callbacks).endsWith("joined c");
+    assertThat(engine.out.messages(Ping.class))
+        .extracting(Ping::node)
+        .containsExactly("d", "e", "f", "g");
+  }
+
+  @Test
+  void a_dead_member_returns_without_a_ping_only_if_a_peer_forwards_it() {
+    join(200);
+    engine.knows("c").delegate.verifying.addAll(List.of("m1", "c"));
+    engine.receive(address(1), new Dead(1, "c", "m1"));
+    engine.receive(TestEngine.C, TestEngine.alive(2, "c"));
+    assertThat(engine.stateOf("c")).isEqualTo(SwimState.DEAD);
+    engine.receive(address(1), TestEngine.alive(2, "c"));
+    assertThat(engine.stateOf("c")).isEqualTo(SwimState.ALIVE);
+  }
+
+  @Test
+  void in_a_small_cluster_every_member_pings_a_joiner() {
+    join(127);
+    engine.withoutKey().delegate.verifying.add("m1");
+    engine.receive(address(1), TestEngine.alive(1, "c"));
+    assertThat(engine.out.messagesTo(TestEngine.C, Ping.class)).hasSize(1);
+  }
+
+  @Test
+  void a_forged_sender_adds_at_most_sixteen_members_per_second() {
+    join(200);
+    engine.withoutKey().delegate.verifying.add("m1");
+    for (int i = 0; i < 100; i++) {
+      engine.receive(address(1), TestEngine.alive(1, "x" + i));
+    }
+    assertThat(engine.swim.size()).isEqualTo(201 + 16);
+  }
+
+  @Test
+  void behind_a_firewall_only_a_sample_of_the_idle_paths_is_checked_again() {
+    join(1_000);
+    engine.passAcking(900_000, true, false);
+    engine.out.clear();
+    engine.passAcking(180_000, true, false); // one push/pull interval
+    assertThat(engine.out.opened.size()).isBetween(64, 256);
+
+    assertThat(IntStream.rangeClosed(1, 1_000)).allMatch(i -> engine.swim.isTcpBlocked(address(i)));
+    engine.passAcking(600_000); // all paths were needed, and the firewall is open
+    assertThat(IntStream.rangeClosed(1, 1_000).filter(i -> engine.swim.isTcpBlocked(address(i))))
+        .as("only checks that were already running may be outdated")
+        .hasSizeLessThan(16);
   }
 }

@@ -69,13 +69,13 @@ class MemberTableTest {
     assertThat(visited.size()).isLessThan(3_000);
   }
 
-@Test
-void a_successor_keeps_the_address_of_a_member_that_fails_afterwards() {
-put("b-old", SwimState.ALIVE);
-put("b-new", SwimState.ALIVE);
-put("b-old", SwimState.SUSPECT);
-put("b-old", SwimState.DEAD);
-table.purge(1);
-assertThat(table.at(TestEngine.B)).isEqualTo(table.get("b-new"));
-}
+  @Test
+  void a_successor_keeps_the_address_of_a_member_that_fails_afterwards() {
+    put("b-old", SwimState.ALIVE);
+    put("b-new", SwimState.ALIVE);
+    put("b-old", SwimState.SUSPECT);
+    put("b-old", SwimState.DEAD);
+    table.purge(1);
+    assertThat(table.at(TestEngine.B)).isEqualTo(table.get("b-new"));
+  }
 }

@@ -4,8 +4,10 @@ import static io.paceline.gossip.swim.TestEngine.B;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
@@ -85,6 +87,18 @@ class PeerPathsTest {
     a.passAcking(3_000, false, false);
     a.swim.sendUser(B, BODY);
     assertThat(a.swim.isTcpBlocked(B)).isFalse();
+    assertThat(a.out.messagesTo(B, UserMessage.class)).hasSize(1);
+  }
+
+  @Test
+  void a_peer_that_starts_during_a_check_is_not_taken_for_a_firewall() {
+    a.swim.onStream(0, new StreamId(false, 1), new Ping(7, "a", "b", B));
+    RecordingOutbox.Opened check = a.out.opened.get(0);
+    a.pass(2_000);
+    a.swim.onStream(
+        a.nowNanos, check.stream(), new Ack(((Ping) check.first()).seqNo(), Bytes.EMPTY));
+    a.passAcking(1_500);
+    a.swim.sendUser(B, BODY);
     assertThat(a.out.messagesTo(B, UserMessage.class)).hasSize(1);
   }
 }

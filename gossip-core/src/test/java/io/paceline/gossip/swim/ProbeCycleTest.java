@@ -13,6 +13,7 @@ import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Nack;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
+import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.service.Bytes;
@@ -33,6 +34,12 @@ class ProbeCycleTest {
     for (int i = 0; i < count; i++) {
       Ping ping = by.passUntilPing();
       by.ack(ping);
+      // An unanswered push/pull starts a firewall check, whose pings would be taken for probes.
+      by.out.opened.forEach(
+          opened ->
+              by.swim.onStream(
+                  by.nowNanos, opened.stream(), new PushPull(false, List.of(), Bytes.EMPTY)));
+      by.out.opened.clear();
       probed.add(ping.node());
     }
     return probed;
@@ -40,10 +47,10 @@ class ProbeCycleTest {
 
   @Test
   void one_member_is_pinged_per_interval_and_each_once_per_turn() {
-    TestEngine withoutTcp = new TestEngine(TestEngine.WITHOUT_TCP_PINGS, 1).knows("b", "c", "d");
-    List<String> pinged = probed(withoutTcp, 6);
+    a.knows("b", "c", "d");
+    List<String> pinged = probed(a, 6);
     assertThat(pinged).containsOnly("b", "c", "d");
-    assertThat(withoutTcp.nowNanos / 1_000_000_000).isBetween(5L, 6L);
+    assertThat(a.nowNanos / 1_000_000_000).isBetween(5L, 6L);
   }
 
   /**
@@ -51,14 +58,14 @@ class ProbeCycleTest {
    *
    * @param before runs before each probe with the candidates, the longest silent first
    */
-  private static int probesOfTheMostSilent(TestEngine engine, Consumer<List<String>> before) {
+  private int probesOfTheMostSilent(Consumer<List<String>> before) {
     List<String> bySilence = new ArrayList<>();
     int found = 0;
     for (int i = 0; i < 16; i++) {
       if (i >= 8) {
         before.accept(bySilence);
       }
-      String probed = probed(engine, 1).get(0);
+      String probed = probed(a, 1).get(0);
       found += i >= 8 && probed.equals(bySilence.get(0)) ? 1 : 0;
       bySilence.remove(probed);
       bySilence.add(probed);
@@ -68,13 +75,12 @@ class ProbeCycleTest {
 
   @Test
   void the_longest_silent_member_is_probed_and_a_ping_counts_as_contact() {
-    TestEngine engine = new TestEngine(TestEngine.WITHOUT_TCP_PINGS, 1).knows("b", "c", "d");
+    a.knows("b", "c", "d");
     int found =
         probesOfTheMostSilent(
-            engine,
             bySilence -> {
               String next = bySilence.remove(0);
-              engine.receive(address(next), new Ping(7, "a", next, null));
+              a.receive(address(next), new Ping(7, "a", next, null));
               bySilence.add(next);
             });
     assertThat(found).isGreaterThanOrEqualTo(6); // one in four is round-robin
@@ -94,14 +100,30 @@ class ProbeCycleTest {
   }
 
   @Test
-  void a_ping_from_elsewhere_in_the_name_of_a_member_does_not_count_as_contact() {
-    TestEngine engine = new TestEngine(TestEngine.WITHOUT_TCP_PINGS, 1).knows("b", "c", "d");
+  void the_pings_of_a_verification_and_of_a_firewall_check_do_not_count_as_contact() {
+    a.knows("b", "c", "d");
     int found =
         probesOfTheMostSilent(
-            engine,
             bySilence -> {
               String next = bySilence.get(0);
-              engine.receive(address("x"), new Ping(7, "a", next, address(next)));
+              TestEngine peer = new TestEngine(next, SwimConfig.lan(), 1).withoutKey();
+              peer.receive(A, alive(1, "a"));
+              peer.ackLastPingTo("a");
+              peer.swim.onStream(0, new StreamId(false, 1), new Ping(7, next, "a", A));
+              assertThat(peer.out.messagesTo(A, Ping.class)).hasSize(2);
+              peer.out.messagesTo(A, Ping.class).forEach(ping -> a.receive(address(next), ping));
+            });
+    assertThat(found).isGreaterThanOrEqualTo(6);
+  }
+
+  @Test
+  void a_ping_from_elsewhere_in_the_name_of_a_member_does_not_count_as_contact() {
+    a.knows("b", "c", "d");
+    int found =
+        probesOfTheMostSilent(
+            bySilence -> {
+              String next = bySilence.get(0);
+              a.receive(address("x"), new Ping(7, "a", next, address(next)));
             });
     assertThat(found).isGreaterThanOrEqualTo(6);
   }

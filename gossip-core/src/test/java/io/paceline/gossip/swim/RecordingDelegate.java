@@ -9,6 +9,7 @@ import java.util.List;
 final class RecordingDelegate implements SwimDelegate {
   final List<String> callbacks = new ArrayList<>();
   final List<String> rememberedDead = new ArrayList<>();
+  final List<String> verifying = new ArrayList<>();
   Bytes state = Bytes.EMPTY;
   Bytes ackPayload = Bytes.utf8("payload");
 
@@ -78,5 +79,10 @@ final class RecordingDelegate implements SwimDelegate {
   @Override
   public void onPushPullDone(long nowNanos, PeerAddress peer, boolean join, String error) {
     callbacks.add("push/pull with " + peer + ": " + (error.isEmpty() ? "merged" : error));
+  }
+
+  @Override
+  public boolean verifiesMembers(SwimMember peer) {
+    return verifying.contains(peer.name());
   }
 }

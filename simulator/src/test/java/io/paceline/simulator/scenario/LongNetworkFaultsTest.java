@@ -2,7 +2,6 @@ package io.paceline.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.Member;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.simulator.Simulation;
@@ -87,23 +86,13 @@ class LongNetworkFaultsTest {
     List<VirtualNode> up = simulation.nodes().stream().filter(VirtualNode::isUp).toList();
     simulation.split(List.of(up.subList(0, first), up.subList(first, up.size())));
     simulation.run(TEN_MINUTES);
+    Deaths deaths = new Deaths();
+    simulation.watch(deaths);
     simulation.heal();
     Agreement agreement = new Agreement(simulation);
     assertThat(agreement.holds()).as("it was split").isFalse();
-    assertThat(simulation.runUntil(() -> up.stream().allMatch(node -> sees(node, up)), bound))
-        .as("seed " + simulation.seed())
-        .isTrue();
-    // In 2 % of the seeds a refutation misses a member that never suspected; a push/pull brings it.
-    simulation.runUntil(agreement::holds, simulation.options().swim().pushPull().interval());
+    simulation.runUntil(agreement::holds, bound);
     assertThat(agreement.difference()).as("seed " + simulation.seed()).isEmpty();
-  }
-
-  private static boolean sees(VirtualNode node, List<VirtualNode> up) {
-    List<Member> seen = node.members().stream().filter(member -> member.status().isUp()).toList();
-    return seen.stream().noneMatch(Member::suspect)
-        && seen.stream()
-            .map(Member::name)
-            .toList()
-            .equals(up.stream().map(VirtualNode::name).sorted().toList());
+    assertThat(deaths.all).as("false failures after the heal, seed " + simulation.seed()).isEmpty();
   }
 }
