@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,10 +29,11 @@ final class NodeProcess implements AutoCloseable {
             name,
             ip,
             seed);
+    Path folder = Files.createDirectories(Path.of("target", "test-output"));
     return new NodeProcess(
         new ProcessBuilder(command)
             .redirectErrorStream(true)
-            .redirectOutput(Path.of("target", "test-output", name + ".process.txt").toFile())
+            .redirectOutput(folder.resolve(name + ".process.txt").toFile())
             .start());
   }
 

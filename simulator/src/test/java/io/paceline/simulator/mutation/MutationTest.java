@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A simulator that finds no bugs proves nothing: these bugs must each be found by some seed. */
 class MutationTest {
-  /** Here the rarest of the bugs shows at once. */
-  private static final int FIRST_SEED = 439;
+  /** From here on, the rarest bugs show soon. */
+  private static final int FIRST_SEED = 695;
 
   /** After a change of the engine it may take as many: it shows in one seed of some hundreds. */
   private static final int SEEDS = 1_000;
