@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ final class ConsulTlsInteropTest {
     ConsulProcess.tls(directory, "ca", "create", "-domain", "stranger");
     ConsulProcess.tls(directory, "cert", "create", "-server", "-dc", "dc1");
     ConsulProcess.tls(directory, "cert", "create", "-client", "-dc", "dc1");
-    port = ConsulProcess.freePort();
+    port = Ports.free();
     consul =
         ConsulProcess.startDev(
             // The first handshake of a JVM on a busy machine exceeds the default of 5 s.

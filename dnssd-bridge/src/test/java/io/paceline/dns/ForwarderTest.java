@@ -3,13 +3,13 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class ForwarderTest {
           "1 3 8083 n3.node.dc1.consul.");
 
   private final String dig = RealProgram.DIG.path().toString();
-  private final int port = freePort();
+  private final int port = Ports.free();
   private final List<Process> started = new ArrayList<>();
 
   @TempDir Path folder;
@@ -58,14 +58,6 @@ class ForwarderTest {
           ServiceInstance.builder("large").node("n1").id("i" + i).address(address).port(i));
     }
     server = DnsServer.start(config, catalog);
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
-    }
   }
 
   @AfterEach

@@ -1,8 +1,7 @@
 package io.paceline.dns;
 
+import io.paceline.testing.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -38,7 +37,7 @@ final class PrometheusRun {
           - names: ['_web._tcp.service.consul']
             refresh_interval: 1s
         """);
-    String listen = "127.0.0.1:" + freePort();
+    String listen = "127.0.0.1:" + Ports.free();
     Process prometheus =
         new ProcessBuilder(
                 program.toString(),
@@ -65,11 +64,5 @@ final class PrometheusRun {
         HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
     Matcher up = UP.matcher(targets);
     return up.find() ? up.group(1) : "";
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -195,11 +195,6 @@ public final class ConsulProcess implements AutoCloseable {
     }
   }
 
-  /** A free port for use in the settings. */
-  public static int freePort() throws IOException {
-    return ProcessHost.freePorts().get(5);
-  }
-
   public int dnsPort() {
     return port(1);
   }

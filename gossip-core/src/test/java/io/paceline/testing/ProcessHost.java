@@ -2,8 +2,6 @@ package io.paceline.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +12,7 @@ import java.util.stream.Stream;
 
 /** A process of this machine on free ports of loopback. */
 final class ProcessHost implements ConsulHost {
-  private static final int PORTS = 6;
+  private static final int PORTS = 5;
 
   private final Process process;
   private final List<Integer> ports;
@@ -54,19 +52,9 @@ final class ProcessHost implements ConsulHost {
     return new ProcessHost(process, ports, directory);
   }
 
-  /** Ports of HTTP, DNS, the LAN pool, the WAN pool, the servers' own, and one to spare. */
-  static List<Integer> freePorts() throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    List<Integer> ports = new ArrayList<>();
-    for (int i = 0; i < PORTS; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      ports.add(socket.getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
-    }
-    return ports;
+  /** Ports of HTTP, DNS, the LAN pool, the WAN pool, and the servers' own. */
+  static List<Integer> freePorts() {
+    return Stream.generate(Ports::free).limit(PORTS).toList();
   }
 
   @Override

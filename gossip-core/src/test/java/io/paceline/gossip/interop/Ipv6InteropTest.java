@@ -8,6 +8,7 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,28 +65,21 @@ final class Ipv6InteropTest {
 
   private SerfAgent agent(RealProgram serf, String name, String ip, String... options)
       throws IOException {
-    List<Integer> ports = freePorts();
+    int port = Ports.free();
     List<String> all = new ArrayList<>(List.of("-profile=local"));
     for (String option : options) {
-      all.add(option.replace("PORT", Integer.toString(ports.get(0))));
+      all.add(option.replace("PORT", Integer.toString(port)));
     }
     SerfAgent agent =
         SerfAgent.start(
             serf,
             name,
-            ip + ":" + ports.get(0),
-            "[::1]:" + ports.get(1),
+            ip + ":" + port,
+            "[::1]:" + Ports.free(),
             folder,
             all.toArray(String[]::new));
     ends.add(agent::close);
     return agent;
-  }
-
-  private static List<Integer> freePorts() throws IOException {
-    try (ServerSocket one = new ServerSocket(0);
-        ServerSocket other = new ServerSocket(0)) {
-      return List.of(one.getLocalPort(), other.getLocalPort());
-    }
   }
 
   private GossipNode node(String name, String ip, UnaryOperator<GossipConfig.Builder> configure)

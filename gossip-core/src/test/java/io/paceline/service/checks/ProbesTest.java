@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.service.Bytes;
 import io.paceline.service.HealthStatus;
+import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -52,7 +53,7 @@ class ProbesTest {
 
   @Test
   void a_tcp_check_is_critical_if_the_port_is_closed() throws Exception {
-    int port = closedPort();
+    int port = Ports.free();
     assertThatThrownBy(() -> execute(HealthCheck.tcp("127.0.0.1", port).build(), LONG))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("refused");
@@ -311,12 +312,6 @@ class ProbesTest {
     thread.setDaemon(true);
     thread.start();
     return server;
-  }
-
-  private static int closedPort() throws IOException {
-    try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
-      return server.getLocalPort();
-    }
   }
 
   @Test

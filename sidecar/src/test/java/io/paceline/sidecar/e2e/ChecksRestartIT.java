@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
+import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +47,7 @@ class ChecksRestartIT {
   @Test
   void each_check_has_its_last_status_after_a_crash_and_runs_at_once() throws Exception {
     String up = "127.0.0.1:" + healthy.getAddress().getPort();
-    String down = "127.0.0.1:" + closedPort();
+    String down = "127.0.0.1:" + Ports.free();
     try (RunningAgent agent = start()) {
       put(
           agent,
@@ -105,13 +105,6 @@ class ChecksRestartIT {
                 "check disk of the node is now critical: full",
                 "deregistered service shop");
       }
-    }
-  }
-
-  /** Nothing listens there any more. */
-  private static int closedPort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -137,7 +138,7 @@ class CliErrorsIT {
 
   @Test
   void seed_that_cannot_be_reached_is_logged_and_tried_until_it_answers() throws IOException {
-    String address = "127.0.0.1:" + freePort();
+    String address = "127.0.0.1:" + Ports.free();
     try (RunningAgent late = RunningAgent.start(directory, "late", "--join", address)) {
       eventually(() -> late.log().contains(address));
       assertThat(late.cli("members").exitCode()).isZero();
@@ -145,13 +146,6 @@ class CliErrorsIT {
         eventually(() -> late.cli("members").out().contains("seed"));
         eventually(() -> seed.cli("members").out().contains("late"));
       }
-    }
-  }
-
-  /** Free a moment ago; the seed takes it later. */
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -107,7 +108,7 @@ class FrameworksIT {
         RunningAgent.start(directory, "agent-" + agents.size(), options.toArray(String[]::new));
     agents.add(agent);
 
-    int port = ConsulProcess.freePort(); // not 0: Stork registers before the server is bound
+    int port = Ports.free(); // not 0: Stork registers before the server is bound
     int agentPort = URI.create("http://" + agent.http()).getPort();
     framework.properties(port, agentPort).forEach(property -> command.add(1, "-D" + property));
     command.addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")); // a quicker start

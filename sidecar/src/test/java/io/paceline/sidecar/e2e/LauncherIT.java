@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Nsupdate;
+import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
@@ -50,7 +51,7 @@ class LauncherIT {
   void registers_with_consul_over_tls() throws IOException {
     ConsulProcess.tls(directory, "ca", "create");
     ConsulProcess.tls(directory, "cert", "create", "-server");
-    int https = ConsulProcess.freePort();
+    int https = Ports.free();
     String authority = directory.resolve("consul-agent-ca.pem").toString();
     String tls =
         "cert_file=\"%s/dc1-server-consul-0.pem\" key_file=\"%1$s/dc1-server-consul-0-key.pem\""
@@ -76,7 +77,7 @@ class LauncherIT {
   @Test
   void serves_dns_over_tls_and_follows_a_renewal() throws IOException {
     TestCa.Issued files = new TestCa(directory, "old-ca").issue("dns.example");
-    int port = ConsulProcess.freePort();
+    int port = Ports.free();
     try (RunningAgent agent =
         RunningAgent.start(
             launcher,

@@ -3,10 +3,9 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,8 +25,8 @@ class SerfIT {
   void serf_agent_and_sidecars_see_each_other_come_fail_and_leave() throws IOException {
     Path serf = RealProgram.SERF.path();
     String keys = keyFile().toString();
-    String rpc = "127.0.0.1:" + freePort();
-    String bind = "127.0.0.1:" + freePort();
+    String rpc = "127.0.0.1:" + Ports.free();
+    String bind = "127.0.0.1:" + Ports.free();
     Process real =
         new ProcessBuilder(
                 serf.toString(),
@@ -84,12 +83,6 @@ class SerfIT {
   private Path keyFile() throws IOException {
     Path file = Files.writeString(directory.resolve("keys"), "[\"" + KEY + "\"]");
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private static void eventually(Callable<Boolean> condition) {
