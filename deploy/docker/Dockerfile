@@ -3,7 +3,9 @@
 FROM eclipse-temurin:17-jdk AS build
 COPY deploy/launcher /build
 COPY sidecar/target/paceline.jar /build/
-RUN /build/build /build/paceline.jar /opt/paceline && rm /opt/paceline/lib/classlist /opt/paceline/lib/archive-classes
+# Only a host's locale can select the legacy East Asian encodings (1 MB), and the image has no locales.
+RUN /build/build /build/paceline.jar /opt/paceline 'regex:/java.base/sun/nio/cs/(Big5|EUC_|GB|HKSCS|JIS_|Johab|MS932|PCK|SJIS).*' \
+ && rm /opt/paceline/lib/classlist /opt/paceline/lib/archive-classes
 # The runtime needs its shared libraries, a user, a data directory and a temporary directory. ldd finds all libraries except
 # libjvm.so, which is loaded before those that depend on it.
 RUN ldd /opt/paceline/bin/java /opt/paceline/lib/*.so /opt/paceline/lib/server/libjvm.so > /libraries \

@@ -17,6 +17,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnJre;
 import org.junit.jupiter.api.condition.JRE;
+import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -32,9 +33,7 @@ class ContainersIT {
   /** The agent must run within this limit without JVM options. */
   private static final long MEMORY_BYTES = 96 << 20;
 
-  /** The image has 71.7 MB and misses the target of 70 MB. The size of its class archive varies. */
-  private static final long UNPACKED_BYTES_MAX = 72_500_000;
-
+  private static final long UNPACKED_BYTES_MAX = 70_000_000;
   private static final long SHIPPED_BYTES_MAX = 26_000_000;
 
   @Test
@@ -70,15 +69,20 @@ class ContainersIT {
 
   /** Images cannot be pulled, so the base image is built from the local JDK. */
   private static void makeBaseImage() {
-    new ImageFromDockerfile("eclipse-temurin:17-jdk", false)
-        .withFileFromPath("root.tar", RealProgram.JDK_ROOT.path())
-        .withDockerfileFromBuilder(
-            file ->
-                file.from("scratch")
-                    .add("root.tar", "/")
-                    .env("JAVA_HOME", "/opt/java/openjdk")
-                    .env("PATH", "/opt/java/openjdk/bin:/usr/bin"))
-        .get();
+    // Testcontainers would gzip these 280 MB as a build context, and its client's import is broken.
+    PacelineJar.Result result =
+        PacelineJar.finish(
+            new ProcessBuilder(
+                RealProgram.CURL.path().toString(),
+                "--fail-with-body",
+                "-XPOST",
+                "--unix-socket",
+                DockerClientFactory.instance().getTransportConfig().getDockerHost().getPath(),
+                "--upload-file",
+                RealProgram.JDK_ROOT.path().toString(),
+                "http://localhost/images/create?fromSrc=-&repo=eclipse-temurin&tag=17-jdk"
+                    + "&changes=ENV+JAVA_HOME=/opt/java/openjdk+PATH=/opt/java/openjdk/bin:/usr/bin"));
+    assertThat(result.out()).as(result.err()).contains("sha256:");
   }
 
   private static GenericContainer<?> sidecar(String image, Network network, String name) {
