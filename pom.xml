@@ -72,8 +72,16 @@
     <!-- The release train for that Spring Boot. -->
     <spring-cloud-5.version>2026.0.0</spring-cloud-5.version>
     <failOnWarnings>false</failOnWarnings>
-    <!-- Test classes that run concurrently; tests of real programs mostly wait. Three are no faster on two cores. -->
-    <test.processes>2</test.processes>
+    <!-- Test classes that run concurrently. Most tests wait for timers and real programs, so four fit on two cores. -->
+    <test.processes>4</test.processes>
+    <!-- For JVMs that end before the optimizing compiler repays its CPU time. -->
+    <test.jvm.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.options>
+    <!-- The same on every machine. The longest classes start early enough not to run alone at the end. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
+    <!-- For the command line: more options for the JVMs of tests, and whether to keep the runnable jars as they are. -->
+    <argLine />
+    <shade.skip>false</shade.skip>
     <surefire.version>3.5.4</surefire.version>
   </properties>
 
@@ -560,6 +568,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <forkCount>${test.processes}</forkCount>
+            <argLine>${test.jvm.options} ${argLine}</argLine>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <!-- io.paceline.testing.TestOutput prints a line for each class. -->
@@ -575,6 +584,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <forkCount>${test.processes}</forkCount>
+            <argLine>${test.jvm.options} ${argLine}</argLine>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <!-- io.paceline.testing.TestOutput prints a line for each class. -->
@@ -589,6 +599,7 @@
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
+            <skip>${shade.skip}</skip>
             <createDependencyReducedPom>false</createDependencyReducedPom>
             <filters>
               <filter>
@@ -734,6 +745,10 @@
           <doclint>all,-missing</doclint>
           <failOnWarnings>${failOnWarnings}</failOnWarnings>
           <quiet>true</quiet>
+          <additionalJOptions>
+            <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+          </additionalJOptions>
         </configuration>
         <executions>
           <execution>

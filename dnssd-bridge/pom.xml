@@ -14,6 +14,8 @@
 
   <properties>
     <module.name>io.paceline.dns</module.name>
+    <!-- The tests of mdns take longest, so they start first. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

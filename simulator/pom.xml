@@ -14,6 +14,9 @@
 
   <properties>
     <module.name>io.paceline.simulator</module.name>
+    <!-- These tests never wait, and run long enough for the optimizing compiler. -->
+    <test.processes>2</test.processes>
+    <test.jvm.options>-XX:+UseSerialGC</test.jvm.options>
   </properties>
 
   <dependencies>

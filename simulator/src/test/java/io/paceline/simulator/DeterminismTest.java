@@ -50,6 +50,8 @@ class DeterminismTest {
       Process process =
           new ProcessBuilder(
                   java.toString(),
+                  "-XX:+UseSerialGC",
+                  "-XX:TieredStopAtLevel=1",
                   "-cp",
                   System.getProperty("java.class.path"),
                   SimulatorMain.class.getName(),

@@ -62,6 +62,9 @@ class FootprintIT {
     String ip = ipOfItsOwn();
     List<String> words =
         List.of(
+            PacelineJar.JAVA,
+            "-jar",
+            PacelineJar.path().toString(),
             "agent",
             "--node",
             "x",
@@ -72,7 +75,7 @@ class FootprintIT {
             "--dns",
             ip + ":" + PORT);
     Process agent =
-        PacelineJar.command(words)
+        new ProcessBuilder(words)
             .redirectOutput(directory.resolve("out").toFile())
             .redirectError(directory.resolve("err").toFile())
             .start();

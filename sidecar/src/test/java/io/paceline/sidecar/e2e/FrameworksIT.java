@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
@@ -111,7 +110,6 @@ class FrameworksIT {
     int port = Ports.free(); // not 0: Stork registers before the server is bound
     int agentPort = URI.create("http://" + agent.http()).getPort();
     framework.properties(port, agentPort).forEach(property -> command.add(1, "-D" + property));
-    command.addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")); // a quicker start
     Path output = directory.resolve(framework.service() + ".log");
     Process process =
         new ProcessBuilder(command)

@@ -3,7 +3,6 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,14 +16,13 @@ class NettySettingsIT {
 
   @Test
   void agent_runs_with_nettys_default_settings() {
-    List<String> program = new ArrayList<>(PacelineJar.byJava(PacelineJar.path()));
-    program.addAll(
-        1,
-        List.of(
+    List<String> program =
+        PacelineJar.byJava(
+            PacelineJar.path(),
             "-Dio.netty.allocator.type=adaptive",
             "-Dio.netty.noPreferDirect=false",
             "-Dio.netty.jfr.enabled=true",
-            "-Dio.netty.leakDetection.level=paranoid"));
+            "-Dio.netty.leakDetection.level=paranoid");
     try (RunningAgent agent = RunningAgent.start(program, directory, "a")) {
       assertThat(agent.cli("register", "--name", "web", "--port", "80").exitCode()).isZero();
       assertThat(new Dig().answer(agent.dns(), "web.service.consul", "SRV")).hasSize(1);

@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The packaged jar, run as a process of its own: what a user runs. */
 final class PacelineJar {
+  /** The Java that runs the tests. */
+  static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
   private static final long COMMAND_SECONDS_MAX = 180;
 
   /** What a command did. */
@@ -29,15 +32,25 @@ final class PacelineJar {
   }
 
   static ProcessBuilder command(List<String> words) {
-    List<String> command = new ArrayList<>(byJava(path()));
+    List<String> command = new ArrayList<>(program());
     command.addAll(words);
     return new ProcessBuilder(command);
   }
 
-  /** How a jar is started, by the Java that runs the tests. */
-  static List<String> byJava(Path jar) {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return List.of(java, "-jar", jar.toString());
+  /**
+   * The command that starts the packaged jar. Tests run it hundreds of times, so it must be quick.
+   */
+  static List<String> program() {
+    return byJava(path(), ClassArchive.OPTION);
+  }
+
+  /** The command that starts a jar in a short-lived JVM. */
+  static List<String> byJava(Path jar, String... jvmOptions) {
+    List<String> command =
+        new ArrayList<>(List.of(JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of(jvmOptions));
+    command.addAll(List.of("-jar", jar.toString()));
+    return command;
   }
 
   static Path path() {

@@ -36,18 +36,18 @@ final class RollingUpgradeIT {
 
   @Test
   void rolling_upgrade_and_rollback_lose_no_record() {
-    Path earlier = RealProgram.PREVIOUS.pathIfInHistory();
+    List<String> earlier = PacelineJar.byJava(RealProgram.PREVIOUS.pathIfInHistory());
     Set<String> all = startAll(earlier);
-    for (Path jar : List.of(PacelineJar.path(), earlier)) {
+    for (List<String> program : List.of(PacelineJar.program(), earlier)) {
       for (int i = 0; i < MEMBERS; i++) {
-        roll(i, jar, all);
+        roll(i, program, all);
       }
     }
   }
 
   @Test
   void an_earlier_release_shows_all_services_of_an_owner_but_the_large_one() throws IOException {
-    agents.add(start(PacelineJar.path(), 0));
+    agents.add(start(PacelineJar.program(), 0));
     for (String body :
         List.of(
             "{'Name':'web','ID':'large','Tags':['" + "x".repeat(20_000) + "']}",
@@ -61,17 +61,17 @@ final class RollingUpgradeIT {
                   .status())
           .isEqualTo(200);
     }
-    agents.add(start(RealProgram.PREVIOUS.pathIfInHistory(), 1));
+    agents.add(start(PacelineJar.byJava(RealProgram.PREVIOUS.pathIfInHistory()), 1));
     await().atMost(PATIENCE).until(() -> api.shown(agents.get(1)), Set.of("n0/small:1")::equals);
   }
 
   @Test
   void two_rolling_restarts_cause_no_false_failure_and_lose_no_record() {
-    Set<String> all = startAll(PacelineJar.path());
+    Set<String> all = startAll(PacelineJar.program());
     for (int round = 0; round < 2; round++) {
       for (int i = 0; i < MEMBERS; i++) {
         long before = failuresOfOthers(i);
-        roll(i, PacelineJar.path(), all);
+        roll(i, PacelineJar.program(), all);
         assertThat(failuresOfOthers(i)).as("failures while n%d restarts", i).isEqualTo(before);
       }
     }
@@ -86,10 +86,10 @@ final class RollingUpgradeIT {
   }
 
   /** Returns what each of them shows then. */
-  private Set<String> startAll(Path jar) {
+  private Set<String> startAll(List<String> program) {
     Set<String> all = new TreeSet<>();
     for (int i = 0; i < MEMBERS; i++) {
-      agents.add(start(jar, i));
+      agents.add(start(program, i));
       for (int s = 0; s < SERVICES; s++) {
         api.register(agents.get(i), "s" + i + "-" + s, 1 + s);
         all.add("n" + i + "/s" + i + "-" + s + ":" + (1 + s));
@@ -99,22 +99,22 @@ final class RollingUpgradeIT {
     return all;
   }
 
-  private RunningAgent start(Path jar, int index) {
+  private RunningAgent start(List<String> program, int index) {
     List<String> options = new ArrayList<>();
     options.addAll(List.of("--data-dir", directory.resolve("data-" + index).toString()));
     if (!agents.isEmpty()) {
       options.addAll(List.of("--join", agents.get(index == 0 ? 1 : 0).gossip()));
     }
-    return RunningAgent.start(jar, directory, "n" + index, options.toArray(String[]::new));
+    return RunningAgent.start(program, directory, "n" + index, options.toArray(String[]::new));
   }
 
   /** It leaves, and starts again as the other version. The others show the rest all the time. */
-  private void roll(int index, Path jar, Set<String> all) {
+  private void roll(int index, List<String> program, Set<String> all) {
     Set<String> rest = new TreeSet<>(all);
     rest.removeIf(shown -> shown.startsWith("n" + index + "/"));
     agents.get(index).terminate();
     agents.get(index).awaitEnd();
-    agents.set(index, start(jar, index));
+    agents.set(index, start(program, index));
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))

@@ -38,12 +38,7 @@ final class RunningAgent implements AutoCloseable {
 
   /** Started and bound. Output goes to files in the directory. */
   static RunningAgent start(Path directory, String name, String... options) {
-    return start(PacelineJar.path(), directory, name, options);
-  }
-
-  /** Starts an agent from another jar. */
-  static RunningAgent start(Path jar, Path directory, String name, String... options) {
-    return start(PacelineJar.byJava(jar), directory, name, options);
+    return start(PacelineJar.program(), directory, name, options);
   }
 
   /** Starts an agent with any launch command. */
