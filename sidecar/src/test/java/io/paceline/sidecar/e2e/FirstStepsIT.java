@@ -21,7 +21,8 @@ class FirstStepsIT {
 
   @BeforeAll
   static void start() {
-    agent = RunningAgent.start(directory, "laptop");
+    // A newcomer's profile. With "local", two cold JVMs would have one second for a join.
+    agent = RunningAgent.start(directory, "laptop", "--profile", "lan");
   }
 
   @AfterAll
@@ -32,7 +33,7 @@ class FirstStepsIT {
   @Test
   void agent_without_seeds_logs_how_to_join_it() {
     assertThat(agent.log()).contains("'paceline join " + agent.gossip() + "'");
-    try (RunningAgent second = RunningAgent.start(directory, "second")) {
+    try (RunningAgent second = RunningAgent.start(directory, "second", "--profile", "lan")) {
       assertThat(InProcessCommand.run(second, "join", agent.gossip()).out())
           .contains("joined through");
       await().atMost(CHANGE_MAX).until(() -> run("members").out().contains("second"));
