@@ -31,6 +31,8 @@ export const get = async (path) => (await ask(path)).json();
 export async function* follow(path) {
   const silence = new AbortController();
   let timer = setTimeout(() => silence.abort(), SILENCE_MAX);
+  // A page in the back/forward cache would keep one of the browser's six connections to the agent.
+  addEventListener('pagehide', () => silence.abort(), { signal: silence.signal });
   try {
     const text = (await ask(path, silence.signal)).body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = '';
