@@ -38,8 +38,12 @@ final class Links {
   // Opening.
 
   void dial() {
-    routes.reachable().forEach(route -> dialler.learn(route.datacenter(), route.gateways()));
+    learnGateways();
     dialler.dial();
+  }
+
+  private void learnGateways() {
+    routes.reachable().forEach(route -> dialler.learn(route.datacenter(), route.gateways()));
   }
 
   private Link connect(Dialler.Target target) {
@@ -208,6 +212,7 @@ final class Links {
       dialler.onClosed(link, failure);
     }
     if (state.gatewayLinks.remove(link) || link.dialled) {
+      learnGateways(); // a route that ends before the next tick must be dialled, too
       routes.reconsider(link);
       onGatewayLinksChanged.run();
     }
