@@ -78,7 +78,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- RE2/J is on the class path (ADR 58). -->
+        <!-- RE2/J is on the class path (ADR 54). -->
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">

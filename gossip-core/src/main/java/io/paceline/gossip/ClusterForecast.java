@@ -42,7 +42,7 @@ public final class ClusterForecast {
   /** Gossip intervals that a join saves because the first hops do not wait, from simulation. */
   private static final double HEAD_START_INTERVALS = 0.75;
 
-  /** In larger clusters a join takes hardly longer: peers forward it without a ping (ADR 57). */
+  /** In larger clusters a join takes hardly longer: peers forward it without a ping (ADR 56). */
   private static final int JOIN_PLATEAU_MEMBERS = 128;
 
   /** The size of a digest when replicas are equal; docs/catalog.md has the measurement. */

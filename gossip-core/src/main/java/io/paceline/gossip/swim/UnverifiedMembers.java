@@ -62,7 +62,7 @@ final class UnverifiedMembers {
 
   /**
    * Whether a claim needs no ping, because it comes from a peer that has admitted the member. In a
-   * large cluster, a joiner would otherwise receive thousands of pings within a second (ADR 57).
+   * large cluster, a joiner would otherwise receive thousands of pings within a second (ADR 56).
    *
    * @param sender where the packet came from; null for a push/pull
    */

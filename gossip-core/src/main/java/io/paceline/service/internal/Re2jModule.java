@@ -1,6 +1,6 @@
 package io.paceline.service.internal;
 
-/** Replaces {@code requires re2j}, because RE2/J declares no module name (ADR 58). */
+/** Replaces {@code requires re2j}, because RE2/J declares no module name (ADR 54). */
 public final class Re2jModule {
   private Re2jModule() {}
 
