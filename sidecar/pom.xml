@@ -137,21 +137,22 @@
         </configuration>
         <executions>
           <execution>
-            <!-- Alone: Chromium aborts its requests when another test adds a network interface. -->
-            <id>browser</id>
+            <!-- Alone: Chromium aborts its requests when another test adds a network interface, and a framework may register its address. -->
+            <id>stable-network</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
             <configuration>
-              <groups>browser</groups>
-              <summaryFile>${project.build.directory}/failsafe-reports/browser-summary.xml</summaryFile>
+              <groups>stable-network</groups>
+              <forkCount>1</forkCount>
+              <summaryFile>${project.build.directory}/failsafe-reports/stable-network-summary.xml</summaryFile>
             </configuration>
           </execution>
           <execution>
             <id>packaged-jar</id>
             <configuration>
-              <excludedGroups>browser</excludedGroups>
+              <excludedGroups>stable-network</excludedGroups>
             </configuration>
             <goals>
               <goal>integration-test</goal>

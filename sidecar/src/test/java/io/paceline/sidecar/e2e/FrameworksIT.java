@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * process of its own and with an agent of its own in place of Consul's.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("stable-network")
 @Timeout(300)
 class FrameworksIT {
   private static final ConditionFactory EVENTUALLY =

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The page at {@code /ui/} in a real browser, with the packaged jar behind it. */
-@Tag("browser")
+@Tag("stable-network")
 class PageIT {
   private static final String TOKEN = "correct-horse-battery-staple";
 
