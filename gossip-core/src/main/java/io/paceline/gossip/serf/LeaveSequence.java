@@ -12,10 +12,16 @@ import java.util.function.BooleanSupplier;
  *
  * <p>The order matters: a member whose SWIM leave overtakes its intent counts as failed. In a small
  * cluster the intent is sent so few times that a peer may miss it. It is therefore repeated in the
- * same packets as the SWIM leave. Every wait has a timeout.
+ * same packets as the SWIM leave.
+ *
+ * <p>A node without peers first waits for a join in progress, because the other process may already
+ * list it as a member. Every wait has a timeout.
  */
 final class LeaveSequence {
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
+
+  /** A seed that drops packets delays the leave by this long; less than a node's leave timeout. */
+  private static final long JOIN_WAIT_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final SerfConfig.Leaving config;
   private final SwimView swim;
@@ -47,16 +53,24 @@ final class LeaveSequence {
       return;
     }
     begun = true;
+    await(
+        nowNanos,
+        () -> hasPeers.getAsBoolean() || !swim.isJoinPending(),
+        nowNanos + JOIN_WAIT_NANOS,
+        this::announce);
+  }
+
+  boolean isBegun() {
+    return begun;
+  }
+
+  private void announce(long nowNanos) {
     Broadcast intent = intents.announceLeave(nowNanos);
     await(
         nowNanos,
         () -> intent.isFinished() || !hasPeers.getAsBoolean(),
         nowNanos + config.broadcastTimeout().toNanos(),
         this::leaveSwim);
-  }
-
-  boolean isBegun() {
-    return begun;
   }
 
   private void leaveSwim(long nowNanos) {

@@ -148,6 +148,10 @@ final class Membership {
     }
   }
 
+  boolean isVerifying() {
+    return !unverified.isEmpty();
+  }
+
   /** Former members make room: the limit is one on members that are alive or suspect. */
   private boolean hasRoom(long nowNanos) {
     if (core.table().size() < core.config().admission().membersMax()) {

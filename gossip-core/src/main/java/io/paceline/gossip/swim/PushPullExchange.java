@@ -141,6 +141,10 @@ final class PushPullExchange {
     core.timers().at(nowNanos + waitNanos, now -> checkIfOpen(now, stream));
   }
 
+  boolean isAnyOpen() {
+    return !opened.isEmpty();
+  }
+
   /** A blocked connection takes much longer to fail. */
   private void checkIfOpen(long nowNanos, StreamId stream) {
     Opened exchange = opened.get(stream);

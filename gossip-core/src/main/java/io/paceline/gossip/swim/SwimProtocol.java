@@ -266,6 +266,11 @@ public final class SwimProtocol implements SwimView {
   }
 
   @Override
+  public boolean isJoinPending() {
+    return pushPulls.isAnyOpen() || membership.isVerifying();
+  }
+
+  @Override
   public void leave(long nowNanos) {
     local.leave(nowNanos);
   }

@@ -22,6 +22,9 @@ public interface SwimView {
    */
   boolean pingFormer(long nowNanos, String name, PeerAddress address, PingOutcome outcome);
 
+  /** Whether a push/pull awaits its response, or an unverified member has yet to ack. */
+  boolean isJoinPending();
+
   /** Broadcasts that the local member leaves; it goes on answering probes. Idempotent. */
   void leave(long nowNanos);
 

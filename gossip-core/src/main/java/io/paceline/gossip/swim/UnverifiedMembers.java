@@ -77,6 +77,10 @@ final class UnverifiedMembers {
         && (core.admission().isAuthenticated() || forwarded.tryTake(nowNanos));
   }
 
+  boolean isEmpty() {
+    return asked.isEmpty();
+  }
+
   /** Pings the claimed name at its address, unless it is being verified already or too many are. */
   void verify(long nowNanos, Alive claim, Confirmed onConfirmed) {
     Key key = new Key(claim.node(), claim.address());

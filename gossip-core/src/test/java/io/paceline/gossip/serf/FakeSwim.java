@@ -34,6 +34,7 @@ final class FakeSwim implements SwimView {
 
   final Set<String> silent = new HashSet<>();
   boolean leaveSpread;
+  boolean joinPending;
   boolean left;
 
   private final String localName;
@@ -136,6 +137,11 @@ final class FakeSwim implements SwimView {
   public void leave(long nowNanos) {
     left = true;
     down(nowNanos, localName, SwimState.LEFT);
+  }
+
+  @Override
+  public boolean isJoinPending() {
+    return joinPending;
   }
 
   @Override

@@ -67,6 +67,25 @@ class LeaveSequenceTest {
   }
 
   @Test
+  void without_peers_a_leave_waits_three_seconds_for_a_pending_join() {
+    TestSerf alone = new TestSerf();
+    alone.swim.leaveSpread = true;
+    alone.swim.joinPending = true;
+    alone.serf.leave(alone.nowNanos);
+    alone.pass(Duration.ofMillis(2990));
+    assertThat(alone.swim.left).isFalse();
+    alone.pass(Duration.ofMillis(20));
+    assertThat(alone.events.leavesFinished).isEqualTo(1);
+  }
+
+  @Test
+  void with_peers_a_leave_does_not_wait_for_a_pending_join() {
+    a.swim.joinPending = true;
+    a.serf.leave(a.nowNanos);
+    assertThat(a.status("a")).isEqualTo(MemberStatus.LEAVING);
+  }
+
+  @Test
   void a_leave_finishes_when_the_last_peer_departs() {
     a.serf.leave(a.nowNanos);
     a.swim.down(a.nowNanos, "b", SwimState.DEAD);
