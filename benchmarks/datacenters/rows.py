@@ -143,24 +143,31 @@ class Rows:
         report_times('back → preferred again', back, 1000)
 
     async def spread(self):
-        home, delays = self.datacenters[-1], []
+        home = self.datacenters[-1]
         members = [agent.follow('spread', home.number) for other in self.others(home) for agent in other.agents]
 
-        async def arrival(changes, instance):
-            while instance not in await anext(changes):
+        async def arrival(member, instance):
+            while instance not in await anext(member):
                 pass
             return monotonic()
 
-        for trial in range(1 + self.options.trials):
-            instance = f'spread-{trial}'
-            arrivals = asyncio.gather(*(arrival(member, instance) for member in members))
-            await asyncio.sleep(PAUSE_SECONDS)
-            start = monotonic()
-            await home.owner.register('spread', instance)
-            delays.append(max(await asyncio.wait_for(arrivals, WAIT_SECONDS_MAX)) - start)
-            await home.owner.deregister(instance)
-        limit = self.options.round_trip // 2 + 500
-        report_times(f'change → known at all {len(members)} remote members', delays[1:], limit, 0.99)
+        async def changes(name, count, pause):
+            delays = []
+            for instance in (f'{name}-{number}' for number in range(count)):
+                arrivals = asyncio.gather(*(arrival(member, instance) for member in members))
+                await asyncio.sleep(pause)
+                start = monotonic()
+                await home.owner.register('spread', instance)
+                delays.append(max(await asyncio.wait_for(arrivals, WAIT_SECONDS_MAX)) - start)
+                await home.owner.deregister(instance)
+            return delays
+
+        what, limit = f'change → known at all {len(members)} remote members', self.options.round_trip // 2 + 500
+        await changes('first', 1, PAUSE_SECONDS)
+        report_times(f'{what}, cold JVMs', await changes('cold', self.options.trials, PAUSE_SECONDS), limit, 0.99)
+        await changes('warm-up', self.options.warm_up, 0)
+        delays = await changes('warm', 5 * self.options.trials, PAUSE_SECONDS)
+        report_times(f'{what}, after the warm-up', delays, limit, 0.99)
 
     async def host(self):
         delays = []
