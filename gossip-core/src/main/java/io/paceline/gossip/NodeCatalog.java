@@ -152,7 +152,7 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
     @Override
     public CompletableFuture<Void> requireRoom(
         List<ServiceInstance> registered, List<String> deregistered) {
-      return driver.read(
+      return driver.readOnLoop(
           engine -> {
             engine.requireRoom(registered, deregistered);
             return null;
@@ -170,6 +170,9 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
       List<Command> commands = new ArrayList<>();
       deregistered.forEach(id -> commands.add(new Command.Deregister(id)));
       registered.forEach(instance -> commands.add(new Command.Register(instance)));
+      if (commands.size() == 1) {
+        return driver.command(commands.get(0), () -> null);
+      }
       // check again: outputs may have grown since, and a partial change must not be published
       return driver.commands(engine -> engine.requireRoom(registered, deregistered), commands);
     }

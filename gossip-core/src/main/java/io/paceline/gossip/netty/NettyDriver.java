@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -204,6 +205,14 @@ public final class NettyDriver implements AutoCloseable {
     return call(() -> engineLoop.read(question));
   }
 
+  /**
+   * Like {@link #read}, but the future completes on the engine's thread, which saves a handoff.
+   * Code that is chained to it must not block.
+   */
+  public <T> CompletableFuture<T> readOnLoop(Function<GossipEngine, T> question) {
+    return call(() -> engineLoop.read(question), Runnable::run);
+  }
+
   /** Runs a task on the engine's thread, between two inputs; it must not block. */
   public CompletableFuture<Void> execute(Runnable task) {
     return call(
@@ -214,24 +223,29 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   private <T> CompletableFuture<T> call(Supplier<T> task) {
+    return call(task, SharedThreads.EXECUTOR);
+  }
+
+  private <T> CompletableFuture<T> call(Supplier<T> task, Executor completer) {
     CompletableFuture<T> result = new CompletableFuture<>();
     try {
-      loops.engine().execute(() -> complete(result, task));
+      loops.engine().execute(() -> completer.execute(completion(result, task)));
     } catch (RejectedExecutionException e) {
       SharedThreads.fail(result, engineLoop.stopped());
     }
     return result;
   }
 
-  private <T> void complete(CompletableFuture<T> result, Supplier<T> task) {
+  /** Runs the task, and returns the action that completes the future with its outcome. */
+  private <T> Runnable completion(CompletableFuture<T> result, Supplier<T> task) {
     try {
-
-      SharedThreads.complete(result, task.get());
+      T value = task.get();
+      return () -> result.complete(value);
     } catch (IllegalArgumentException | IllegalStateException e) {
-      SharedThreads.fail(result, e);
+      return () -> result.completeExceptionally(e);
     } catch (RuntimeException | AssertionError e) {
       faults.bug("engine", e);
-      SharedThreads.fail(result, e);
+      return () -> result.completeExceptionally(e);
     }
   }
 
