@@ -46,15 +46,6 @@ final class SealedBlock {
     this.version = version;
   }
 
-  /** Creates the cipher now, not at its first use. */
-  void loadCipher() {
-    try {
-      cipher();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("could not load AES-GCM", e);
-    }
-  }
-
   private Cipher cipher() throws GeneralSecurityException {
     Cipher made = cipher;
     if (made == null) {

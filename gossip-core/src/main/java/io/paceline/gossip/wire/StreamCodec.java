@@ -36,9 +36,6 @@ public final class StreamCodec {
     this.options = options;
     this.label = Label.of(options.label());
     this.sealedBlock = sealedBlock;
-    if (options.keyring() != null) {
-      sealedBlock.loadCipher(); // or the start of JCE counts against the first join's timeout
-    }
   }
 
   /**
