@@ -131,6 +131,6 @@ final class FixedCatalog implements ServiceCatalog {
 
   @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-    throw new UnsupportedOperationException();
+    throw new UnsupportedOperationException("not used by these tests");
   }
 }

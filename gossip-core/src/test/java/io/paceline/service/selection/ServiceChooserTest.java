@@ -54,7 +54,7 @@ class ServiceChooserTest {
 
     @Override
     public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-      throw new UnsupportedOperationException();
+      throw new UnsupportedOperationException("not used by these tests");
     }
   }
 
