@@ -142,7 +142,7 @@ final class NodeWan implements Wan, AutoCloseable {
     if (members == null) {
       running.start(config, pool(state));
     } else if (members != state.members()) {
-      running.input((engine, now) -> engine.onPool(now, pool(state)));
+      running.input((engine, now) -> engine.onMembers(now, state.localMember(), state.members()));
     }
     members = state.members();
     CatalogSnapshot exported = exported();

@@ -5,18 +5,20 @@ import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.WanStatus;
 import io.paceline.gossip.catalog.CatalogPeer;
+import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.wan.WanMessage.Gateway;
 import io.paceline.service.HostAndPort;
+import io.paceline.service.internal.Difference;
+import io.paceline.service.internal.Multiset;
+import io.paceline.service.internal.SortedTree;
 import io.paceline.service.internal.StableHash;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the tags of the local datacenter's members say: gateways, join addresses and exports. The
@@ -34,28 +36,106 @@ public final class Pool {
   /** A member that listens on the WAN port, at {@code inPool} for its peers. */
   record Candidate(Gateway gateway, HostAndPort inPool, boolean external) {}
 
+  /** Sums over the members of the datacenter. Only alive candidates can be elected. */
+  private record Totals(
+      int up,
+      Multiset<Long> candidateIds,
+      SortedTree<Long, Candidate> electable,
+      SortedTree<Long, Candidate> electableExternal,
+      Multiset<String> joins,
+      Multiset<String> exports) {
+    static final Totals ZERO =
+        new Totals(
+            0,
+            Multiset.empty(),
+            SortedTree.empty(),
+            SortedTree.empty(),
+            Multiset.empty(),
+            Multiset.empty());
+
+    /** Adds a member if the sign is 1, and subtracts it if the sign is -1. */
+    Totals plus(Member member, int sign) {
+      boolean alive = isCandidate(member) && member.status() == MemberStatus.ALIVE;
+      Optional<Candidate> candidate = alive ? candidate(member) : Optional.empty();
+      return new Totals(
+          member.status().isUp() ? up + sign : up,
+          isCandidate(member) ? candidateIds.plus(id(member), sign) : candidateIds,
+          plusCandidate(electable, candidate, sign),
+          plusCandidate(electableExternal, candidate.filter(Candidate::external), sign),
+          plusTag(joins, member, JOIN, sign),
+          plusTag(exports, member, EXPORT, sign));
+    }
+
+    private static SortedTree<Long, Candidate> plusCandidate(
+        SortedTree<Long, Candidate> byId, Optional<Candidate> candidate, int sign) {
+      if (candidate.isEmpty()) {
+        return byId;
+      }
+      long id = candidate.get().gateway().id();
+      return sign > 0 ? byId.with(id, candidate.get()) : byId.without(id);
+    }
+
+    /** Includes failed members, so that a crash does not change the datacenter's configuration. */
+    private static Multiset<String> plusTag(
+        Multiset<String> values, Member member, String tag, int sign) {
+      String value = member.tags().get(tag);
+      return value == null || member.status() == MemberStatus.LEFT
+          ? values
+          : values.plus(value, sign);
+    }
+
+    /** All gateways must export the same, so candidates with an external source exclude others. */
+    List<Candidate> elect() {
+      SortedTree<Long, Candidate> byId =
+          electableExternal.size() > 0 ? electableExternal : electable;
+      return byId.values().stream().limit(WanLimits.GATEWAYS).toList();
+    }
+  }
+
   private final String datacenter;
   private final String localName;
   private final long localId;
-  private final int members;
+  private final List<Member> all;
+  private final Totals totals;
   private final List<Candidate> elected;
-  private final Set<Long> candidateIds = new HashSet<>(); // looked up only
   private final List<HostAndPort> joins;
   private final List<String> exports;
 
-  /** Reads the members that have the local member's {@code dc} tag. */
+  /**
+   * Reads the members that have the local member's {@code dc} tag.
+   *
+   * @param all immutable, and ordered by name
+   */
   public Pool(Member local, List<Member> all) {
+    this(local, all, List.of(), Totals.ZERO);
+  }
+
+  private Pool(Member local, List<Member> all, List<Member> allBefore, Totals before) {
     datacenter = datacenter(local);
     localName = local.name();
     localId = id(local);
-    List<Member> own =
-        all.stream().filter(member -> datacenter(member).equals(datacenter)).toList();
-    members = (int) own.stream().filter(member -> member.status().isUp()).count();
-    own.stream().filter(Pool::isCandidate).forEach(member -> candidateIds.add(id(member)));
-    elected = elect(own);
+    this.all = all;
+    Totals sum = before;
+    for (Difference<Member> change : Members.differences(allBefore, all)) {
+      sum = plusIfLocal(sum, change.before(), -1);
+      sum = plusIfLocal(sum, change.after(), 1);
+    }
+    totals = sum;
+    elected = sum.elect();
     joins =
-        union(own, JOIN).flatMap(text -> address(text).stream()).limit(WanLimits.JOINS).toList();
-    exports = union(own, EXPORT).limit(WanLimits.EXPORTS).toList();
+        union(sum.joins()).flatMap(text -> address(text).stream()).limit(WanLimits.JOINS).toList();
+    exports = union(sum.exports()).limit(WanLimits.EXPORTS).toList();
+  }
+
+  private Totals plusIfLocal(Totals sum, @Nullable Member member, int sign) {
+    return member != null && datacenter(member).equals(datacenter) ? sum.plus(member, sign) : sum;
+  }
+
+  /** The pool of a later member list, in O(log n) for each member that has changed. */
+  Pool next(Member local, List<Member> latest) {
+    return datacenter(local).equals(datacenter)
+        ? new Pool(local, latest, all, totals)
+        : new Pool(local, latest);
   }
 
   /** The tags that announce a configuration; {@code port} is the bound port of a candidate. */
@@ -92,20 +172,6 @@ public final class Pool {
     }
   }
 
-  private static List<Candidate> elect(List<Member> members) {
-    List<Candidate> alive =
-        members.stream()
-            .filter(member -> isCandidate(member) && member.status() == MemberStatus.ALIVE)
-            .flatMap(member -> candidate(member).stream())
-            .toList();
-    boolean external = alive.stream().anyMatch(Candidate::external);
-    return alive.stream()
-        .filter(candidate -> candidate.external() == external) // all must export the same
-        .sorted(Comparator.comparingLong(candidate -> candidate.gateway().id()))
-        .limit(WanLimits.GATEWAYS)
-        .toList();
-  }
-
   private static Optional<Candidate> candidate(Member member) {
     Map<String, String> tags = member.tags();
     String host = host(member);
@@ -121,12 +187,8 @@ public final class Pool {
                     tags.containsKey(EXTERNAL)));
   }
 
-  /** Includes failed members, so that a crash does not change the datacenter's configuration. */
-  private static Stream<String> union(List<Member> members, String tag) {
-    return members.stream()
-        .filter(member -> member.status() != MemberStatus.LEFT)
-        .map(member -> member.tags().getOrDefault(tag, ""))
-        .distinct()
+  private static Stream<String> union(Multiset<String> lists) {
+    return lists.elements().stream()
         .flatMap(list -> Arrays.stream(list.split(",")))
         .filter(item -> !item.isEmpty())
         .distinct();
@@ -159,7 +221,7 @@ public final class Pool {
   }
 
   int members() {
-    return members;
+    return totals.up();
   }
 
   List<Candidate> elected() {
@@ -176,7 +238,7 @@ public final class Pool {
 
   /** Whether this is a candidate of the pool, in any status. */
   boolean contains(long id) {
-    return candidateIds.contains(id);
+    return totals.candidateIds().contains(id);
   }
 
   List<HostAndPort> joins() {
@@ -190,6 +252,6 @@ public final class Pool {
   /** The status of a member that runs no engine. */
   public WanStatus idleStatus() {
     return new StatusReport(
-        datacenter, members, List.of(), false, List.of(), 0, Map.of(), List.of());
+        datacenter, members(), List.of(), false, List.of(), 0, Map.of(), List.of());
   }
 }

@@ -1,5 +1,6 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.gossip.Member;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.WanStatus;
 import io.paceline.gossip.swim.DeadlineQueue;
@@ -77,8 +78,8 @@ public final class WanEngine {
   // Inputs of the local member.
 
   /** The member list has changed. */
-  public void onPool(long nowNanos, Pool pool) {
-    input(nowNanos, () -> changePool(pool));
+  public void onMembers(long nowNanos, Member local, List<Member> all) {
+    input(nowNanos, () -> changePool(state.pool.next(local, all)));
   }
 
   /** The catalog to export from. The first call says that the member has joined its pool. */

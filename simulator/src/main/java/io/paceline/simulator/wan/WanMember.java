@@ -71,7 +71,7 @@ final class WanMember implements WanOutbox {
               this);
       input((started, now) -> started.onImports(now, new TreeSet<>(config.imports())));
     } else if (all != members) {
-      input((running, now) -> running.onPool(now, new Pool(local, all)));
+      input((running, now) -> running.onMembers(now, local, all));
     }
     members = all;
   }

@@ -1,0 +1,37 @@
+package io.paceline.service.internal;
+
+import java.util.List;
+
+/** A sorted multiset whose changes take O(log n). Immutable. */
+public final class Multiset<E extends Comparable<E>> {
+  private record Counted<E>(E element, int count) {}
+
+  private final SortedTree<E, Counted<E>> counts;
+
+  private Multiset(SortedTree<E, Counted<E>> counts) {
+    this.counts = counts;
+  }
+
+  /** A multiset without elements. */
+  public static <E extends Comparable<E>> Multiset<E> empty() {
+    return new Multiset<E>(SortedTree.empty());
+  }
+
+  /** This multiset with more occurrences of an element, or fewer if the number is negative. */
+  public Multiset<E> plus(E element, int occurrences) {
+    Counted<E> known = counts.get(element);
+    int count = (known == null ? 0 : known.count()) + occurrences;
+    return new Multiset<>(
+        count > 0 ? counts.with(element, new Counted<>(element, count)) : counts.without(element));
+  }
+
+  /** Whether an element occurs at least once. */
+  public boolean contains(E element) {
+    return counts.get(element) != null;
+  }
+
+  /** The distinct elements in ascending order: a view, made in constant time. */
+  public List<E> elements() {
+    return counts.values(Counted::element);
+  }
+}
