@@ -16,6 +16,7 @@ import io.paceline.sidecar.api.HttpApi;
 import io.paceline.sidecar.api.LocalAgent;
 import io.paceline.sidecar.api.MemberServiceCatalog;
 import io.paceline.sidecar.api.PassThrough;
+import io.paceline.sidecar.api.PoolDatacenters;
 import io.paceline.sidecar.http.HttpSecurity;
 import io.paceline.sidecar.http.HttpServer;
 import java.io.IOException;
@@ -174,6 +175,7 @@ public final class Agent implements AutoCloseable {
         new LocalAgent(
             node,
             catalog(),
+            new PoolDatacenters(),
             config.datacenter(),
             config.http().bind().getAddress(),
             config.dns().domain(),

@@ -63,7 +63,7 @@ final class CatalogApi {
    */
   HttpReply datacenters(HttpCall call) {
     TreeSet<String> others = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    agent.catalog().nodes().forEach(node -> others.add(node.datacenter()));
+    others.addAll(agent.poolDatacenters().of(agent.catalog()));
     others.remove(agent.datacenter());
     List<String> ordered = new ArrayList<>(others);
     agent.catalog().remotes().stream()

@@ -35,7 +35,7 @@ final class CatalogRead {
   }
 
   private CatalogRead(HttpCall call, LocalAgent agent, CatalogSnapshot local) {
-    this(call, agent, local, Datacenters.linked(call, local));
+    this(call, agent, local, Datacenters.linked(call, agent, local));
   }
 
   private CatalogRead(

@@ -1,7 +1,6 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
 import io.paceline.service.RemoteDatacenter;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
@@ -20,17 +19,18 @@ final class Datacenters {
     if (isLocal(name, agent)) {
       return agent.datacenter();
     }
-    if (!isInPool(name, agent.catalog())) {
+    if (!isInPool(name, agent, agent.catalog())) {
       throw noPath();
     }
     return name;
   }
 
   /** The linked datacenter that a read asks for, if any. */
-  static Optional<RemoteDatacenter> linked(HttpCall call, CatalogSnapshot catalog) {
+  static Optional<RemoteDatacenter> linked(
+      HttpCall call, LocalAgent agent, CatalogSnapshot catalog) {
     return call.parameter("dc")
         .flatMap(catalog::remote)
-        .filter(remote -> !isInPool(remote.name(), catalog));
+        .filter(remote -> !isInPool(remote.name(), agent, catalog));
   }
 
   /** Whether a read leaves the choice of the datacenter to the agent. */
@@ -38,8 +38,8 @@ final class Datacenters {
     return call.parameter("dc").orElse("").isEmpty();
   }
 
-  private static boolean isInPool(String name, CatalogSnapshot catalog) {
-    return catalog.nodes().stream().map(NodeEntry::datacenter).anyMatch(name::equalsIgnoreCase);
+  private static boolean isInPool(String name, LocalAgent agent, CatalogSnapshot catalog) {
+    return agent.poolDatacenters().of(catalog).stream().anyMatch(name::equalsIgnoreCase);
   }
 
   /** Rejects a write to another datacenter than the agent's. */

@@ -48,7 +48,7 @@ final class ImportingReads {
   }
 
   private boolean asksForLinked(HttpCall call) {
-    return Datacenters.linked(call, agent.catalog()).isPresent();
+    return Datacenters.linked(call, agent, agent.catalog()).isPresent();
   }
 
   private CompletionStage<HttpReply> importing(String service, HttpCall call, HttpHandler read) {

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
  *
  * @param node membership, events, coordinates and keys; services are not read from it
  * @param services the catalog that HTTP and DNS read
+ * @param poolDatacenters an index of that catalog
  * @param datacenter the agent's datacenter
  * @param httpAddress the listen address of this API
  * @param dnsDomain the DNS zone; empty if the agent serves no DNS
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
 public record LocalAgent(
     GossipNode node,
     ServiceCatalog services,
+    PoolDatacenters poolDatacenters,
     String datacenter,
     InetAddress httpAddress,
     String dnsDomain,

@@ -49,6 +49,7 @@ final class TestAgent implements AutoCloseable {
         new LocalAgent(
             node,
             catalog.apply(node),
+            new PoolDatacenters(),
             "dc1",
             InetAddress.getLoopbackAddress(),
             "consul",

@@ -7,6 +7,7 @@ import io.paceline.sidecar.agent.AgentConfig;
 import io.paceline.sidecar.agent.AgentVersion;
 import io.paceline.sidecar.api.HttpApi;
 import io.paceline.sidecar.api.LocalAgent;
+import io.paceline.sidecar.api.PoolDatacenters;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
@@ -41,6 +42,7 @@ final class EmbeddedAgent implements ClientHttpRequestInterceptor {
         new LocalAgent(
             node,
             node.catalog(),
+            new PoolDatacenters(),
             datacenter,
             InetAddress.getLoopbackAddress(),
             "", // it serves no DNS

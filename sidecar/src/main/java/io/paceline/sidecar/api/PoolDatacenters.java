@@ -1,0 +1,28 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.service.CatalogSnapshot;
+import io.paceline.service.NodeEntry;
+import io.paceline.service.internal.Difference;
+import io.paceline.service.internal.Multiset;
+import java.util.Collection;
+import java.util.List;
+
+/** An index of the datacenters of a catalog's nodes, updated by differences. Thread-safe. */
+public final class PoolDatacenters {
+  private Collection<NodeEntry> nodes = List.of();
+  private Multiset<String> names = Multiset.empty();
+
+  /** The distinct names, as the nodes spell them. */
+  synchronized List<String> of(CatalogSnapshot catalog) {
+    for (Difference<NodeEntry> change : Difference.ofNodes(nodes, catalog.nodes())) {
+      if (change.before() != null) {
+        names = names.plus(change.before().datacenter(), -1);
+      }
+      if (change.after() != null) {
+        names = names.plus(change.after().datacenter(), 1);
+      }
+    }
+    nodes = catalog.nodes();
+    return names.elements();
+  }
+}
