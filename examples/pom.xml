@@ -19,6 +19,8 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <cyclonedx.skip>true</cyclonedx.skip>
+    <!-- ReleaseIT takes longest, and so starts first. -->
+    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
   </properties>
 
   <dependencies>

@@ -212,7 +212,7 @@ class ClusterIT {
   }
 
   private static Optional<JsonObject> member(RunningAgent agent, String name) {
-    return json(agent.cli("members", "--json")).asList().stream()
+    return json(InProcessCommand.run(agent, "members", "--json")).asList().stream()
         .map(JsonElement::getAsJsonObject)
         .filter(m -> m.get("Name").getAsString().equals(name))
         .findFirst();
