@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -20,12 +21,18 @@ import org.slf4j.LoggerFactory;
  * 4.2.2, RFC 7766), in pieces of any size, answered in their order. Owned by one event loop.
  *
  * <p>Memory is bounded by backpressure: while the client does not read responses, no queries are
- * read or answered. At most a full write buffer, one response and the input of one read are held.
+ * read or answered. At most a full write buffer, one batch of responses and the input of one read
+ * are held.
  */
 final class TcpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
 
   private static final int LENGTH_BYTES = 2;
+
+  /**
+   * Pipelined responses share a buffer until it has this size: a write costs more than a response.
+   */
+  private static final int BATCH_BYTES = 4_096;
 
   private final ServerLoop loop;
   private final InetAddress client;
@@ -34,6 +41,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
   private final DnsCounters counters;
 
   private ByteBuf received = Unpooled.EMPTY_BUFFER;
+  private @Nullable ByteBuf batch;
   private @Nullable Future<?> idleness;
   private long lastActiveNanos;
   private boolean responding;
@@ -83,6 +91,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
+    ReferenceCountUtil.release(batch); // left by an exception
+    batch = null;
     received.release();
     received = Unpooled.EMPTY_BUFFER;
     if (idleness != null) {
@@ -107,6 +117,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
       while (ctx.channel().isWritable() && hasWholeMessage()) {
         respond(ctx, received.readSlice(received.readUnsignedShort()));
       }
+      writeBatch(ctx);
       ctx.flush();
       more = hasWholeMessage();
     } while (more && ctx.channel().isWritable());
@@ -139,8 +150,15 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
     QueryProcessor processor = loop.processor();
     WireBuffer response = processor.respond(query, client, true, epochMillis.getAsLong());
     if (response != null) {
-      ctx.write(response.toByteBuf(ctx.alloc())).addListener(taken -> lastActiveNanos = now(ctx));
+      batch =
+          batch == null
+              ? response.toByteBuf(ctx.alloc())
+              : batch.writeBytes(response.array(), 0, response.size());
+      if (batch.readableBytes() >= BATCH_BYTES) {
+        writeBatch(ctx);
+      }
     } else if (processor.isDeferred()) {
+      writeBatch(ctx);
       forwarded++;
       loop.forward(query, client, true, ctx.alloc(), found -> relay(ctx, found));
     }
@@ -148,8 +166,20 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
 
   private void relay(ChannelHandlerContext ctx, ByteBuf response) {
     forwarded--;
-    ctx.write(response).addListener(taken -> lastActiveNanos = now(ctx));
+    write(ctx, response);
     respondToAll(ctx); // which flushes, and closes behind the last one
+  }
+
+  private void writeBatch(ChannelHandlerContext ctx) {
+    ByteBuf responses = batch;
+    if (responses != null) {
+      batch = null;
+      write(ctx, responses);
+    }
+  }
+
+  private void write(ChannelHandlerContext ctx, ByteBuf responses) {
+    ctx.write(responses).addListener(taken -> lastActiveNanos = now(ctx));
   }
 
   private void watchIdleness(ChannelHandlerContext ctx, long nanos) {
