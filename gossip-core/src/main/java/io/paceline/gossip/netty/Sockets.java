@@ -9,9 +9,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
-import io.paceline.gossip.wire.WireLimits;
 import io.paceline.service.ListenException;
 import io.paceline.service.Transport;
 import java.io.IOException;
@@ -28,14 +26,10 @@ import java.util.function.Consumer;
  */
 record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   private static final int RECEIVE_SOCKET_BYTES = 2 << 20;
-  private static final int PACKETS_PER_READ = 64;
   private static final int SEND_QUEUE_BYTES = 1 << 20;
   private static final int BACKLOG = 256;
 
-  /**
-   * Holds two datagrams of any size. Netty's own begins with room for 64 of them, 4 MB, though each
-   * is read before the next is received.
-   */
+  /** For outgoing datagrams, in chunks of 128 kB. Netty's default pool begins with 4 MB. */
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 0, 0, false);
 
@@ -73,10 +67,7 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
         .channel(loops.datagramChannel())
         .option(ChannelOption.AUTO_READ, false) // until the engine is there
         .option(ChannelOption.SO_RCVBUF, RECEIVE_SOCKET_BYTES) // the system cuts it to its maximum
-        .option(
-            ChannelOption.RCVBUF_ALLOCATOR,
-            new FixedRecvByteBufAllocator(WireLimits.DATAGRAM_BYTES)
-                .maxMessagesPerRead(PACKETS_PER_READ))
+        .option(ChannelOption.RCVBUF_ALLOCATOR, new ReceiveBuffer())
         .option(ChannelOption.ALLOCATOR, BUFFERS)
         .option(
             ChannelOption.WRITE_BUFFER_WATER_MARK,
