@@ -7,8 +7,6 @@ import java.util.Arrays;
  * thread-safe.
  */
 final class LzwEncoder {
-  private static final int TABLE_BITS = 14;
-  private static final int TABLE_MASK = (1 << TABLE_BITS) - 1;
   private static final int CODE_MASK = Lzw.CODES - 1;
 
   /** The counter at which the table is cleared. */
@@ -18,7 +16,10 @@ final class LzwEncoder {
    * Known strings: code of all but the last byte (12 bits), last byte (8), code of the string (12).
    * An empty slot is 0, which no string has, because codes of strings are above 0.
    */
-  private final int[] table = new int[1 << TABLE_BITS];
+  private int[] table = {};
+
+  /** Only so much of the table is used and cleared: the whole is 64 kB, and a ping needs 1 kB. */
+  private int tableBits;
 
   private int counter;
   private int width;
@@ -34,6 +35,7 @@ final class LzwEncoder {
     bits = 0;
     bitCount = 0;
     width = Lzw.WIDTH_MIN;
+    sizeTable(length);
     clear();
     if (length > 0) {
       appendAll(plain, offset, offset + length);
@@ -45,6 +47,14 @@ final class LzwEncoder {
     byte[] compressed = Arrays.copyOf(out, size);
     out = new byte[0]; // hold no large array longer than needed
     return compressed;
+  }
+
+  /** Each byte adds at most one string, and the table stays at most a quarter full. */
+  private void sizeTable(int length) {
+    tableBits = 2 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.min(length, COUNTER_MAX));
+    if (table.length < 1 << tableBits) {
+      table = new int[1 << tableBits];
+    }
   }
 
   private void appendAll(byte[] plain, int from, int to) {
@@ -69,9 +79,9 @@ final class LzwEncoder {
   /** The slot of the string that extends the code's by a byte, or the empty one where it goes. */
   private int find(int code, int next) {
     int key = (code << 8) | next;
-    int slot = (key * 0x9E3779B1) >>> (32 - TABLE_BITS);
+    int slot = (key * 0x9E3779B1) >>> (Integer.SIZE - tableBits);
     while (table[slot] != 0 && table[slot] >>> Lzw.WIDTH_MAX != key) {
-      slot = (slot + 1) & TABLE_MASK;
+      slot = (slot + 1) & ((1 << tableBits) - 1);
     }
     return slot;
   }
@@ -94,7 +104,7 @@ final class LzwEncoder {
     put(Lzw.CLEAR);
     width = Lzw.WIDTH_MIN;
     counter = Lzw.END;
-    Arrays.fill(table, 0);
+    Arrays.fill(table, 0, 1 << tableBits, 0);
   }
 
   private void put(int code) {
