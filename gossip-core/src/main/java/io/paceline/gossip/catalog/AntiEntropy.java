@@ -82,7 +82,7 @@ final class AntiEntropy {
 
   /** Whether a message is a digest of all logs that equals the local one. */
   boolean isOurDigest(Bytes message) {
-    return CatalogCodec.isSameDigest(message, digestOfAll());
+    return CatalogCodec.isDigest(message) && CatalogCodec.isSameDigest(message, digestOfAll());
   }
 
   private Digest digest(HashRange range, boolean asks) {

@@ -13,7 +13,6 @@ import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +78,10 @@ final class CatalogCodec {
     if (digest.asks()) {
       out.string("a").bool(true);
     }
+  }
+
+  static boolean isDigest(Bytes message) {
+    return message.size() > HEADER_BYTES && message.at(2) == Digest.KIND;
   }
 
   /**
@@ -276,7 +279,7 @@ final class CatalogCodec {
       if (from > to || (whole && (from != 0 || floor > to))) {
         throw invalid("versions of a block out of order");
       }
-      List<CatalogRecord> records = readRecords(in, owner, from, whole ? CatalogLimits.NUMBER : to);
+      List<CatalogRecord> records = readRecords(in, from, whole ? CatalogLimits.NUMBER : to);
       // an earlier release relays a large record without its body; another peer has all of it
       if (records.stream().noneMatch(CatalogRecord::isPlaceholder)) {
         blocks.add(new LogBlock(owner, logId, floor, from, to, whole, records));
@@ -286,7 +289,7 @@ final class CatalogCodec {
     return blocks;
   }
 
-  private static List<CatalogRecord> readRecords(MsgpackReader in, String owner, long from, long to)
+  private static List<CatalogRecord> readRecords(MsgpackReader in, long from, long to)
       throws WireFormatException {
     List<CatalogRecord> records = new ArrayList<>();
     long last = from;
@@ -307,19 +310,10 @@ final class CatalogCodec {
         throw new WireFormatException(
             Reason.TOO_LARGE, "record above " + CatalogLimits.RECORD_BYTES + " bytes");
       }
-      records.add(new CatalogRecord(id, version, body, understood(owner, id, body)));
+      records.add(new CatalogRecord(id, version, body, null));
       skip(elements - 3, in);
     }
     return records;
-  }
-
-  /** A body that cannot be read may come from a later version: it is kept, but not shown. */
-  private static @Nullable ServiceInstance understood(String owner, String id, Bytes body) {
-    try {
-      return body.isEmpty() ? null : RecordCodec.decode(owner, id, body);
-    } catch (WireFormatException e) {
-      return null;
-    }
   }
 
   private static String readName(MsgpackReader in) throws WireFormatException {

@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
 import io.paceline.service.ServiceInstance;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param version the owner's change counter at the time of writing
  * @param body the record as it was encoded by its owner, passed on byte for byte; empty for a
  *     tombstone
- * @param instance the decoded body; absent for a tombstone, and for a body that this version of the
- *     catalog does not understand: that one is kept and passed on, but not shown
+ * @param instance the decoded body; absent for a tombstone, before {@link #decoded}, and for a body
+ *     that this version of the catalog does not understand: that one is kept and passed on, but not
+ *     shown
  */
 record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInstance instance) {
   /** What earlier releases read in the place of a large body: an empty map, which is not shown. */
@@ -20,6 +22,17 @@ record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInsta
 
   static CatalogRecord tombstone(String id, long version) {
     return new CatalogRecord(id, version, Bytes.EMPTY, null);
+  }
+
+  /** Only a record that is merged is decoded: a member receives each broadcast about nine times. */
+  CatalogRecord decoded(String owner) {
+    try {
+      return isTombstone()
+          ? this
+          : new CatalogRecord(id, version, body, RecordCodec.decode(owner, id, body));
+    } catch (WireFormatException e) {
+      return this;
+    }
   }
 
   boolean isLarge() {

@@ -137,6 +137,9 @@ final class FragmentSender {
    * peer is dead or has moved: its address may belong to another cluster by now.
    */
   void repeatUnacked() {
+    if (running.isEmpty()) {
+      return; // the usual case before a digest
+    }
     for (Map.Entry<Long, Transfer> entry : List.copyOf(running.entrySet())) {
       Transfer transfer = entry.getValue();
       if (++transfer.attempts > ATTEMPTS_MAX || peers.capableAt(transfer.to.address()) == null) {

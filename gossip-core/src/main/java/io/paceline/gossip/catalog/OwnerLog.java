@@ -240,10 +240,7 @@ final class OwnerLog {
     boolean changed = block.floor() > floor;
     raiseFloor(block.floor());
     for (CatalogRecord record : block.records()) {
-      if (record.version() > floor && isNewer(record)) {
-        apply(record);
-        changed = true;
-      }
+      changed |= record.version() > floor && mergeRecord(record);
     }
     // below the floor the block is silent about forgotten tombstones
     return seen.add(Math.max(block.from(), floor), block.to()) || changed;
@@ -256,12 +253,25 @@ final class OwnerLog {
     boolean changed = block.floor() > floor || block.to() > upTo();
     raiseFloor(block.floor());
     if (block.to() > upTo()) {
-      List<CatalogRecord> listed = block.records().stream().filter(this::isWorthKeeping).toList();
-      listed.stream().filter(this::isNewer).forEach(this::apply);
+      Set<String> listed = new HashSet<>();
+      for (CatalogRecord record : block.records()) {
+        if (isWorthKeeping(record)) {
+          listed.add(record.id());
+          mergeRecord(record);
+        }
+      }
       sweep(listed, block.to());
       seen.add(0, block.to());
     }
     return changed;
+  }
+
+  private boolean mergeRecord(CatalogRecord record) {
+    boolean newer = isNewer(record);
+    if (newer) {
+      apply(record.decoded(owner));
+    }
+    return newer;
   }
 
   private boolean isWorthKeeping(CatalogRecord record) {
@@ -269,9 +279,7 @@ final class OwnerLog {
   }
 
   /** Forgets what a whole log does not list. */
-  private void sweep(List<CatalogRecord> listed, long to) {
-    Set<String> ids = new HashSet<>();
-    listed.forEach(record -> ids.add(record.id()));
+  private void sweep(Set<String> ids, long to) {
     for (CatalogRecord record : List.copyOf(byVersion.headMap(to, true).values())) {
       if (!ids.contains(record.id())) {
         forget(record);

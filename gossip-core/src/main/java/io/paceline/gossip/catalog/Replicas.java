@@ -221,7 +221,7 @@ final class Replicas {
     }
     boolean changed = log.merge(block) || restarts;
     bytes += log.bytes() - before;
-    countNotUnderstood(block);
+    countNotUnderstood(log, block);
     return changed ? Outcome.CHANGED : Outcome.KNOWN;
   }
 
@@ -253,9 +253,10 @@ final class Replicas {
     return bytes + more <= config.totalBytesMax();
   }
 
-  private void countNotUnderstood(LogBlock block) {
+  private void countNotUnderstood(OwnerLog log, LogBlock block) {
     for (CatalogRecord record : block.records()) {
-      if (!record.isTombstone() && record.instance() == null) {
+      CatalogRecord held = log.record(record.id());
+      if (held != null && !held.isTombstone() && held.instance() == null) {
         counters.increment(CatalogCounter.NOT_UNDERSTOOD);
       }
     }

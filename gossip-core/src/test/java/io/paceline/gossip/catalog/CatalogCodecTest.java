@@ -109,7 +109,9 @@ class CatalogCodecTest {
       throws WireFormatException {
     Bytes body = hex("83 a173 a3776562 a3 6e6577 92 01 c0 a170 50");
     CatalogRecord record = decoded(record(body));
-    assertThat(record.instance()).extracting(ServiceInstance::service).isEqualTo("web");
+    assertThat(record.decoded("a").instance())
+        .extracting(ServiceInstance::service)
+        .isEqualTo("web");
     assertThat(record.body()).isEqualTo(body);
     assertThat(record(record.body())).isEqualTo(record(body));
   }
@@ -118,7 +120,7 @@ class CatalogCodecTest {
   void a_record_that_is_not_understood_is_kept_without_an_instance() throws WireFormatException {
     Bytes body = hex("82 a173 a3776562 a170 ce00ffffff");
     CatalogRecord record = decoded(record(body));
-    assertThat(record.instance()).isNull();
+    assertThat(record.decoded("a").instance()).isNull();
     assertThat(record.isTombstone()).isFalse();
     assertThat(record.body()).isEqualTo(body);
   }
