@@ -59,6 +59,9 @@ final class NodeWan implements Wan, AutoCloseable {
   private Set<String> imports = Set.of();
   private Duration sourceAge = Duration.ZERO;
 
+  /** Kept, so that a status reads only the members that have changed since the last one. */
+  private volatile @Nullable Pool idlePool;
+
   NodeWan(GossipConfig gossip, NettyDriver node, NodeEvents events) {
     this.config = gossip.wanConfig();
     this.addressMayChange = gossip.network().isPresent();
@@ -269,7 +272,11 @@ final class NodeWan implements Wan, AutoCloseable {
   }
 
   private WanStatus idleStatus() {
-    return pool(events.state()).idleStatus();
+    NodeState state = events.state();
+    Pool last = idlePool;
+    Pool pool = last == null ? pool(state) : last.next(state.localMember(), state.members());
+    idlePool = pool;
+    return pool.idleStatus();
   }
 
   @Override

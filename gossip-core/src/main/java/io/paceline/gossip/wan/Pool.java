@@ -132,7 +132,7 @@ public final class Pool {
   }
 
   /** The pool of a later member list, in O(log n) for each member that has changed. */
-  Pool next(Member local, List<Member> latest) {
+  public Pool next(Member local, List<Member> latest) {
     return datacenter(local).equals(datacenter)
         ? new Pool(local, latest, all, totals)
         : new Pool(local, latest);
