@@ -35,6 +35,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
 
+  /** All that is kept of a request until its reply, which can take minutes. */
+  private record Pending(int bodyBytes, boolean keepAlive) {}
+
   private final HttpHandler handler;
   private final RequestReader reader;
   private final ReadDeadline deadline;
@@ -131,7 +134,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         ctx.read(); // NIO notices a closed connection only while it reads
       }
     }
-    reply.whenComplete((made, failure) -> answered(ctx, made, failure, next));
+    Pending asked = new Pending(next.call().body().size(), next.keepAlive());
+    reply.whenComplete((made, failure) -> answered(ctx, made, failure, asked));
   }
 
   /** Replies synchronously if possible, unless more requests are queued: that would recurse. */
@@ -139,7 +143,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       ChannelHandlerContext ctx,
       @Nullable HttpReply reply,
       @Nullable Throwable failure,
-      Received asked) {
+      Pending asked) {
     if (ctx.executor().inEventLoop() && queue.isEmpty()) {
       finish(ctx, orFailed(reply, failure), asked);
     } else {
@@ -147,9 +151,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private void finish(ChannelHandlerContext ctx, HttpReply reply, Received asked) {
+  private void finish(ChannelHandlerContext ctx, HttpReply reply, Pending asked) {
     waiting = null;
-    reader.release(asked.call());
+    reader.release(asked.bodyBytes());
     if (reply.stream().isPresent()) {
       stream(ctx, reply, reply.stream().get());
     } else {

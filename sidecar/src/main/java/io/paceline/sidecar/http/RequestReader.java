@@ -139,18 +139,15 @@ final class RequestReader {
     return !ended;
   }
 
-  /** A request was answered: its body is not needed any more. */
-  void release(HttpCall answered) {
-    release(Math.min(taken, answered.body().size())); // nothing after the connection was closed
+  /** Returns the bytes of a body that is no longer needed to the budget. */
+  void release(int bodyBytes) {
+    int bytes = Math.min(taken, bodyBytes); // nothing after the connection was closed
+    taken -= bytes;
+    bodies.release(bytes);
   }
 
   /** The connection is closed. */
   void close() {
     release(taken);
-  }
-
-  private void release(int bytes) {
-    taken -= bytes;
-    bodies.release(bytes);
   }
 }

@@ -45,7 +45,10 @@ public final class Router implements HttpHandler {
     } catch (RuntimeException e) {
       reply = CompletableFuture.failedStage(e);
     }
-    return reply.exceptionally(failure -> failed(call, failure));
+    // not the call: thousands of blocking queries would keep theirs for minutes
+    String method = call.method();
+    String path = call.path();
+    return reply.exceptionally(failure -> failed(method, path, failure));
   }
 
   private CompletionStage<HttpReply> dispatch(HttpCall call) {
@@ -79,7 +82,7 @@ public final class Router implements HttpHandler {
     return route.method().equals(ANY) ? "OPTIONS,GET,PUT,DELETE" : "OPTIONS," + route.method();
   }
 
-  private static HttpReply failed(HttpCall call, Throwable failure) {
+  private static HttpReply failed(String method, String path, Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
@@ -91,10 +94,10 @@ public final class Router implements HttpHandler {
       return HttpReply.text(400, String.valueOf(cause.getMessage()));
     }
     if (cause instanceof IOException) { // caused by the environment, such as a full disk
-      log.warn("{} {} failed: {}", call.method(), call.path(), cause.getMessage());
+      log.warn("{} {} failed: {}", method, path, cause.getMessage());
       return HttpReply.text(500, String.valueOf(cause.getMessage()));
     }
-    log.error("{} {} failed", call.method(), call.path(), cause);
+    log.error("{} {} failed", method, path, cause);
     return HttpReply.text(500, "internal error, see the agent's log");
   }
 

@@ -93,14 +93,14 @@ class RequestReaderTest {
     first.read(body(60));
     Received received = received(first, LastHttpContent.EMPTY_LAST_CONTENT);
     assertThat(isFree(41)).isFalse();
-    first.release(received.call());
+    first.release(received.call().body().size());
     assertThat(isFree(BUDGET)).isTrue();
 
     second.read(head("localhost"));
     second.read(body(60));
     second.close();
     assertThat(isFree(BUDGET)).isTrue();
-    first.release(received.call());
+    first.release(received.call().body().size());
     assertThat(isFree(BUDGET + 1)).isFalse();
   }
 
