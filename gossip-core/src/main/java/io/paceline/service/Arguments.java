@@ -25,8 +25,10 @@ final class Arguments {
       throw new IllegalArgumentException(
           what + " must have 1 to " + NAME_BYTES_MAX + " bytes, has " + bytes);
     }
-    if (name.codePoints().anyMatch(Character::isISOControl)) {
-      throw new IllegalArgumentException(what + " must not contain control characters");
+    for (int i = 0; i < name.length(); i++) {
+      if (Character.isISOControl(name.charAt(i))) {
+        throw new IllegalArgumentException(what + " must not contain control characters");
+      }
     }
     return name;
   }

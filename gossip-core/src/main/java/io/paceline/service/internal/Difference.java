@@ -33,7 +33,7 @@ public record Difference<T>(@Nullable T before, @Nullable T after) {
       int sign =
           o == old.size()
               ? 1
-              : c == current.size() ? -1 : order.compare(old.get(o), current.get(c));
+              : c == current.size() ? -1 : compare(old.get(o), current.get(c), order);
       if (sign < 0) {
         differences.add(new Difference<>(old.get(o++), null));
       } else if (sign > 0) {
@@ -47,6 +47,11 @@ public record Difference<T>(@Nullable T before, @Nullable T after) {
       }
     }
     return differences;
+  }
+
+  /** Most elements are shared between the versions, and need not be read. */
+  private static <T> int compare(T a, T b, Comparator<? super T> order) {
+    return a == b ? 0 : order.compare(a, b);
   }
 
   /** The differences between the nodes of two snapshots. */

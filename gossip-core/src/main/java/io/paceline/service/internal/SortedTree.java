@@ -50,7 +50,12 @@ public final class SortedTree<K extends Comparable<K>, V> {
       return new SortedTree<>(view.root);
     }
     if (values.size() <= WIDTH_MAX) {
-      return new SortedTree<>(Node.of(true, values.stream().map(key).toArray(), values.toArray()));
+      Object[] keys = new Object[values.size()];
+      int at = 0;
+      for (V value : values) {
+        keys[at++] = key.apply(value);
+      }
+      return new SortedTree<>(Node.of(true, keys, values.toArray()));
     }
     SortedTree<K, V> tree = empty();
     for (V value : values) {
@@ -141,14 +146,17 @@ public final class SortedTree<K extends Comparable<K>, V> {
    */
   public List<V> random(RandomGenerator random, int count, Predicate<V> filter) {
     List<V> values = values();
-    List<V> chosen = new ArrayList<>();
-    Map<Integer, Integer> swapped = new HashMap<>();
+    List<V> chosen = new ArrayList<>(Math.min(count, size()));
+    Map<Integer, Integer> swapped = Map.of();
     for (int i = 0; i < size() && chosen.size() < count; i++) {
       int drawn = i + random.nextInt(size() - i);
       V value = values.get(swapped.getOrDefault(drawn, drawn));
-      swapped.put(drawn, swapped.getOrDefault(i, i));
       if (filter.test(value)) {
         chosen.add(value);
+      }
+      if (chosen.size() < count) { // a single draw needs no map
+        swapped = i == 0 ? new HashMap<>() : swapped;
+        swapped.put(drawn, swapped.getOrDefault(i, i));
       }
     }
     return chosen;
@@ -177,9 +185,9 @@ public final class SortedTree<K extends Comparable<K>, V> {
     }
 
     static Node of(boolean leaf, Object[] keys, Object[] items) {
-      int size = 0;
-      for (Object item : items) {
-        size += leaf ? 1 : ((Node) item).size;
+      int size = leaf ? items.length : 0;
+      for (int i = 0; !leaf && i < items.length; i++) {
+        size += ((Node) items[i]).size;
       }
       return new Node(leaf, keys, items, size);
     }

@@ -11,7 +11,14 @@ public final class StableHash {
 
   /** FNV-1a of the UTF-8 bytes, mixed, so that similar names lie far apart. */
   public static long of(String name) {
-    return of(name.getBytes(StandardCharsets.UTF_8));
+    long hash = FNV_BASIS;
+    for (int i = 0; i < name.length(); i++) { // ASCII needs no encoding, and so no allocation
+      if (name.charAt(i) > 0x7f) {
+        return of(name.getBytes(StandardCharsets.UTF_8));
+      }
+      hash = (hash ^ name.charAt(i)) * FNV_PRIME;
+    }
+    return mix(hash);
   }
 
   /** The same for any bytes. */
