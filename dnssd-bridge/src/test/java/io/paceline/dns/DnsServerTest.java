@@ -1,13 +1,21 @@
 package io.paceline.dns;
 
+import static io.paceline.dns.LoopbackDns.TIMEOUT_MILLIS;
+import static io.paceline.dns.LoopbackDns.TRANSPORTS;
+import static io.paceline.dns.LoopbackDns.config;
+import static io.paceline.dns.LoopbackDns.connect;
+import static io.paceline.dns.LoopbackDns.readEnd;
+import static io.paceline.dns.LoopbackDns.receive;
+import static io.paceline.dns.LoopbackDns.send;
+import static io.paceline.dns.LoopbackDns.start;
+import static io.paceline.dns.LoopbackDns.transports;
+import static io.paceline.dns.LoopbackDns.udp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.netty.channel.epoll.Epoll;
 import io.paceline.service.ServiceInstance;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramPacket;
@@ -17,8 +25,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -28,7 +34,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
@@ -36,23 +41,8 @@ import org.xbill.DNS.Type;
 
 /** The server behind real sockets of the loopback interface, with each kind of socket there is. */
 class DnsServerTest {
-  private static final int TIMEOUT_MILLIS = 20_000;
-
-  static Stream<NettyTransport> transports() {
-    return NettyTransport.available().stream();
-  }
-
   static Stream<List<Object>> transportsAndAddresses() {
     return transports().flatMap(t -> Stream.of("127.0.0.1", "::1").map(a -> List.of(t, a)));
-  }
-
-  private static DnsConfig.Builder config(String address) {
-    return DnsConfig.builder().bind(new InetSocketAddress(address, 0)).eventLoops(2);
-  }
-
-  private static DnsServer start(NettyTransport transport, ClientLimits tcp) throws IOException {
-    DnsConfig config = config("127.0.0.1").clientLimits(tcp).build();
-    return DnsServer.start(config, ConsulVectorCatalog.load(), transport);
   }
 
   @ParameterizedTest
@@ -72,7 +62,7 @@ class DnsServerTest {
   }
 
   @ParameterizedTest
-  @MethodSource("transports")
+  @MethodSource(TRANSPORTS)
   void response_by_udp_is_as_large_as_the_client_accepts_where_one_packet_carries_it(
       NettyTransport transport) throws IOException {
     FixedCatalog catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
@@ -92,7 +82,7 @@ class DnsServerTest {
 
   /** More than one system call reads, from clients of both families whose queries are mixed. */
   @ParameterizedTest
-  @MethodSource("transports")
+  @MethodSource(TRANSPORTS)
   void each_of_many_clients_gets_the_responses_to_its_own_queries(NettyTransport transport)
       throws IOException {
     int queries = 100;
@@ -128,183 +118,7 @@ class DnsServerTest {
   }
 
   @ParameterizedTest
-  @MethodSource("transports")
-  void tcp_takes_queries_in_pieces_of_one_byte(NettyTransport transport) throws IOException {
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
-        Socket socket = connect(server)) {
-      socket.setTcpNoDelay(true);
-      byte[] query = Exchange.query("web.service.consul", Type.A);
-      byte[] framed = framed(query, query);
-      for (byte each : framed) {
-        socket.getOutputStream().write(each);
-        socket.getOutputStream().flush();
-      }
-      assertThat(receive(socket).getSection(Section.ANSWER)).hasSize(3);
-      assertThat(receive(socket).getSection(Section.ANSWER)).hasSize(3);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("transports")
-  void answered_queries_are_freed_although_each_read_ends_inside_the_next(NettyTransport transport)
-      throws IOException {
-    byte[] query =
-        RawQuery.of("web.service.consul", Type.A)
-            .opt(1_232, RawQuery.option(12, new int[1_400]))
-            .build();
-    byte high = (byte) (query.length >> 8);
-    byte[] shifted =
-        ByteBuffer.allocate(query.length + 2).put((byte) query.length).put(query).put(high).array();
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
-        Socket socket = connect(server)) {
-      long before = Listeners.BUFFERS.metric().usedDirectMemory();
-      socket.getOutputStream().write(high);
-      for (int i = 0; i < 1_500; i++) {
-        socket.getOutputStream().write(shifted);
-        receive(socket);
-      }
-      assertThat(Listeners.BUFFERS.metric().usedDirectMemory() - before).isLessThan(1 << 20);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("transports")
-  void tcp_client_that_announces_more_than_a_query_is_closed(NettyTransport transport)
-      throws IOException {
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
-        Socket socket = connect(server)) {
-      byte[] query = Exchange.query("web.service.consul", Type.A);
-      socket.getOutputStream().write(framed(query));
-      socket.getOutputStream().write(new byte[] {(byte) 0xff, (byte) 0xff, 0});
-      assertThat(receive(socket).getSection(Section.ANSWER)).hasSize(3);
-      assertThat(readEnd(socket)).isTrue();
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("transports")
-  void half_closed_client_gets_all_its_responses_and_then_eof(NettyTransport transport)
-      throws IOException {
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
-        Socket socket = connect(server)) {
-      byte[] query = Exchange.query("many.service.consul", Type.SRV);
-      byte[][] pipelined = new byte[500][];
-      java.util.Arrays.fill(pipelined, query);
-      socket.getOutputStream().write(framed(pipelined));
-      socket.shutdownOutput();
-      for (int i = 0; i < pipelined.length; i++) {
-        assertThat(receive(socket).getSection(Section.ANSWER)).hasSize(20);
-      }
-      assertThat(socket.getInputStream().read()).isEqualTo(-1);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("transports")
-  void idle_connection_is_closed(NettyTransport transport) throws IOException {
-    var quick = ClientLimits.builder().idleTimeout(Duration.ofMillis(100)).build();
-    try (DnsServer server = start(transport, quick);
-        Socket socket = connect(server)) {
-      socket.getOutputStream().write(0); // half a length keeps nothing alive
-      assertThat(socket.getInputStream().read()).isEqualTo(-1);
-      assertThat(server.statistics().connectionsTimedOut()).isEqualTo(1);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("transports")
-  void connection_beyond_the_limit_of_an_address_is_closed_until_a_slot_is_free(
-      NettyTransport transport) throws IOException {
-    var narrow = ClientLimits.builder().connectionsMax(8).connectionsPerAddressMax(2).build();
-    byte[] query = Exchange.query("web.service.consul", Type.A);
-    try (DnsServer server = start(transport, narrow);
-        Socket first = connect(server);
-        Socket second = connect(server)) {
-      send(first, query);
-      receive(first);
-      send(second, query);
-      receive(second);
-      try (Socket third = connect(server)) {
-        assertThat(readEnd(third)).isTrue();
-      }
-      assertThat(server.statistics().connectionsRejected()).isEqualTo(1);
-      first.shutdownOutput();
-      assertThat(first.getInputStream().read()).isEqualTo(-1);
-      org.awaitility.Awaitility.await().until(() -> isServed(server, query));
-    }
-  }
-
-  private static boolean isServed(DnsServer server, byte[] query) {
-    try (Socket socket = connect(server)) {
-      send(socket, query);
-      receive(socket);
-      return true;
-    } catch (IOException e) {
-      return false; // the slot of the closed connection is not free yet
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("transports")
-  void client_that_does_not_read_stops_being_answered_and_gets_the_rest_later(
-      NettyTransport transport) throws IOException {
-    int queries = 20_000;
-    byte[] query = Exchange.query("many.service.consul", Type.SRV);
-    try (DnsServer server = start(transport, ClientLimits.builder().build());
-        Socket greedy = new Socket()) {
-      greedy.setReceiveBufferSize(8 * 1024);
-      greedy.setSoTimeout(TIMEOUT_MILLIS);
-      greedy.connect(server.address());
-      Thread writer = new Thread(() -> sendMany(greedy, query, queries));
-      writer.start();
-      // another client is served meanwhile
-      assertThat(udp(server, query).getHeader().getFlag(Flags.TC)).isTrue();
-      assertStalls(server);
-      assertThat(server.statistics().tcpQueries()).isLessThan(queries);
-      for (int i = 0; i < queries; i++) {
-        receiveBytes(greedy);
-      }
-      assertThat(server.statistics().tcpQueries()).isEqualTo(queries);
-    }
-  }
-
-  /** The count of answered queries stands still, though the client has sent more. */
-  private static void assertStalls(DnsServer server) {
-    long[] last = {-1};
-    org.awaitility.Awaitility.await()
-        .pollInterval(Duration.ofMillis(200))
-        .until(
-            () -> {
-              long now = server.statistics().tcpQueries();
-              boolean same = now == last[0] && now > 0;
-              last[0] = now;
-              return same;
-            });
-  }
-
-  @ParameterizedTest
-  @MethodSource("transports")
-  void three_hundred_idle_connections_delay_no_client(NettyTransport transport) throws IOException {
-    List<Socket> idle = new java.util.ArrayList<>();
-    byte[] query = Exchange.query("web.service.consul", Type.A);
-    try (DnsServer server = start(transport, ClientLimits.builder().build())) {
-      for (int i = 0; i < 300; i++) {
-        idle.add(connect(server));
-      }
-      assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(3);
-      Socket last = idle.get(299);
-      send(last, query);
-      assertThat(receive(last).getSection(Section.ANSWER)).hasSize(3);
-      assertThat(server.statistics().connections()).isEqualTo(300);
-    } finally {
-      for (Socket socket : idle) {
-        socket.close();
-      }
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("transports")
+  @MethodSource(TRANSPORTS)
   void port_in_use_is_an_error_that_names_the_address(NettyTransport transport) throws IOException {
     try (DnsServer first = start(transport, ClientLimits.builder().build())) {
       DnsConfig same = DnsConfig.builder().bind(first.address()).build();
@@ -315,7 +129,7 @@ class DnsServerTest {
   }
 
   @ParameterizedTest
-  @MethodSource("transports")
+  @MethodSource(TRANSPORTS)
   void close_leaves_no_thread_and_frees_the_port(NettyTransport transport) throws IOException {
     DnsServer server = start(transport, ClientLimits.builder().build());
     InetSocketAddress address = server.address();
@@ -332,7 +146,7 @@ class DnsServerTest {
   }
 
   @ParameterizedTest
-  @MethodSource("transports")
+  @MethodSource(TRANSPORTS)
   void two_servers_of_one_process_share_nothing(NettyTransport transport) throws IOException {
     byte[] query = Exchange.query("web.service.consul", Type.A);
     try (DnsServer full = start(transport, ClientLimits.builder().build())) {
@@ -345,7 +159,7 @@ class DnsServerTest {
 
   /** The route to 127.0.0.1 would have the kernel respond from 127.0.0.1. */
   @ParameterizedTest
-  @MethodSource("transports")
+  @MethodSource(TRANSPORTS)
   void response_leaves_from_the_address_that_received_the_query(NettyTransport transport)
       throws IOException {
     List<InetAddress> destinations = new ArrayList<>(List.of(addressBesideLoopback()));
@@ -379,72 +193,5 @@ class DnsServerTest {
             .orElse(null);
     assumeThat(found).as("an IPv4 address of this host beside loopback").isNotNull();
     return java.util.Objects.requireNonNull(found);
-  }
-
-  private static boolean readEnd(Socket socket) {
-    try {
-      return socket.getInputStream().read() == -1;
-    } catch (java.net.SocketTimeoutException e) {
-      return false;
-    } catch (IOException e) {
-      return true; // reset: the server closed without reading
-    }
-  }
-
-  private static Message udp(DnsServer server, byte[] query) throws IOException {
-    try (DatagramSocket socket = new DatagramSocket()) {
-      return udp(server, query, socket);
-    }
-  }
-
-  private static Message udp(DnsServer server, byte[] query, DatagramSocket socket)
-      throws IOException {
-    socket.setSoTimeout(TIMEOUT_MILLIS);
-    socket.send(new DatagramPacket(query, query.length, server.address()));
-    DatagramPacket response = new DatagramPacket(new byte[65_535], 65_535);
-    socket.receive(response);
-    return new Message(Arrays.copyOf(response.getData(), response.getLength()));
-  }
-
-  private static Socket connect(DnsServer server) throws IOException {
-    Socket socket = new Socket();
-    socket.setSoTimeout(TIMEOUT_MILLIS);
-    socket.connect(server.address());
-    return socket;
-  }
-
-  private static void sendMany(Socket socket, byte[] query, int times) {
-    try {
-      for (int i = 0; i < times; i++) {
-        socket.getOutputStream().write(framed(query));
-      }
-    } catch (IOException e) {
-      // the reader will miss what was not sent
-    }
-  }
-
-  private static void send(Socket socket, byte[] query) throws IOException {
-    socket.getOutputStream().write(framed(query));
-  }
-
-  private static byte[] framed(byte[]... queries) throws IOException {
-    var bytes = new java.io.ByteArrayOutputStream();
-    var out = new DataOutputStream(bytes);
-    for (byte[] query : queries) {
-      out.writeShort(query.length);
-      out.write(query);
-    }
-    return bytes.toByteArray();
-  }
-
-  private static Message receive(Socket socket) throws IOException {
-    return new Message(receiveBytes(socket));
-  }
-
-  private static byte[] receiveBytes(Socket socket) throws IOException {
-    var in = new DataInputStream(socket.getInputStream());
-    byte[] response = new byte[in.readUnsignedShort()];
-    in.readFully(response);
-    return response;
   }
 }

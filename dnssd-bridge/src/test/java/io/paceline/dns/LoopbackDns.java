@@ -1,0 +1,92 @@
+package io.paceline.dns;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.xbill.DNS.Message;
+
+/** Starts a server on the loopback interface and queries it by UDP and TCP. */
+final class LoopbackDns {
+  static final int TIMEOUT_MILLIS = 20_000;
+
+  /** The method source for a test that runs on every available transport. */
+  static final String TRANSPORTS = "io.paceline.dns.LoopbackDns#transports";
+
+  private LoopbackDns() {}
+
+  static Stream<NettyTransport> transports() {
+    return NettyTransport.available().stream();
+  }
+
+  static DnsConfig.Builder config(String address) {
+    return DnsConfig.builder().bind(new InetSocketAddress(address, 0)).eventLoops(2);
+  }
+
+  static DnsServer start(NettyTransport transport, ClientLimits tcp) throws IOException {
+    DnsConfig config = config("127.0.0.1").clientLimits(tcp).build();
+    return DnsServer.start(config, ConsulVectorCatalog.load(), transport);
+  }
+
+  static boolean readEnd(Socket socket) {
+    try {
+      return socket.getInputStream().read() == -1;
+    } catch (java.net.SocketTimeoutException e) {
+      return false;
+    } catch (IOException e) {
+      return true; // reset: the server closed without reading
+    }
+  }
+
+  static Message udp(DnsServer server, byte[] query) throws IOException {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      return udp(server, query, socket);
+    }
+  }
+
+  private static Message udp(DnsServer server, byte[] query, DatagramSocket socket)
+      throws IOException {
+    socket.setSoTimeout(TIMEOUT_MILLIS);
+    socket.send(new DatagramPacket(query, query.length, server.address()));
+    DatagramPacket response = new DatagramPacket(new byte[65_535], 65_535);
+    socket.receive(response);
+    return new Message(Arrays.copyOf(response.getData(), response.getLength()));
+  }
+
+  static Socket connect(DnsServer server) throws IOException {
+    Socket socket = new Socket();
+    socket.setSoTimeout(TIMEOUT_MILLIS);
+    socket.connect(server.address());
+    return socket;
+  }
+
+  static void send(Socket socket, byte[] query) throws IOException {
+    socket.getOutputStream().write(framed(query));
+  }
+
+  static byte[] framed(byte[]... queries) throws IOException {
+    var bytes = new java.io.ByteArrayOutputStream();
+    var out = new DataOutputStream(bytes);
+    for (byte[] query : queries) {
+      out.writeShort(query.length);
+      out.write(query);
+    }
+    return bytes.toByteArray();
+  }
+
+  static Message receive(Socket socket) throws IOException {
+    return new Message(receiveBytes(socket));
+  }
+
+  static byte[] receiveBytes(Socket socket) throws IOException {
+    var in = new DataInputStream(socket.getInputStream());
+    byte[] response = new byte[in.readUnsignedShort()];
+    in.readFully(response);
+    return response;
+  }
+}
