@@ -1,0 +1,151 @@
+package io.paceline.gossip;
+
+import static io.paceline.gossip.LoopbackNodes.PATIENCE;
+import static io.paceline.gossip.LoopbackNodes.awaitInstances;
+import static io.paceline.gossip.LoopbackNodes.awaitStatus;
+import static io.paceline.gossip.LoopbackNodes.config;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.gossip.MembershipEvent.Joined;
+import io.paceline.service.Bytes;
+import io.paceline.service.CatalogEvent;
+import io.paceline.service.ServiceInstance;
+import io.paceline.service.Subscription;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The events that listeners and watchers of real nodes receive. */
+@Timeout(120)
+final class GossipNodeListenersTest {
+  private final LoopbackNodes nodes = new LoopbackNodes();
+  private final ExecutorService executor = Executors.newCachedThreadPool();
+
+  @AfterEach
+  void close() {
+    nodes.shutdown();
+    executor.shutdownNow();
+  }
+
+  @Test
+  void a_user_event_reaches_listeners_of_every_node_once() throws Exception {
+    GossipNode a = nodes.start(config("a"));
+    GossipNode b = nodes.start(config("b"), a);
+    BlockingQueue<UserEvent> atA = userEvents(a);
+    BlockingQueue<UserEvent> atB = userEvents(b);
+
+    a.fireEvent("deploy", new byte[] {1, 2}, false).join();
+
+    for (BlockingQueue<UserEvent> events : List.of(atA, atB)) {
+      UserEvent event = events.poll(30, TimeUnit.SECONDS);
+      assertThat(event).isNotNull();
+      assertThat(event.name()).isEqualTo("deploy");
+      assertThat(event.payload()).isEqualTo(Bytes.wrap(new byte[] {1, 2}));
+    }
+    assertThat(atA).isEmpty();
+  }
+
+  private BlockingQueue<UserEvent> userEvents(GossipNode node) {
+    BlockingQueue<UserEvent> events = new LinkedBlockingQueue<>();
+    node.listen(
+        new MembershipListener() {
+          @Override
+          public void onMembership(MembershipEvent event) {}
+
+          @Override
+          public void onUserEvent(UserEvent event) {
+            events.add(event);
+          }
+        },
+        executor);
+    return events;
+  }
+
+  @Test
+  void a_new_listener_first_receives_the_live_members() throws Exception {
+    GossipNode a = nodes.start(config("a"));
+    GossipNode b = nodes.start(config("b"), a);
+    BlockingQueue<MembershipEvent> events = new LinkedBlockingQueue<>();
+
+    b.listen(events::add, executor);
+
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      MembershipEvent event = events.poll(30, TimeUnit.SECONDS);
+      assertThat(event).isInstanceOf(Joined.class);
+      names.add(event.member().name());
+    }
+    assertThat(names).containsExactlyInAnyOrder("a", "b");
+  }
+
+  /** Listeners that block, that throw, or whose executor would run them on the engine's thread. */
+  @Test
+  void faulty_listeners_affect_neither_the_node_nor_other_listeners() throws IOException {
+    GossipNode a = nodes.start(config("a"));
+    CountDownLatch never = new CountDownLatch(1);
+    Executor inPlace = Runnable::run;
+    a.listen(event -> awaitQuietly(never), executor);
+    a.listen(event -> awaitQuietly(never), inPlace);
+    a.catalog()
+        .watch(
+            "web",
+            event -> {
+              if (!(event instanceof CatalogEvent.Current)) { // delivered on this thread
+                awaitQuietly(never);
+              }
+            },
+            inPlace);
+    a.listen(
+        event -> {
+          throw new IllegalStateException("thrown by the test");
+        },
+        executor);
+    BlockingQueue<MembershipEvent> good = new LinkedBlockingQueue<>();
+    a.listen(good::add, executor);
+
+    GossipNode b = nodes.start(config("b"), a);
+
+    awaitStatus(a, b, MemberStatus.ALIVE);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> good.stream().anyMatch(event -> event.member().name().equals("b")));
+    a.catalog().register(ServiceInstance.builder("web").build()).join();
+    awaitInstances(b, "web", "a/web");
+    never.countDown();
+  }
+
+  private static void awaitQuietly(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Test
+  void a_watcher_sees_a_service_come_and_go() throws Exception {
+    GossipNode a = nodes.start(config("a"));
+    GossipNode b = nodes.start(config("b"), a);
+    BlockingQueue<CatalogEvent> events = new LinkedBlockingQueue<>();
+
+    Subscription watch = b.catalog().watch("web", events::add, executor);
+
+    assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(CatalogEvent.Current.class);
+    a.catalog().register(ServiceInstance.builder("web").build()).join();
+    assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(CatalogEvent.Registered.class);
+    a.catalog().deregister("web").join();
+    assertThat(events.poll(30, TimeUnit.SECONDS)).isInstanceOf(CatalogEvent.Deregistered.class);
+    watch.close();
+  }
+}

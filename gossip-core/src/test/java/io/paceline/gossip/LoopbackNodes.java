@@ -1,0 +1,61 @@
+package io.paceline.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.service.ServiceEntry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Starts real nodes on loopback, and waits for their members and services. */
+final class LoopbackNodes {
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final List<GossipNode> nodes = new ArrayList<>();
+
+  static GossipConfig.Builder config(String name) {
+    return GossipConfig.local(name).bind("127.0.0.1", 0);
+  }
+
+  GossipNode start(GossipConfig.Builder config) throws IOException {
+    GossipNode node = GossipNode.start(config.build());
+    nodes.add(node);
+    return node;
+  }
+
+  /** Starts a node and joins it to another node's cluster. */
+  GossipNode start(GossipConfig.Builder config, GossipNode seed) throws IOException {
+    GossipNode node = start(config);
+    assertThat(node.join(List.of(seedOf(seed))).join()).isEqualTo(1);
+    return node;
+  }
+
+  static String seedOf(GossipNode node) {
+    return node.address().getAddress().getHostAddress() + ":" + node.address().getPort();
+  }
+
+  void shutdown() {
+    nodes.forEach(GossipNode::shutdown);
+  }
+
+  static void awaitStatus(GossipNode seenBy, GossipNode member, MemberStatus status) {
+    await(member.name() + " is " + status + " at " + seenBy.name())
+        .atMost(PATIENCE)
+        .until(() -> seenBy.member(member.name()).map(Member::status).orElse(null) == status);
+  }
+
+  static List<String> instances(GossipNode node, String service) {
+    return node.catalog().lookup(service).entries().stream()
+        .map(ServiceEntry::instance)
+        .map(instance -> instance.node().orElseThrow() + "/" + instance.id())
+        .toList();
+  }
+
+  static void awaitInstances(GossipNode node, String service, String... expected) {
+    await(service + " at " + node.name())
+        .atMost(PATIENCE)
+        .until(() -> instances(node, service).equals(List.of(expected)));
+  }
+}
