@@ -1,11 +1,12 @@
 package io.paceline.gossip.interop;
 
+import static io.paceline.gossip.interop.RepeatedQueries.acks;
+import static io.paceline.gossip.interop.RepeatedQueries.answers;
+import static io.paceline.gossip.interop.RepeatedQueries.concat;
+import static io.paceline.gossip.interop.RepeatedQueries.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.KeyringReport;
@@ -13,7 +14,6 @@ import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.QueryProgress.Finished;
-import io.paceline.gossip.QueryRequest;
 import io.paceline.gossip.UserEvent;
 import io.paceline.service.Bytes;
 import io.paceline.service.Subscription;
@@ -24,10 +24,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -75,6 +73,7 @@ final class SerfOperationsInteropTest {
   private SerfAgent agent;
   private SerfAgent other;
   private GossipNode node;
+  private RepeatedQueries queries;
 
   @BeforeParameterizedClassInvocation
   void start(RealProgram serf) throws IOException {
@@ -85,6 +84,7 @@ final class SerfOperationsInteropTest {
     other = agent("other", "-tag", "role=web");
     other.join(agent.seed());
     node = node("node");
+    queries = new RepeatedQueries(agent, node, PATIENCE);
     node.handleQuery(
         "who", query -> query.respond(answer("node", query.payload()).toByteArray()), executor);
     for (SerfAgent seenBy : List.of(agent, other)) {
@@ -112,12 +112,6 @@ final class SerfOperationsInteropTest {
     return folder.resolve(name + ".events");
   }
 
-  private static String[] concat(String[] first, String... second) {
-    String[] all = Arrays.copyOf(first, first.length + second.length);
-    System.arraycopy(second, 0, all, first.length, second.length);
-    return all;
-  }
-
   private static Bytes answer(String name, Bytes question) {
     return Bytes.utf8(name + ":" + question.utf8());
   }
@@ -130,50 +124,9 @@ final class SerfOperationsInteropTest {
 
   // ---- queries ----
 
-  /**
-   * Anti-entropy does not repair a missed query. In this profile a member transmits a query twice.
-   * If the originator sends both copies to one peer, and that peer sends both back, the third
-   * member never receives it. This also happens to Serf's agents, more often on a busy machine. So
-   * the query is repeated, as Serf's users must do. A response from a member that was not addressed
-   * fails immediately.
-   */
-
-  /**
-   * Repeats the query until all addressed members respond; returns the output of {@code serf
-   * query}.
-   */
-  private JsonObject ask(Set<String> targets, String... options) {
-    boolean acked = !List.of(options).contains("-no-ack");
-    return await()
-        .atMost(PATIENCE)
-        .until(
-            () -> ask(options),
-            result -> {
-              assertThat(targets).containsAll(acks(result)).containsAll(answers(result).keySet());
-              return answers(result).size() == targets.size()
-                  && acks(result).size() == (acked ? targets.size() : 0);
-            });
-  }
-
-  private JsonObject ask(String... options) throws IOException {
-    String[] all = concat(new String[] {"-format=json", "-timeout=2s"}, options);
-    String text = agent.runSuccessfully("query", concat(all, "who", "are you"));
-    return new Gson().fromJson(text, JsonObject.class);
-  }
-
-  private static List<String> acks(JsonObject result) {
-    JsonElement acks = result.get("Acks");
-    JsonArray names = acks.isJsonArray() ? acks.getAsJsonArray() : new JsonArray();
-    return names.asList().stream().map(JsonElement::getAsString).toList();
-  }
-
-  private static Map<String, JsonElement> answers(JsonObject result) {
-    return result.getAsJsonObject("Responses").asMap();
-  }
-
   @Test
   void serf_query_is_acknowledged_and_answered_by_paceline() {
-    JsonObject result = ask(ALL);
+    JsonObject result = queries.ask(ALL);
     assertThat(acks(result)).containsExactlyInAnyOrderElementsOf(ALL);
     String ours = result.getAsJsonObject("Responses").get("node").getAsString();
     assertThat(ours).isEqualTo("node:are you");
@@ -181,57 +134,36 @@ final class SerfOperationsInteropTest {
 
   @Test
   void serf_query_reaches_paceline_only_if_its_filters_match() {
-    ask(Set.of("other", "node"), "-tag", "role=^w.b$");
-    ask(Set.of("node"), "-node=node", "-relay-factor=2");
-    ask(Set.of("agent"), "-node=agent");
+    queries.ask(Set.of("other", "node"), "-tag", "role=^w.b$");
+    queries.ask(Set.of("node"), "-node=node", "-relay-factor=2");
+    queries.ask(Set.of("agent"), "-node=agent");
   }
 
   @Test
   void serf_query_without_acks_gets_only_a_response() {
-    JsonObject result = ask(Set.of("node"), "-no-ack", "-node=node");
+    JsonObject result = queries.ask(Set.of("node"), "-no-ack", "-node=node");
     assertThat(acks(result)).isEmpty();
     assertThat(answers(result)).containsOnlyKeys("node");
   }
 
-  private static QueryRequest request() {
-    return QueryRequest.builder("who")
-        .payload(Bytes.utf8("are you"))
-        .timeout(Duration.ofSeconds(2))
-        .build();
-  }
-
-  /** Repeats the query until all addressed members respond. */
-  private Finished query(Set<String> targets, QueryRequest request) {
-    return await()
-        .atMost(PATIENCE)
-        .until(
-            () -> node.query(request).join(),
-            result -> {
-              assertThat(targets)
-                  .containsAll(result.acknowledged())
-                  .containsAll(result.responses().keySet());
-              return result.responses().size() == targets.size()
-                  && result.acknowledged().size() == (request.ack() ? targets.size() : 0);
-            });
-  }
-
   @Test
   void a_local_query_is_acknowledged_and_answered_by_the_handlers_of_agents() {
-    Finished result = query(ALL, request());
+    Finished result = queries.query(ALL, request());
     assertThat(result.responses()).containsEntry("agent", Bytes.utf8("agent:are you"));
   }
 
   @Test
   void a_local_query_reaches_only_agents_that_its_filters_match_and_not_all_need_acknowledge() {
-    query(Set.of("agent"), request().toBuilder().filterTag("role", "^d").build());
+    queries.query(Set.of("agent"), request().toBuilder().filterTag("role", "^d").build());
     Finished quiet =
-        query(Set.of("other"), request().toBuilder().filterNodes("other").ack(false).build());
+        queries.query(
+            Set.of("other"), request().toBuilder().filterNodes("other").ack(false).build());
     assertThat(quiet.acknowledged()).isEmpty();
   }
 
   @Test
   void responses_of_agents_that_also_come_by_relays_count_once() {
-    Finished result = query(ALL, request().toBuilder().relayFactor(2).build());
+    Finished result = queries.query(ALL, request().toBuilder().relayFactor(2).build());
     assertThat(result.acknowledged()).containsExactlyInAnyOrderElementsOf(ALL);
   }
 

@@ -1,0 +1,101 @@
+package io.paceline.gossip.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.QueryProgress.Finished;
+import io.paceline.gossip.QueryRequest;
+import io.paceline.service.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Sends the query {@code who} from a Serf agent or a node until its targets respond.
+ *
+ * <p>Anti-entropy does not repair a missed query. In this profile a member transmits a query twice.
+ * If the originator sends both copies to one peer, and that peer sends both back, the third member
+ * never receives it. This also happens to Serf's agents, more often on a busy machine. So the query
+ * is repeated, as Serf's users must do. A response from a member that was not addressed fails
+ * immediately.
+ */
+final class RepeatedQueries {
+  private final SerfAgent agent;
+  private final GossipNode node;
+  private final Duration patience;
+
+  RepeatedQueries(SerfAgent agent, GossipNode node, Duration patience) {
+    this.agent = agent;
+    this.node = node;
+    this.patience = patience;
+  }
+
+  /**
+   * Repeats the query until all addressed members respond; returns the output of {@code serf
+   * query}.
+   */
+  JsonObject ask(Set<String> targets, String... options) {
+    boolean acked = !List.of(options).contains("-no-ack");
+    return await()
+        .atMost(patience)
+        .until(
+            () -> ask(options),
+            result -> {
+              assertThat(targets).containsAll(acks(result)).containsAll(answers(result).keySet());
+              return answers(result).size() == targets.size()
+                  && acks(result).size() == (acked ? targets.size() : 0);
+            });
+  }
+
+  private JsonObject ask(String... options) throws IOException {
+    String[] all = concat(new String[] {"-format=json", "-timeout=2s"}, options);
+    String text = agent.runSuccessfully("query", concat(all, "who", "are you"));
+    return new Gson().fromJson(text, JsonObject.class);
+  }
+
+  static List<String> acks(JsonObject result) {
+    JsonElement acks = result.get("Acks");
+    JsonArray names = acks.isJsonArray() ? acks.getAsJsonArray() : new JsonArray();
+    return names.asList().stream().map(JsonElement::getAsString).toList();
+  }
+
+  static Map<String, JsonElement> answers(JsonObject result) {
+    return result.getAsJsonObject("Responses").asMap();
+  }
+
+  static QueryRequest request() {
+    return QueryRequest.builder("who")
+        .payload(Bytes.utf8("are you"))
+        .timeout(Duration.ofSeconds(2))
+        .build();
+  }
+
+  /** Repeats the query until all addressed members respond. */
+  Finished query(Set<String> targets, QueryRequest request) {
+    return await()
+        .atMost(patience)
+        .until(
+            () -> node.query(request).join(),
+            result -> {
+              assertThat(targets)
+                  .containsAll(result.acknowledged())
+                  .containsAll(result.responses().keySet());
+              return result.responses().size() == targets.size()
+                  && result.acknowledged().size() == (request.ack() ? targets.size() : 0);
+            });
+  }
+
+  static String[] concat(String[] first, String... second) {
+    String[] all = Arrays.copyOf(first, first.length + second.length);
+    System.arraycopy(second, 0, all, first.length, second.length);
+    return all;
+  }
+}
