@@ -1,5 +1,6 @@
 package io.paceline.service.checks;
 
+import static io.paceline.service.checks.FakeRegistryOwner.ROOM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
@@ -7,13 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.service.Check;
 import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
-import io.paceline.service.WatchedCatalog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,58 +23,9 @@ import org.junit.jupiter.api.Test;
 class LocalRegistryTest {
   private static final Duration TTL = Duration.ofMinutes(1);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
-  private static final int ROOM = 20;
-
-  /** A catalog with room for {@value #ROOM} services, and a disk. */
-  private static final class Owner implements RegistryOwner {
-    final Map<String, ServiceInstance> shown = new LinkedHashMap<>();
-    Map<String, RegisteredService> disk = Map.of();
-    boolean full;
-    boolean roomTaken;
-    int writes;
-    final WatchedCatalog catalog = new WatchedCatalog();
-    CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
-
-    @Override
-    public ServiceCatalog catalog() {
-      return catalog;
-    }
-
-    @Override
-    public CompletableFuture<Void> requireRoom(
-        List<ServiceInstance> registered, List<String> deregistered) {
-      Map<String, ServiceInstance> next = new LinkedHashMap<>(shown);
-      next.keySet().removeAll(deregistered);
-      registered.forEach(instance -> next.put(instance.id(), instance));
-      return next.size() > ROOM
-          ? CompletableFuture.failedFuture(new IllegalArgumentException("no room"))
-          : CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public CompletableFuture<Void> store(Map<String, RegisteredService> services) {
-      if (full) {
-        return CompletableFuture.failedFuture(new IOException("the disk is full"));
-      }
-      writes++;
-      disk = services;
-      return written;
-    }
-
-    @Override
-    public CompletableFuture<Void> publish(
-        List<ServiceInstance> registered, List<String> deregistered) {
-      if (roomTaken && !registered.isEmpty()) {
-        return CompletableFuture.failedFuture(new IllegalArgumentException("no room"));
-      }
-      shown.keySet().removeAll(deregistered);
-      registered.forEach(instance -> shown.put(instance.id(), instance));
-      return CompletableFuture.completedFuture(null);
-    }
-  }
 
   private final VirtualTimer timer = new VirtualTimer();
-  private Owner owner = new Owner();
+  private FakeRegistryOwner owner = new FakeRegistryOwner();
   private LocalRegistry registry = start();
 
   private LocalRegistry start() {
@@ -86,7 +35,7 @@ class LocalRegistryTest {
   /** The process is killed, and a new one finds what is on the disk. */
   private void restart() {
     Map<String, RegisteredService> disk = owner.disk;
-    owner = new Owner();
+    owner = new FakeRegistryOwner();
     owner.disk = disk;
     registry = start();
     done(registry.restore(disk));
