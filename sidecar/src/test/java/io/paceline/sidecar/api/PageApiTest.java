@@ -40,6 +40,18 @@ class PageApiTest {
         .doesNotContain("unsafe");
   }
 
+  @Test
+  void every_linked_style_sheet_is_served() {
+    Matcher links =
+        Pattern.compile("stylesheet\" href=\"(.*?)\"").matcher(get("/ui/").body().utf8());
+    assertThat(links.results().map(link -> link.group(1)))
+        .isNotEmpty()
+        .allSatisfy(
+            name ->
+                assertThat(get("/ui/" + name).headers())
+                    .containsEntry("Content-Type", "text/css; charset=utf-8"));
+  }
+
   /** Its regular expression means the same in Java. */
   @Test
   void page_replaces_the_characters_that_terminal_and_log_replace() {
