@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Envoy, nginx, gRPC and MongoDB's driver, configured with the examples of docs/dns.md. */
+/** Envoy, nginx, gRPC and MongoDB's driver, configured with the examples of docs/dns-clients.md. */
 class DocumentedClientsInteropTest {
   private static final String FIRST = "127.0.0.2";
   private static final String SECOND = "127.0.0.3";
@@ -176,8 +176,8 @@ class DocumentedClientsInteropTest {
   /** The first code block below a heading. */
   private String example(String heading) throws IOException {
     Matcher block =
-        Pattern.compile("(?s)### " + heading + "\n.*?```\\w*\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/dns.md")));
+        Pattern.compile("(?s)## " + heading + "\n.*?```\\w*\n(.*?)```")
+            .matcher(Files.readString(Path.of("../docs/dns-clients.md")));
     assertThat(block.find()).as(heading).isTrue();
     return block.group(1).replace("8600", Integer.toString(dnsPort));
   }

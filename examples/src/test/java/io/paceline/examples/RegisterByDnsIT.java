@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The transcript of docs/dns.md is what its script prints. Needs root. */
+/** The transcript of docs/dns-update.md is what its script prints. Needs root. */
 class RegisterByDnsIT {
   @TempDir Path directory;
 
@@ -37,7 +37,7 @@ class RegisterByDnsIT {
 
       String transcript = shell.run("examples/register-by-dns");
 
-      assertThat(Files.readString(Shell.ROOT.resolve("docs/dns.md")))
+      assertThat(Files.readString(Shell.ROOT.resolve("docs/dns-update.md")))
           .contains("```console\n" + transcript + "```");
     }
   }
