@@ -9,6 +9,7 @@ import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceView;
 import io.paceline.service.Subscription;
 import io.paceline.service.internal.CatalogWatches;
+import io.paceline.service.internal.CoalescedTask;
 import io.paceline.service.internal.Difference;
 import io.paceline.service.internal.SnapshotBuilder;
 import java.time.Duration;
@@ -25,7 +26,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -59,7 +59,8 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private final ExecutorService merging =
       Executors.newSingleThreadExecutor(Threads.daemons("paceline-consul-merge"));
   private final List<Subscription> sources = new ArrayList<>();
-  private final AtomicBoolean due = new AtomicBoolean();
+  private final CoalescedTask update =
+      new CoalescedTask("the merge with Consul", () -> this.update.call(this::merge), merging);
 
   // owned by the merging thread
   private final SnapshotBuilder builder = new SnapshotBuilder();
@@ -92,7 +93,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       throw new IllegalArgumentException("merging needs a catalog that follows all services");
     }
     MergedCatalog merged = new MergedCatalog(peers, consul, shared, cluster);
-    Runnable again = merged::mergeSoon;
+    Runnable again = merged.update::wake;
     consul.names().listen(again);
     merged.sources.add(() -> consul.names().unlisten(again));
     merged.sources.add(peers.catalog().watchAll(snapshot -> merged.merge(), merged.merging));
@@ -142,22 +143,6 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     return watches.watchAll(listener, executor);
-  }
-
-  /** Schedules one merge for all names that Consul claims in the meantime. */
-  private void mergeSoon() {
-    if (due.getAndSet(true)) {
-      return;
-    }
-    try {
-      merging.execute(
-          () -> {
-            due.set(false);
-            merge();
-          });
-    } catch (RejectedExecutionException e) {
-      // closed in the meantime
-    }
   }
 
   /**
@@ -244,6 +229,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public void close() {
     sources.forEach(Subscription::close);
+    update.close();
     merging.shutdown();
     watches.close();
   }
