@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,7 +76,7 @@ class FaultMatrixIT {
     RealProgram.IP.path();
     RealProgram.IPTABLES.path();
     RealProgram.CURL.path();
-    Assumptions.assumeTrue(
+    RealProgram.requireMachine(
         Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid")),
         "network namespaces take root");
     return new Network("plft" + ProcessHandle.current().pid(), nodes);
