@@ -10,6 +10,7 @@ import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.TaggedAddress;
 import io.paceline.service.Weights;
+import io.paceline.service.internal.NodeChecks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -106,11 +107,13 @@ final class HealthAnswer {
   }
 
   static Check check(JsonObject check) {
-    return Check.builder(Json.text(check, "CheckID"), status(Json.text(check, "Status")))
-        .name(Json.text(check, "Name"))
-        .type(Json.text(check, "Type"))
-        .notes(Json.text(check, "Notes"))
-        .build();
+    Check read =
+        Check.builder(Json.text(check, "CheckID"), status(Json.text(check, "Status")))
+            .name(Json.text(check, "Name"))
+            .type(Json.text(check, "Type"))
+            .notes(Json.text(check, "Notes"))
+            .build();
+    return Json.text(check, "ServiceID").isEmpty() ? NodeChecks.mark(read) : read;
   }
 
   /** An unknown status counts as critical. */

@@ -1,9 +1,12 @@
 package io.paceline.consul;
 
 import io.paceline.consul.Cluster.Member;
+import io.paceline.service.Check;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.NodeChecks;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -80,7 +83,9 @@ record Origin(Optional<String> member, String identity) {
 
   /** An instance of Consul's, as a member registers it in gossip. */
   static ServiceInstance imported(ServiceEntry entry) {
-    return marked(entry, CONSUL).id(importedId(entry)).node("").build();
+    // The registry would drop node checks as copies of the mirroring member's own.
+    List<Check> checks = entry.instance().checks().stream().map(NodeChecks::unmark).toList();
+    return marked(entry, CONSUL).id(importedId(entry)).checks(checks).node("").build();
   }
 
   /** An instance of another member's, as this one registers it in Consul. */
