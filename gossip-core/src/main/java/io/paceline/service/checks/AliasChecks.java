@@ -20,14 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives alias checks the health of their targets (Consul: {@code CheckAlias}). It watches the
- * catalog only while there is such a check. Belongs to the timer's thread.
+ * catalog from the first alias of another node until no alias is left. Belongs to the timer's
+ * thread.
  */
 final class AliasChecks {
   /** Changes within this time are evaluated together; it also slows down a cycle of aliases. */
   private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final String nodeName;
-  private final ServiceCatalog catalog;
+  private final Supplier<ServiceCatalog> catalog;
   private final Supplier<RegistryState> local;
   private final CheckTimer timer;
 
@@ -38,7 +39,10 @@ final class AliasChecks {
   private boolean due;
 
   AliasChecks(
-      String nodeName, ServiceCatalog catalog, Supplier<RegistryState> local, CheckTimer timer) {
+      String nodeName,
+      Supplier<ServiceCatalog> catalog,
+      Supplier<RegistryState> local,
+      CheckTimer timer) {
     this.nodeName = nodeName;
     this.catalog = catalog;
     this.local = local;
@@ -46,10 +50,10 @@ final class AliasChecks {
   }
 
   void onStarted(String serviceKey, RunningCheck running) {
-    if (running.check().source() instanceof CheckSource.Alias) {
+    if (running.check().source() instanceof CheckSource.Alias alias) {
       aliases.put(running, serviceKey);
-      if (watch == null) {
-        watch = catalog.watchAll(snapshot -> onChange(), timer::execute);
+      if (watch == null && !isLocal(alias)) {
+        watch = catalog.get().watchAll(snapshot -> onChange(), timer::execute);
       }
       onChange();
     }
@@ -81,14 +85,16 @@ final class AliasChecks {
     String node = alias.node().isEmpty() ? nodeName : alias.node();
     String id = alias.serviceId();
     Optional<Stream<Check>> found =
-        node.equalsIgnoreCase(nodeName)
-            ? localChecks(id, serviceKey, check.id())
-            : remoteChecks(node, id);
+        isLocal(alias) ? localChecks(id, serviceKey, check.id()) : remoteChecks(node, id);
     String missing =
         id.isEmpty()
             ? "Node " + node + " could not be found"
             : "Service " + id + " could not be found on node " + node;
     return found.map(AliasChecks::worst).orElse(CheckResult.critical(missing));
+  }
+
+  private boolean isLocal(CheckSource.Alias alias) {
+    return alias.node().isEmpty() || alias.node().equalsIgnoreCase(nodeName);
   }
 
   /** Without the alias check itself, which would keep itself critical. */
@@ -108,7 +114,7 @@ final class AliasChecks {
   }
 
   private Optional<Stream<Check>> remoteChecks(String node, String id) {
-    CatalogSnapshot snapshot = catalog.snapshot();
+    CatalogSnapshot snapshot = catalog.get().snapshot();
     Stream<ServiceInstance> atNode =
         snapshot.services().stream()
             .flatMap(view -> view.entries().stream())

@@ -95,7 +95,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     this.writer =
         new RegistryWriter(nodeName, owner, timer, epochMillis, () -> state, this::commit);
     this.outputs = new DeferredOutputs(timer, this::publishResults);
-    this.aliases = new AliasChecks(nodeName, owner.catalog(), () -> state, timer);
+    this.aliases = new AliasChecks(nodeName, owner::catalog, () -> state, timer);
     this.running = new HealthChecks(new Results(), aliases, timer, random, reachable);
   }
 

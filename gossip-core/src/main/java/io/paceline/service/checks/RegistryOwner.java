@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
  * catalog. No method may block.
  */
 public interface RegistryOwner {
-  /** The catalog in which alias checks find the instances of other nodes. */
+  /**
+   * The catalog in which alias checks find the instances of other nodes. Its snapshots must contain
+   * all services. Not called before there is such a check.
+   */
   ServiceCatalog catalog();
 
   /**

@@ -42,7 +42,7 @@ class HealthChecksTest {
   private final HealthChecks checks =
       new HealthChecks(
           listener,
-          new AliasChecks("a", new WatchedCatalog(), () -> RegistryState.EMPTY, timer),
+          new AliasChecks("a", WatchedCatalog::new, () -> RegistryState.EMPTY, timer),
           timer,
           new Random(seed),
           address -> true);

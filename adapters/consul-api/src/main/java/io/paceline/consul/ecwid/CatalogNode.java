@@ -21,17 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class CatalogNode implements RegistryOwner, AutoCloseable {
   private final ConsulServers servers;
-  private final ConsulCatalog catalog;
   private final Function<String, RegistrationConfig> nodeForService;
   private final Thread onExit = new Thread(this::leave, "paceline-consul-exit");
 
   // Guarded by this.
+  private @Nullable ConsulCatalog catalog;
   private @Nullable RegistrationConfig config;
   private @Nullable AgentlessRegistration registration;
 
   CatalogNode(ConsulServers servers, Function<String, RegistrationConfig> nodeForService) {
     this.servers = servers;
-    this.catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT);
     this.nodeForService = nodeForService;
   }
 
@@ -39,8 +38,12 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     return config != null ? config : nodeForService.apply("");
   }
 
+  /** Follows all services, because an alias names an instance by its ID only. */
   @Override
-  public ServiceCatalog catalog() {
+  public synchronized ServiceCatalog catalog() {
+    if (catalog == null) {
+      catalog = ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build());
+    }
     return catalog;
   }
 
@@ -88,9 +91,11 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     leave();
-    catalog.close();
+    if (catalog != null) {
+      catalog.close();
+    }
     try {
       Runtime.getRuntime().removeShutdownHook(onExit);
     } catch (IllegalStateException e) {

@@ -14,6 +14,7 @@ import com.ecwid.consul.v1.agent.model.NewService;
 import com.ecwid.consul.v1.health.HealthServicesRequest;
 import com.ecwid.consul.v1.kv.model.PutParams;
 import com.ecwid.consul.v1.session.model.NewSession;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulToken;
 import io.paceline.consul.RegistrationConfig;
@@ -117,6 +118,38 @@ final class AgentlessConsulInteropTest {
       assertThat(named.getAgentSelf().getValue().getConfig().getDatacenter()).isEqualTo("dc1");
     }
     assertThat(server.get("/v1/catalog/nodes")).doesNotContain("paceline-named");
+  }
+
+  /** The library has no fields for an alias, but it sends those of a subclass. */
+  static final class Alias extends NewService.Check {
+    @SerializedName("AliasNode")
+    final String node;
+
+    @SerializedName("AliasService")
+    final String service;
+
+    Alias(String node, String service) {
+      this.node = node;
+      this.service = service;
+    }
+  }
+
+  @Test
+  void alias_checks_follow_another_node_and_its_instance() throws IOException {
+    String target =
+        """
+        {"Node": "ext", "Address": "10.9.9.9", "Service": {"ID": "db-1", "Service": "db"},
+         "Check": {"Name": "disk", "Status": "%s"}}""";
+    server.put("/v1/catalog/register", target.formatted("passing"));
+    for (String id : new String[] {"db-1", ""}) {
+      NewService proxy = service("proxy", "proxy" + id);
+      proxy.setCheck(new Alias("ext", id));
+      client.agentServiceRegister(proxy);
+    }
+    awaitInstances(client, "proxy", true, 2);
+
+    server.put("/v1/catalog/register", target.formatted("critical"));
+    awaitInstances(client, "proxy", true, 0);
   }
 
   /** An application that never closes its client. */
