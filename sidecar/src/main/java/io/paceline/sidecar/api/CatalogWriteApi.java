@@ -104,7 +104,7 @@ final class CatalogWriteApi {
       throw new HttpProblem(
           CONFLICT, "node \"" + name + "\" and its services are written by its own agent only");
     }
-    Optional<String> known = agent.gossipCatalog().node(name).map(NodeEntry::name);
+    Optional<String> known = agent.gossipCatalog().snapshot().node(name).map(NodeEntry::name);
     if (known.isPresent() && !externals.has(known.get())) {
       throw new HttpProblem(CONFLICT, "node \"" + name + "\" was not registered by this agent");
     }

@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 /**
  * The agent's interface to the HTTP endpoints. Thread-safe.
  *
- * @param node membership, events, coordinates and keys; services are not read from it
+ * @param node membership, events, coordinates and keys; endpoints reach its services only through
+ *     {@link #registry} and {@link #gossipCatalog}
  * @param services the catalog that HTTP and DNS read
  * @param poolDatacenters an index of that catalog
  * @param datacenter the agent's datacenter
@@ -63,9 +64,9 @@ public record LocalAgent(
     node.catalog().watchAll(snapshot -> listener.run(), executor);
   }
 
-  /** Only to find the owner of a record before a write: Consul's records have none in gossip. */
-  CatalogSnapshot gossipCatalog() {
-    return node.catalog().snapshot();
+  /** Only to find the member that owns or owned a record, which Consul's catalog does not tell. */
+  ServiceCatalog gossipCatalog() {
+    return node.catalog();
   }
 
   /** The local registry, through which all registrations change. */

@@ -18,7 +18,7 @@ final class OverviewApi {
   OverviewApi(LocalAgent agent) {
     this.agent = agent;
     // Not Consul's catalog: there a failed node stays, and a node that vanishes was deregistered.
-    ServiceCatalog gossip = agent.node().catalog();
+    ServiceCatalog gossip = agent.gossipCatalog();
     this.down = new DownServices(gossip::snapshot, InstantSource.system());
     gossip.watchAll(changed -> down.update(), ForkJoinPool.commonPool());
   }
