@@ -119,6 +119,10 @@ public final class AgentlessRegistration implements AutoCloseable {
     return config.node();
   }
 
+  RegistrationConfig config() {
+    return config;
+  }
+
   /**
    * Completes when the node is first alive in the catalog; exceptionally if this is closed before.
    */

@@ -31,6 +31,7 @@ public final class CatalogMirror implements AutoCloseable {
   private final AgentlessRegistration registration;
   private final @Nullable ConsulCatalog source;
   private final MirrorConfig config;
+  private final OwnNode node;
   private final ExecutorService loop =
       Executors.newSingleThreadExecutor(Threads.daemons("paceline-consul-mirror"));
   private final CoalescedTask update =
@@ -38,6 +39,7 @@ public final class CatalogMirror implements AutoCloseable {
   private final List<Subscription> watches = new ArrayList<>();
 
   // owned by the loop
+  private long reconciledVersion; // of the gossip catalog
   private final Map<String, ServiceInstance> exported = new LinkedHashMap<>();
   private final Map<String, ServiceInstance> imported = new LinkedHashMap<>();
 
@@ -50,20 +52,22 @@ public final class CatalogMirror implements AutoCloseable {
     this.registration = registration;
     this.source = source;
     this.config = config;
+    this.node = new OwnNode(registration.config(), field -> true);
   }
 
   /**
    * Starts mirroring. The caller closes the registration and the catalog, after the mirror.
    *
-   * @param source where imports come from: a catalog that follows all services
+   * @param source where imports come from: a catalog that follows all services. It shows changes to
+   *     the mirrored instances without waiting for Consul; a new instance appears when Consul has
+   *     accepted it
    */
   public static CatalogMirror start(
       Cluster cluster,
       AgentlessRegistration registration,
       ConsulCatalog source,
       MirrorConfig config) {
-    boolean imports = !config.shared().isEmpty();
-    return start(new CatalogMirror(cluster, registration, imports ? source : null, config));
+    return start(new CatalogMirror(cluster, registration, source, config));
   }
 
   /** Starts mirroring the local member's own services. */
@@ -81,6 +85,9 @@ public final class CatalogMirror implements AutoCloseable {
     mirror.watches.add(
         mirror.cluster.catalog().watchAll(snapshot -> mirror.update.wake(), mirror.loop));
     if (mirror.source != null) {
+      mirror.source.attach(mirror);
+    }
+    if (mirror.source != null && !mirror.config.shared().isEmpty()) {
       mirror.watches.add(mirror.source.watchAll(snapshot -> mirror.update.wake(), mirror.loop));
     }
     return mirror;
@@ -95,15 +102,29 @@ public final class CatalogMirror implements AutoCloseable {
     }
   }
 
+  /** Completes when the source shows what the local registry had published before the call. */
+  CompletableFuture<Void> caughtUp() {
+    long wanted = cluster.catalog().snapshot().version();
+    return Tasks.runUnlessClosed(
+        loop,
+        () -> {
+          if (reconciledVersion < wanted) {
+            update.call(this::reconcile);
+          }
+        });
+  }
+
   private void reconcile() {
+    CatalogSnapshot snapshot = cluster.catalog().snapshot(); // never ahead of the registry
+    reconciledVersion = snapshot.version();
     ServiceRegistry gossip = cluster.registry();
     MirrorPlan plan = new MirrorPlan(config, cluster.localName(), cluster.members());
-    become(
-        exported,
-        plan.toConsul(gossip.registrations(), cluster.catalog().snapshot()),
-        registration::register,
-        registration::deregister);
-    if (source == null) {
+    Map<String, ServiceInstance> wanted = plan.toConsul(gossip.registrations(), snapshot);
+    if (source != null) {
+      source.overlay(new OwnInstances(node, wanted));
+    }
+    become(exported, wanted, registration::register, registration::deregister);
+    if (source == null || config.shared().isEmpty()) {
       become(imported, Map.of(), gossip::register, gossip::deregister);
       return;
     }
@@ -154,6 +175,9 @@ public final class CatalogMirror implements AutoCloseable {
   public void close() {
     watches.forEach(Subscription::close);
     update.close();
+    if (source != null) {
+      CompletableFuture<Void> unused = Tasks.runUnlessClosed(loop, () -> source.overlay(null));
+    }
     loop.shutdown();
   }
 }

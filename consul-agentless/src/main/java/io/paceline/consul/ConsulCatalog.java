@@ -64,6 +64,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   private final QueryFollower all;
 
   private final AtomicBoolean followingAll = new AtomicBoolean();
+  private volatile @Nullable CatalogMirror mirror;
   private volatile boolean closed;
 
   /** A follower and the number of its users. */
@@ -150,6 +151,22 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
         .map(Freshness::age)
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
+  }
+
+  @Override
+  public CompletableFuture<Void> caughtUp() {
+    CatalogMirror writer = mirror;
+    return writer == null ? ServiceCatalog.super.caughtUp() : writer.caughtUp();
+  }
+
+  /** Makes {@link #caughtUp} wait for the mirror that calls {@link #overlay}. */
+  void attach(CatalogMirror writer) {
+    mirror = writer;
+  }
+
+  /** See {@link SnapshotPublisher#overlay}. */
+  void overlay(@Nullable OwnInstances own) {
+    publisher.overlay(own);
   }
 
   /** Whether it knows the names of all services. */

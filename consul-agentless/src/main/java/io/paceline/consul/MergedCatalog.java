@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -38,7 +37,8 @@ import java.util.function.Predicate;
  *       both, gossip wins. Consul's instances of dead or left members are hidden, because gossip
  *       detects failures sooner.
  *   <li>Any other service that Consul has had since the start comes from Consul only. Consul's ACLs
- *       protect it, and gossip has none.
+ *       protect it, and gossip has none. A {@link CatalogMirror} keeps the local member's instances
+ *       current.
  *   <li>A service unknown to Consul comes from gossip.
  * </ol>
  *
@@ -115,12 +115,13 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> caughtUp() {
-    long wanted = gossip.snapshot().version() + consul.snapshot().version();
-    try {
-      return CompletableFuture.runAsync(() -> mergeUpTo(wanted), merging);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.completedFuture(null); // closed
-    }
+    return consul
+        .caughtUp()
+        .thenCompose(
+            overlaid -> {
+              long wanted = gossip.snapshot().version() + consul.snapshot().version();
+              return Tasks.runUnlessClosed(merging, () -> mergeUpTo(wanted));
+            });
   }
 
   private void mergeUpTo(long versions) {

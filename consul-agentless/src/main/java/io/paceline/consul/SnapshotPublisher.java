@@ -6,15 +6,18 @@ import io.paceline.service.ServiceEntry;
 import io.paceline.service.internal.CatalogWatches;
 import io.paceline.service.internal.SnapshotBuilder;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the results of several followers into one catalog. A node is visible as long as one of
- * its instances is. Thread-safe.
+ * Combines the results of several followers into one catalog. A node is visible as long as Consul
+ * has an instance on it. Thread-safe.
  */
 final class SnapshotPublisher {
   private final CatalogWatches watches = new CatalogWatches();
@@ -24,6 +27,7 @@ final class SnapshotPublisher {
   private final Map<String, Integer> instancesOfNode = new HashMap<>();
 
   private boolean whole;
+  private @Nullable OwnInstances own;
 
   CatalogWatches watches() {
     return watches;
@@ -60,6 +64,19 @@ final class SnapshotPublisher {
     watches.publish(builder.snapshot());
   }
 
+  /** Applies the instances of this process to all results, until it is called with null. */
+  synchronized void overlay(@Nullable OwnInstances now) {
+    OwnInstances before = own;
+    own = now;
+    Collection<String> changed =
+        before == null || now == null ? services.keySet() : now.changedSince(before);
+    changed.forEach(this::show);
+    CatalogSnapshot next = builder.snapshot();
+    if (next.version() != current().version()) { // the mirror would wake itself indefinitely
+      watches.publish(next);
+    }
+  }
+
   private void replace(String service, List<ServiceEntry> entries) {
     List<ServiceEntry> before = services.getOrDefault(service, List.of());
     if (before.equals(entries)) {
@@ -72,7 +89,16 @@ final class SnapshotPublisher {
     } else {
       services.put(service, entries);
     }
-    builder.replace(service, entries);
+    show(service);
+  }
+
+  private void show(String service) {
+    List<ServiceEntry> entries = services.getOrDefault(service, List.of());
+    builder.replace(
+        service,
+        own == null
+            ? entries
+            : entries.stream().map(own::update).flatMap(Optional::stream).toList());
   }
 
   private void count(NodeEntry node, int change) {

@@ -37,8 +37,8 @@ record PublishedZone(
 
   /**
    * The {@linkplain InstanceId#text ids} that instances of a type have or request, in any health.
-   * Instances that were registered by an update at this node are left out: Consul's catalog still
-   * has them for a while after their deletion.
+   * Instances that were registered by an update at this node are left out: a catalog may still have
+   * them for a while after their deletion.
    */
   Set<String> foreignIds(ServiceType type) {
     List<ServiceEntry> entries = catalog.service(type.service()).entries();

@@ -30,7 +30,7 @@ public interface ServiceCatalog {
 
   /**
    * Completes when this catalog shows what the local registry had published before the call. Only a
-   * catalog that merges on a thread of its own has to wait. Never fails.
+   * catalog that is updated by another thread has to wait. Never fails.
    */
   default CompletableFuture<Void> caughtUp() {
     return CompletableFuture.completedFuture(null);

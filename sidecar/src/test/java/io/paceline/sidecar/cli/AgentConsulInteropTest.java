@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Agents between gossip and a real Consul server that also has a service of its own. */
 class AgentConsulInteropTest {
@@ -56,15 +58,14 @@ class AgentConsulInteropTest {
   }
 
   private static void register(Agent agent, String service, int port) throws Exception {
+    put(agent, "service/register", "{'Name':'" + service + "','Port':" + port + "}");
+  }
+
+  private static void put(Agent agent, String path, String body) throws Exception {
+    URI uri = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/" + path);
     HttpRequest request =
-        HttpRequest.newBuilder(
-                URI.create(
-                    "http://127.0.0.1:"
-                        + agent.httpAddress().getPort()
-                        + "/v1/agent/service/register"))
-            .PUT(
-                HttpRequest.BodyPublishers.ofString(
-                    "{\"Name\":\"" + service + "\",\"Port\":" + port + "}"))
+        HttpRequest.newBuilder(uri)
+            .PUT(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
             .build();
     HttpResponse<String> answer =
         HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
@@ -191,6 +192,73 @@ class AgentConsulInteropTest {
       assertThat(get(agent, "/v1/agent/services")).isEqualTo("{}");
       assertThat(client.send(port, "prereq nxdomain " + name, add)).isEmpty();
       assertThat(get(agent, "/v1/agent/services")).contains("a._web._tcp");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"--consul-dns both", "--consul-dns consul", "--consul-merge web", "--consul-lan"})
+  void change_of_an_own_instance_is_shown_when_the_call_returns(String mode) throws Exception {
+    String web =
+        "{'Name':'web','Port':85,'Check':{'CheckID':'ttl','TTL':'1h','Status':'passing'}%s}";
+    try (ConsulProcess server = ConsulProcess.startDev();
+        Agent agent =
+            agent(
+                "own",
+                mode
+                    + " --consul "
+                    + server.http()
+                    + (mode.endsWith("lan") ? " --join 127.0.0.1:" + server.gossipPort() : ""))) {
+      put(agent, "service/register", web.formatted(""));
+      awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("\"Port\": 85"));
+      server.put("/v1/agent/service/register", "{\"Name\":\"later\",\"Port\":86}");
+      awaitTrue(() -> dig(agent, "later").contains(" 86 ")); // so it has read Consul's copy of web
+
+      assertHealthFollowsCalls(agent);
+      server.kill();
+      assertHealthFollowsCalls(agent);
+
+      put(agent, "service/register", web.formatted(",'Drain':'1h'"));
+      assertThat(curl(agent, "web")).contains("DrainingUntil");
+      put(agent, "service/deregister/web", "");
+      assertThat(curl(agent, "web")).isEqualTo("[]");
+
+      put(agent, "service/register", "{'ID':'web','Name':'later','Port':666}");
+      assertThat(curl(agent, "later") + curl(agent, "web"))
+          .as("Consul has not authorized it")
+          .doesNotContain("\"Port\":666");
+    }
+  }
+
+  private static void assertHealthFollowsCalls(Agent agent) throws Exception {
+    assertHealthAfter(agent, "check/fail/ttl", false);
+    assertHealthAfter(agent, "check/pass/ttl", true);
+    for (String maintenance : List.of("service/maintenance/web", "maintenance")) {
+      assertHealthAfter(agent, maintenance + "?enable=true", false);
+      assertHealthAfter(agent, maintenance + "?enable=false", true);
+    }
+  }
+
+  private static void assertHealthAfter(Agent agent, String call, boolean passing)
+      throws Exception {
+    put(agent, call, "");
+    assertThat(curl(agent, "web?passing").contains("\"Port\":85"))
+        .as("HTTP after %s", call)
+        .isEqualTo(passing);
+    assertThat(dig(agent, "web").lines()).as("DNS after %s", call).hasSize(passing ? 1 : 0);
+  }
+
+  @Test
+  void mirrored_instance_keeps_the_checks_of_its_node() throws Exception {
+    consul.put(
+        "/v1/catalog/register",
+        """
+        {"Node": "full", "Address": "10.9.9.8", "Service": {"Service": "files"},
+         "Check": {"Name": "disk", "Status": "critical"}}""");
+    String mirroring = "--consul-dns gossip --consul-merge files --consul-mirror --consul ";
+    try (Agent agent = agent("mirroring", mirroring + consul.http())) {
+      awaitTrue(() -> curl(agent, "files").contains("10.9.9.8"));
+      assertThat(curl(agent, "files?passing")).isEqualTo("[]");
     }
   }
 

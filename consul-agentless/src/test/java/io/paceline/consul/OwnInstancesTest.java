@@ -1,0 +1,47 @@
+package io.paceline.consul;
+
+import static io.paceline.service.HealthStatus.CRITICAL;
+import static io.paceline.service.HealthStatus.PASSING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.service.Check;
+import io.paceline.service.NodeEntry;
+import io.paceline.service.ServiceEntry;
+import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.NodeChecks;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class OwnInstancesTest {
+  private static final ServiceInstance WEB = ServiceInstance.builder("web").build();
+
+  private final OwnNode node = new OwnNode(RegistrationConfig.of("a", "10.0.0.1"), field -> true);
+
+  private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul) {
+    NodeEntry at = NodeEntry.builder(node.name(), node.address(), "dc1").id(node.id()).build();
+    return new OwnInstances(node, Map.of(local.id(), local))
+        .update(ServiceEntry.of(inConsul, at))
+        .orElseThrow()
+        .instance();
+  }
+
+  private static ServiceInstance withCriticalNodeCheck(String id) {
+    return WEB.toBuilder().putCheck(NodeChecks.mark(Check.builder(id, CRITICAL).build())).build();
+  }
+
+  @Test
+  void own_liveness_passes_and_other_node_checks_come_from_consul() {
+    assertThat(shown(WEB, withCriticalNodeCheck(node.livenessId())).health()).isEqualTo(PASSING);
+    assertThat(shown(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(CRITICAL);
+  }
+
+  @Test
+  void status_is_shown_even_if_the_description_is_invalid_for_consul() {
+    ServiceInstance local =
+        WEB.toBuilder()
+            .meta(Map.of("no spaces", ""))
+            .putCheck(Check.builder("ttl", CRITICAL).build())
+            .build();
+    assertThat(shown(local, WEB).health()).isEqualTo(CRITICAL);
+  }
+}
