@@ -3,11 +3,13 @@ package io.paceline.gossip;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.service.checks.RegisteredService;
+import io.paceline.service.internal.AtomicFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -46,6 +48,7 @@ final class DataDirectory implements AutoCloseable {
   private static final int REGISTRATIONS_BYTES_MAX =
       (int) Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
+  private final Path directory;
   private final FileChannel lockChannel;
   private final AtomicFile epoch;
   private final AtomicFile registrations;
@@ -54,12 +57,13 @@ final class DataDirectory implements AutoCloseable {
   private final AtomicFile keyFileHash;
 
   private DataDirectory(Path directory, FileChannel lockChannel) {
+    this.directory = directory;
     this.lockChannel = lockChannel;
-    this.epoch = new AtomicFile(directory, "epoch");
-    this.registrations = new AtomicFile(directory, "registrations");
-    this.peers = new AtomicFile(directory, "peers");
-    this.keyring = new AtomicFile(directory, "keyring");
-    this.keyFileHash = new AtomicFile(directory, "key-file-hash");
+    this.epoch = new AtomicFile(directory.resolve("epoch"));
+    this.registrations = new AtomicFile(directory.resolve("registrations"));
+    this.peers = new AtomicFile(directory.resolve("peers"));
+    this.keyring = new AtomicFile(directory.resolve("keyring"));
+    this.keyFileHash = new AtomicFile(directory.resolve("key-file-hash"));
   }
 
   /**
@@ -140,7 +144,7 @@ final class DataDirectory implements AutoCloseable {
 
   /** The stored keyring, if any. */
   Optional<Keyring> keyring() throws IOException {
-    byte[] content = keyring.read(SMALL_BYTES_MAX);
+    byte[] content = read(keyring, SMALL_BYTES_MAX);
     if (content.length == 0) {
       return Optional.empty();
     }
@@ -171,10 +175,18 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
+  private byte[] read(AtomicFile file, int bytesMax) throws IOException {
+    try {
+      return file.read(bytesMax);
+    } catch (FileSystemException e) {
+      throw DataDirectoryException.of(directory, file.path(), e);
+    }
+  }
+
   /** Parses the intact lines. A line that {@code parse} rejects counts as damaged. */
-  private static <T> List<T> readLines(AtomicFile file, int bytesMax, Function<String, T> parse)
+  private <T> List<T> readLines(AtomicFile file, int bytesMax, Function<String, T> parse)
       throws IOException {
-    CheckedLines read = CheckedLines.parse(file.read(bytesMax));
+    CheckedLines read = CheckedLines.parse(read(file, bytesMax));
     List<T> values = new ArrayList<>();
     int damaged = read.damaged();
     for (String line : read.lines()) {

@@ -2,11 +2,11 @@ package io.paceline.sidecar.agent;
 
 import com.google.gson.Gson;
 import io.paceline.consul.ServiceNameStore;
+import io.paceline.service.internal.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -45,14 +45,7 @@ final class StoredNames implements ServiceNameStore {
   @Override
   public void write(Set<String> names) {
     try {
-      // only the owner can read a temporary file, regardless of the umask
-      Path next = Files.createTempFile(file.getParent(), file.getFileName().toString(), ".new");
-      try {
-        Files.writeString(next, new Gson().toJson(names), StandardCharsets.UTF_8);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(next); // or they accumulate on a full disk
-      }
+      new AtomicFile(file).write(new Gson().toJson(names).getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       log.warn("could not write {}; retrying on the next change: {}", file, e.toString());
     }

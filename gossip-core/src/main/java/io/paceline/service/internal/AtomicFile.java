@@ -1,21 +1,17 @@
-package io.paceline.gossip;
+package io.paceline.service.internal;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,39 +20,39 @@ import org.slf4j.LoggerFactory;
  * A small file that is replaced atomically: a reader finds either the old or the new content, even
  * after a crash. Only its owner may read it, because it may hold keys. Not thread-safe.
  */
-final class AtomicFile {
+public final class AtomicFile {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
 
-  private final Path directory;
   private final Path path;
 
-  AtomicFile(Path directory, String name) {
-    this.directory = directory;
-    this.path = directory.resolve(name);
+  /** The file need not exist, but its directory must. */
+  public AtomicFile(Path path) {
+    this.path = path;
+  }
+
+  /** The location of the file. */
+  public Path path() {
+    return path;
   }
 
   /** Reads at most {@code bytesMax} bytes; empty if the file does not exist. */
-  byte[] read(int bytesMax) throws IOException {
+  public byte[] read(int bytesMax) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
       return in.readNBytes(bytesMax);
     } catch (NoSuchFileException e) {
       return new byte[0];
-    } catch (FileSystemException e) {
-      throw DataDirectoryException.of(directory, path, e);
     }
   }
 
-  void write(byte[] content) throws IOException {
+  /** Replaces the content. */
+  public void write(byte[] content) throws IOException {
     Path next = path.resolveSibling(path.getFileName() + ".new");
     Files.deleteIfExists(next);
-    Set<StandardOpenOption> options =
-        EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    try (FileChannel channel = FileChannel.open(next, options, ownerOnly("rw-------"))) {
-      ByteBuffer rest = ByteBuffer.wrap(content);
-      while (rest.hasRemaining()) {
-        channel.write(rest);
-      }
-      channel.force(true); // otherwise a crash could keep the rename but lose the content
+    Files.createFile(next, ownerOnly("rw-------"));
+    // not a FileChannel: an interrupt at shutdown would close it and lose the write
+    try (FileOutputStream out = new FileOutputStream(next.toFile())) {
+      out.write(content);
+      out.getFD().sync(); // otherwise a crash could keep the rename but lose the content
     } catch (IOException e) {
       Files.deleteIfExists(next); // a partial file wastes space on a full disk
       throw e;
@@ -76,7 +72,7 @@ final class AtomicFile {
    * Preserves a damaged file under another name before it is replaced. Uses a hard link, because
    * copying a huge file could fill the disk.
    */
-  void keepDamaged(String what) {
+  public void keepDamaged(String what) {
     Path kept = path.resolveSibling(path.getFileName() + ".damaged");
     try {
       Files.deleteIfExists(kept);
@@ -88,7 +84,7 @@ final class AtomicFile {
   }
 
   /** Permissions for a new file or directory, if the file system supports POSIX permissions. */
-  static FileAttribute<?>[] ownerOnly(String permissions) {
+  public static FileAttribute<?>[] ownerOnly(String permissions) {
     if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
       return new FileAttribute<?>[0];
     }
