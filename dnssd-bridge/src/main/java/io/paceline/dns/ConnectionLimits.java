@@ -1,15 +1,14 @@
 package io.paceline.dns;
 
+import io.paceline.service.internal.Multiset;
 import java.net.InetAddress;
-import java.util.HashMap;
-import java.util.Map;
+import java.nio.ByteBuffer;
 
 /** Counts the open TCP connections of a server, in all and by client address. Thread-safe. */
 final class ConnectionLimits {
   private final int max;
   private final int perAddressMax;
-  private final Map<InetAddress, Integer> open = new HashMap<>();
-  private int total;
+  private Multiset<ByteBuffer> open = Multiset.empty();
 
   ConnectionLimits(int max, int perAddressMax) {
     this.max = max;
@@ -18,22 +17,16 @@ final class ConnectionLimits {
 
   /** Acquires a connection slot; false if a limit is reached. */
   synchronized boolean acquire(InetAddress client) {
-    if (total >= max || open.getOrDefault(client, 0) >= perAddressMax) {
+    ByteBuffer key = ByteBuffer.wrap(client.getAddress());
+    if (open.size() >= max || open.count(key) >= perAddressMax) {
       return false;
     }
-    total++;
-    open.merge(client, 1, Integer::sum);
+    open = open.plus(key, 1);
     return true;
   }
 
   /** Releases a connection slot. */
   synchronized void release(InetAddress client) {
-    total--;
-    // null removes the entry, so the map holds no more addresses than there are connections
-    open.computeIfPresent(client, (address, count) -> count == 1 ? null : count - 1);
-  }
-
-  synchronized int total() {
-    return total;
+    open = open.plus(ByteBuffer.wrap(client.getAddress()), -1);
   }
 }

@@ -1,9 +1,8 @@
 package io.paceline.gossip.netty;
 
+import io.paceline.service.internal.Multiset;
 import java.net.InetAddress;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -29,9 +28,8 @@ final class StreamLimits {
 
   private final Predicate<InetAddress> known;
   private final long bytesMax;
-  private final Map<InetAddress, Integer> perAddress = new HashMap<>();
-  private final AtomicInteger streams = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
+  private volatile Multiset<ByteBuffer> streams = Multiset.empty();
 
   /**
    * @param known whether an address is this host's own or a member's
@@ -50,21 +48,20 @@ final class StreamLimits {
 
   /** Acquires a slot for an incoming stream; false if none is available. */
   boolean open(InetAddress address) {
-    int ofAddress = perAddress.getOrDefault(address, 0);
+    ByteBuffer key = ByteBuffer.wrap(address.getAddress());
     boolean withinNonMemberLimit =
-        ofAddress < STREAMS_PER_NON_MEMBER_MAX && streams.get() < STREAMS_MAX - STREAMS_RESERVED;
-    if (streams.get() >= STREAMS_MAX || !(withinNonMemberLimit || known.test(address))) {
+        streams.count(key) < STREAMS_PER_NON_MEMBER_MAX
+            && streams.size() < STREAMS_MAX - STREAMS_RESERVED;
+    if (streams.size() >= STREAMS_MAX || !(withinNonMemberLimit || known.test(address))) {
       return false;
     }
-    streams.incrementAndGet();
-    perAddress.put(address, ofAddress + 1);
+    streams = streams.plus(key, 1);
     return true;
   }
 
   /** Gives back what {@link #open} took. */
   void close(InetAddress address) {
-    streams.decrementAndGet();
-    perAddress.computeIfPresent(address, (a, count) -> count == 1 ? null : count - 1);
+    streams = streams.plus(ByteBuffer.wrap(address.getAddress()), -1);
   }
 
   /** Takes memory; false, and nothing taken, if there is too little left. */
@@ -91,6 +88,6 @@ final class StreamLimits {
 
   /** Streams of peers that are open. */
   int streams() {
-    return streams.get();
+    return streams.size();
   }
 }

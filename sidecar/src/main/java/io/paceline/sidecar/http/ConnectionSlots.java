@@ -1,10 +1,9 @@
 package io.paceline.sidecar.http;
 
+import io.paceline.service.internal.Multiset;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * A server's connection slots. A source address may hold only as many slots as it leaves free: the
@@ -15,8 +14,7 @@ final class ConnectionSlots {
   private static final int IPV6_NETWORK_BYTES = 8;
 
   private final int max;
-  private final Map<ByteBuffer, Integer> taken = new HashMap<>();
-  private int total;
+  private Multiset<ByteBuffer> taken = Multiset.empty();
 
   ConnectionSlots(int max) {
     this.max = max;
@@ -24,19 +22,16 @@ final class ConnectionSlots {
 
   /** Acquires a slot; false if none is available to this address. */
   boolean take(InetAddress source) {
-    int ofSource = taken.getOrDefault(key(source), 0);
-    if (ofSource >= max - total) {
+    if (taken.count(key(source)) >= max - taken.size()) {
       return false;
     }
-    taken.put(key(source), ofSource + 1);
-    total++;
+    taken = taken.plus(key(source), 1);
     return true;
   }
 
   /** Releases a slot. */
   void release(InetAddress source) {
-    total--;
-    taken.computeIfPresent(key(source), (address, count) -> count == 1 ? null : count - 1);
+    taken = taken.plus(key(source), -1);
   }
 
   private static ByteBuffer key(InetAddress source) {
