@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.OwnedThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,7 +105,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     this.servers = servers;
     this.config = config;
     this.loop = new RegistrationLoop(servers, config, servers.nanoTime());
-    this.thread = Threads.daemon("paceline-consul-registration", this::run);
+    this.thread = OwnedThreads.daemon("paceline-consul-registration", this::run);
   }
 
   /** Starts registering the node, even without services. The caller closes the servers. */
@@ -281,7 +282,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     }
     long end = servers.nanoTime() + LEAVE_MAX.toNanos();
     CompletableFuture<Boolean> left = new CompletableFuture<>();
-    Threads.daemon("paceline-consul-leave", () -> left.complete(tryLeave())).start();
+    OwnedThreads.daemon("paceline-consul-leave", () -> left.complete(tryLeave())).start();
     boolean out = left.completeOnTimeout(false, LEAVE_MAX.toMillis(), MILLISECONDS).join();
     new Pause().forNanos(Math.min(drain.toNanos(), end - servers.nanoTime()));
     return out;

@@ -5,6 +5,7 @@ import io.paceline.service.ServiceInstance;
 import io.paceline.service.Subscription;
 import io.paceline.service.checks.ServiceRegistry;
 import io.paceline.service.internal.CoalescedTask;
+import io.paceline.service.internal.OwnedThreads;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class CatalogMirror implements AutoCloseable {
   private final MirrorConfig config;
   private final OwnNode node;
   private final ExecutorService loop =
-      Executors.newSingleThreadExecutor(Threads.daemons("paceline-consul-mirror"));
+      Executors.newSingleThreadExecutor(new OwnedThreads("paceline-consul-mirror"));
   private final CoalescedTask update =
       new CoalescedTask("the mirror to Consul", () -> this.update.call(this::reconcile), loop);
   private final List<Subscription> watches = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.consul.ConsulException.Kind;
+import io.paceline.service.internal.OwnedThreads;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ public final class ConsulProxy implements AutoCloseable {
 
   private ConsulProxy(ConsulServers servers) {
     this.servers = servers;
-    ThreadFactory threads = Threads.daemons("paceline-consul-proxy");
+    ThreadFactory threads = new OwnedThreads("paceline-consul-proxy");
     blocking =
         new ThreadPoolExecutor(
             0, BLOCKING_MAX, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);

@@ -2,6 +2,7 @@ package io.paceline.consul;
 
 import io.paceline.consul.Cluster.Member;
 import io.paceline.service.Subscription;
+import io.paceline.service.internal.OwnedThreads;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
@@ -31,7 +32,7 @@ public final class DeadPeerReaper implements AutoCloseable {
   private final ConsulServers servers;
   private final ReaperLoop loop;
   private final Subscription membership;
-  private final Thread thread = Threads.daemon("paceline-consul-reaper", this::run);
+  private final Thread thread = OwnedThreads.daemon("paceline-consul-reaper", this::run);
 
   // guarded by this
   private final Queue<Member> events = new ArrayDeque<>();

@@ -1,6 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.consul.ConsulException.Kind;
+import io.paceline.service.internal.OwnedThreads;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -24,7 +25,7 @@ final class HttpTransport implements ConsulTransport {
     this.config = config;
     this.pools = new ConnectionPools(config);
     this.deadlines =
-        new ScheduledThreadPoolExecutor(1, Threads.daemons("paceline-consul-deadlines"));
+        new ScheduledThreadPoolExecutor(1, new OwnedThreads("paceline-consul-deadlines"));
     deadlines.setRemoveOnCancelPolicy(true);
   }
 

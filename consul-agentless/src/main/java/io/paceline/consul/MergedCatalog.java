@@ -11,6 +11,7 @@ import io.paceline.service.Subscription;
 import io.paceline.service.internal.CatalogWatches;
 import io.paceline.service.internal.CoalescedTask;
 import io.paceline.service.internal.Difference;
+import io.paceline.service.internal.OwnedThreads;
 import io.paceline.service.internal.SnapshotBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
 
   private final CatalogWatches watches = new CatalogWatches();
   private final ExecutorService merging =
-      Executors.newSingleThreadExecutor(Threads.daemons("paceline-consul-merge"));
+      Executors.newSingleThreadExecutor(new OwnedThreads("paceline-consul-merge"));
   private final List<Subscription> sources = new ArrayList<>();
   private final CoalescedTask update =
       new CoalescedTask("the merge with Consul", () -> this.update.call(this::merge), merging);

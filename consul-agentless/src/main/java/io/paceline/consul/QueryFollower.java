@@ -1,6 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.consul.ConsulException.Kind;
+import io.paceline.service.internal.OwnedThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ final class QueryFollower implements Runnable {
   }
 
   QueryFollower start() {
-    Threads.daemon("paceline-consul-watch-" + part.path().get(part.path().size() - 1), this)
+    OwnedThreads.daemon("paceline-consul-watch-" + part.path().get(part.path().size() - 1), this)
         .start();
     return this;
   }

@@ -2,6 +2,7 @@ package io.paceline.consul;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.paceline.service.internal.OwnedThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -37,7 +38,7 @@ public final class ServerDiscovery implements AutoCloseable {
   /** Starts discovery. The caller closes the servers, after the discovery. */
   public static ServerDiscovery start(ConsulServers servers) {
     ServerDiscovery discovery = new ServerDiscovery(servers);
-    Threads.daemon("paceline-consul-discovery", discovery::run).start();
+    OwnedThreads.daemon("paceline-consul-discovery", discovery::run).start();
     return discovery;
   }
 

@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import io.paceline.service.internal.OwnedThreads;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -47,7 +48,7 @@ final class ScriptedServer implements AutoCloseable {
   ScriptedServer(Script script) throws IOException {
     this.script = script;
     this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    Threads.daemon("scripted-server", this::accept).start();
+    OwnedThreads.daemon("scripted-server", this::accept).start();
   }
 
   /** Always this status, these header lines and this body. */
@@ -95,7 +96,7 @@ final class ScriptedServer implements AutoCloseable {
         Socket socket = listener.accept();
         connections.incrementAndGet();
         open.add(socket);
-        Threads.daemon("scripted-connection", () -> serve(socket)).start();
+        OwnedThreads.daemon("scripted-connection", () -> serve(socket)).start();
       }
     } catch (IOException e) {
       // closed

@@ -7,16 +7,16 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.service.internal.OwnedThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +35,11 @@ import org.slf4j.LoggerFactory;
 public final class DnsServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DnsServer.class);
 
-  private static final long CLOSE_MILLIS_MAX = 5_000;
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
 
-  private final List<Thread> threads = new CopyOnWriteArrayList<>();
+  private final OwnedThreads threads = numberedThreads();
   private final DnsCounters counters = new DnsCounters();
   private final List<ServerLoop> loops = new ArrayList<>();
-  private final ThreadFactory named = threadFactory();
 
   private final DnsConfig config;
   private final ServiceCatalog catalog;
@@ -64,7 +63,7 @@ public final class DnsServer implements AutoCloseable {
     this.responder = new DnsResponder(config);
     this.updates =
         registry != null && config.updates().isEnabled()
-            ? new UpdateProcessor(config, responder, catalog, registry, counters, named)
+            ? new UpdateProcessor(config, responder, catalog, registry, counters, threads)
             : null;
     var cookies = new ServerCookies(new SecureRandom(), epochMillis() / 1_000);
     var edns =
@@ -106,7 +105,7 @@ public final class DnsServer implements AutoCloseable {
               rateLimit(config.clientLimits()),
               hosts,
               new SplittableRandom());
-      var loop = new TicklessEventLoop(named, transport.io());
+      var loop = new TicklessEventLoop(threads, transport.io());
       var recursor = new Recursor(config.recursors(), loop, transport);
       var batch = isBatched ? new DatagramBatch(config.responses().udpPayloadMax()) : null;
       var systemHosts = new SystemHosts(config.recursors().servers().isEmpty());
@@ -196,15 +195,14 @@ public final class DnsServer implements AutoCloseable {
   /** Stops answering at once. Idempotent; when it returns, no thread and no socket is left. */
   @Override
   public void close() {
-    boolean onOwnThread = threads.contains(Thread.currentThread());
     for (ServerLoop loop : loops) {
-      loop.executor().shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+      loop.executor().shutdownGracefully(0, CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
     }
     if (updates != null) {
       updates.close();
     }
-    if (!onOwnThread) {
-      threads.forEach(DnsServer::join);
+    if (!threads.ownsCurrentThread()) {
+      threads.join(CLOSE_MAX);
     }
   }
 
@@ -212,23 +210,11 @@ public final class DnsServer implements AutoCloseable {
     return settings.isRateLimited() ? new ResponseRateLimit(settings, new SecureRandom()) : null;
   }
 
-  private static void join(Thread thread) {
-    try {
-      thread.join(CLOSE_MILLIS_MAX);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private ThreadFactory threadFactory() {
+  private static OwnedThreads numberedThreads() {
     AtomicInteger number = new AtomicInteger();
-    return task -> {
-      // Netty recycles buffers and other objects only on threads of this type
-      Thread thread = new FastThreadLocalThread(task, "paceline-dns-" + number.incrementAndGet());
-      thread.setDaemon(true);
-      threads.add(thread);
-      return thread;
-    };
+    // Netty recycles buffers and other objects only on threads of this type
+    return new OwnedThreads(
+        task -> new FastThreadLocalThread(task, "paceline-dns-" + number.incrementAndGet()));
   }
 
   static long epochMillis() {

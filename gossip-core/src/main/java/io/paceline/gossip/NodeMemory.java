@@ -1,9 +1,9 @@
 package io.paceline.gossip;
 
 import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.netty.OwnedThreads;
 import io.paceline.service.Bytes;
 import io.paceline.service.checks.RegisteredService;
+import io.paceline.service.internal.OwnedThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

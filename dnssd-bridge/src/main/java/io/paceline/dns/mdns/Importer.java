@@ -3,6 +3,7 @@ package io.paceline.dns.mdns;
 import io.paceline.gossip.GossipCatalog;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.Subscription;
+import io.paceline.service.internal.OwnedThreads;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,8 @@ final class Importer implements AutoCloseable {
 
   /** Discards the events that JmDNS reports while it is being closed. */
   private final ScheduledExecutorService loop =
-      new ScheduledThreadPoolExecutor(1, Importer::daemon, new ThreadPoolExecutor.DiscardPolicy());
+      new ScheduledThreadPoolExecutor(
+          1, new OwnedThreads("paceline-mdns-importer"), new ThreadPoolExecutor.DiscardPolicy());
 
   private final GossipCatalog catalog;
   private final Supplier<Optional<String>> ownHost;
@@ -59,12 +61,6 @@ final class Importer implements AutoCloseable {
     List<String> services =
         config.browse().stream().map(type -> type.substring(1, type.indexOf('.'))).toList();
     watch = catalog.watchAll(new LocalWatch(services, this::wake), loop);
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task, "paceline-mdns-importer");
-    thread.setDaemon(true);
-    return thread;
   }
 
   Status status() {

@@ -5,9 +5,11 @@ import io.paceline.service.Bytes;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.Subscription;
+import io.paceline.service.internal.OwnedThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Selector;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -41,7 +43,7 @@ final class Publisher implements AutoCloseable {
   private final Selector selector;
   private final List<Link> links = new ArrayList<>();
   private final List<Subscription> watches = new ArrayList<>();
-  private final Thread thread = new Thread(this::run, "paceline-mdns-responder");
+  private final OwnedThreads thread = new OwnedThreads("paceline-mdns-responder");
 
   private volatile boolean changed;
   private volatile boolean closed;
@@ -66,8 +68,7 @@ final class Publisher implements AutoCloseable {
     // Consul's catalog may follow only the services that are watched by name.
     config.services().forEach(service -> watches.add(catalog.watch(service, event -> {})));
     watches.add(catalog.watchAll(new LocalWatch(config.services(), this::onChange)));
-    thread.setDaemon(true);
-    thread.start();
+    thread.newThread(this::run).start();
   }
 
   /** This host's name on the first link that has one. */
@@ -176,10 +177,6 @@ final class Publisher implements AutoCloseable {
     watches.forEach(Subscription::close);
     closed = true;
     selector.wakeup();
-    try {
-      thread.join(CLOSE_MILLIS_MAX);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    thread.join(Duration.ofMillis(CLOSE_MILLIS_MAX));
   }
 }

@@ -17,6 +17,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.PlatformDependent;
+import io.paceline.service.internal.OwnedThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,7 @@ final class EventLoops implements AutoCloseable {
   }
 
   private static OwnedThreads threads(String name) {
-    return new OwnedThreads(name, FastThreadLocalThread::new);
+    return new OwnedThreads(work -> new FastThreadLocalThread(work, name));
   }
 
   /** Netty 4.1 has these groups too: it is what Spring Boot 3 pins. */

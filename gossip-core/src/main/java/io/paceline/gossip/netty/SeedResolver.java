@@ -4,6 +4,7 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.HostAndPort;
 import io.paceline.service.internal.DisplayText;
+import io.paceline.service.internal.OwnedThreads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;

@@ -1,14 +1,12 @@
 package io.paceline.service.checks;
 
+import io.paceline.service.internal.OwnedThreads;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -22,12 +20,13 @@ final class ThreadedTimer implements CheckTimer {
   private static final long IDLE_SECONDS = 30;
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  private final List<Thread> threads = new ArrayList<>(); // guarded by itself
+  private final OwnedThreads threads;
   private final ScheduledThreadPoolExecutor timer;
   private final ThreadPoolExecutor workers;
 
   ThreadedTimer(String threadName) {
-    timer = new ScheduledThreadPoolExecutor(1, named(threadName));
+    threads = new OwnedThreads(threadName);
+    timer = new ScheduledThreadPoolExecutor(1, threads);
     timer.setRemoveOnCancelPolicy(true);
     timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
@@ -35,24 +34,7 @@ final class ThreadedTimer implements CheckTimer {
     // no queue: behind hanging probes, the probe of a healthy service would time out
     workers =
         new ThreadPoolExecutor(
-            0,
-            WORKERS_MAX,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            named(threadName));
-  }
-
-  private ThreadFactory named(String name) {
-    return work -> {
-      Thread thread = new Thread(work, name);
-      thread.setDaemon(true);
-      synchronized (threads) {
-        threads.removeIf(old -> old.getState() == Thread.State.TERMINATED);
-        threads.add(thread);
-      }
-      return thread;
-    };
+            0, WORKERS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
   }
 
   @Override
@@ -90,19 +72,6 @@ final class ThreadedTimer implements CheckTimer {
   public void close() {
     timer.shutdownNow();
     workers.shutdownNow();
-    List<Thread> running;
-    synchronized (threads) {
-      running = List.copyOf(threads);
-    }
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    try {
-      for (Thread thread : running) {
-        if (thread != Thread.currentThread()) {
-          TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    threads.join(PATIENCE);
   }
 }

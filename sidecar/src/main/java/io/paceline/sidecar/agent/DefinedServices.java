@@ -1,6 +1,7 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.service.internal.OwnedThreads;
 import io.paceline.sidecar.api.Registration;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,12 +35,7 @@ final class DefinedServices implements AutoCloseable {
   private final ServiceRegistry registry;
   private final Optional<StoredNames> memory;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread created = new Thread(task, "paceline-service-files");
-            created.setDaemon(true);
-            return created;
-          });
+      Executors.newSingleThreadScheduledExecutor(new OwnedThreads("paceline-service-files"));
 
   // Confined to that thread once it has started.
   private final Map<String, Registration> applied = new TreeMap<>();

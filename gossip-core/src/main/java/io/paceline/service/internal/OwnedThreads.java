@@ -1,4 +1,4 @@
-package io.paceline.gossip.netty;
+package io.paceline.service.internal;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,27 +7,31 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The daemon threads of one executor, all under one name. A terminated executor may still have an
- * exiting thread; this class waits until it has exited.
+ * The daemon threads of one owner. A terminated executor may still have an exiting thread; this
+ * class waits until it has exited.
  */
 public final class OwnedThreads implements ThreadFactory {
-  private final String name;
   private final ThreadFactory factory;
   private final List<Thread> threads = new ArrayList<>(); // guarded by this
 
+  /** Plain threads, all under one name. */
   public OwnedThreads(String name) {
-    this(name, Thread::new);
+    this(work -> new Thread(work, name));
   }
 
-  OwnedThreads(String name, ThreadFactory factory) {
-    this.name = name;
+  /** Threads whose type and name the factory chooses. */
+  public OwnedThreads(ThreadFactory factory) {
     this.factory = factory;
+  }
+
+  /** A single daemon thread, not yet started. */
+  public static Thread daemon(String name, Runnable work) {
+    return new OwnedThreads(name).newThread(work);
   }
 
   @Override
   public synchronized Thread newThread(Runnable work) {
     Thread thread = factory.newThread(work);
-    thread.setName(name);
     thread.setDaemon(true);
     threads.removeIf(old -> old.getState() == Thread.State.TERMINATED);
     threads.add(thread);
@@ -50,6 +54,11 @@ public final class OwnedThreads implements ThreadFactory {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Whether the caller runs on one of these threads. */
+  public synchronized boolean ownsCurrentThread() {
+    return threads.contains(Thread.currentThread());
   }
 
   private synchronized List<Thread> snapshot() {
