@@ -1,11 +1,13 @@
 package io.paceline.dns;
 
+import io.paceline.service.internal.TokenBucket;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.xbill.DNS.Rcode;
 
 /** The counters of a running server. Thread-safe. */
 final class DnsCounters {
-  private static final int FAILURES_PER_LOG_LINE = 1_000;
+  private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
 
   final LongAdder udpQueries = new LongAdder();
   final LongAdder tcpQueries = new LongAdder();
@@ -37,9 +39,9 @@ final class DnsCounters {
   }
 
   /** Counts an internal error, and returns whether to log it. */
-  boolean countFailure() {
+  synchronized boolean countFailure(long nowNanos) {
     failures.increment();
-    return failures.sum() % FAILURES_PER_LOG_LINE == 1;
+    return failureLogs.tryTake(nowNanos);
   }
 
   DnsStatistics read() {

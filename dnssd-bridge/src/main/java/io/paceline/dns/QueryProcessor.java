@@ -246,7 +246,7 @@ final class QueryProcessor {
       respondFrom(catalog.snapshot(), nowEpochMillis);
     } catch (RuntimeException e) {
       // an internal error: fail this query and keep serving others
-      if (counters.countFailure()) {
+      if (counters.countFailure(System.nanoTime())) {
         log.error("could not answer a query of type {}", query.type, e);
       }
       writeError(Rcode.SERVFAIL, nowSeconds);

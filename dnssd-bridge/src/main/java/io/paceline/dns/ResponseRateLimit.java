@@ -1,7 +1,10 @@
 package io.paceline.dns;
 
+import io.paceline.service.internal.TokenBucket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +30,6 @@ final class ResponseRateLimit {
   private static final Logger log = LoggerFactory.getLogger(ResponseRateLimit.class);
 
   private static final InetAddress LOCALHOST = InetAddress.getLoopbackAddress();
-  private static final int LOG_EVERY_SECONDS = 60;
   private static final int COUNTERS = 1 << 14;
   private static final int IPV4_NETWORK_BYTES = 3;
   private static final int IPV6_NETWORK_BYTES = 7;
@@ -38,7 +40,7 @@ final class ResponseRateLimit {
   private final long[] seconds = new long[COUNTERS];
   private final int[] counts = new int[COUNTERS];
   private final byte[] network = new byte[8];
-  private long loggedAtSeconds = Long.MIN_VALUE / 2;
+  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
 
   ResponseRateLimit(ClientLimits settings, RandomGenerator random) {
     this.settings = settings;
@@ -77,14 +79,15 @@ final class ResponseRateLimit {
     if (beyond <= 0) {
       return Verdict.SEND;
     }
-    warn(client, nowSeconds);
+    if (beyond == 1) { // not for each response of a flood
+      warn(client, nowSeconds);
+    }
     boolean slips = settings.slip() > 0 && beyond % settings.slip() == 0;
     return slips ? Verdict.TRUNCATE : Verdict.DROP;
   }
 
   private void warn(InetAddress client, long nowSeconds) {
-    if (nowSeconds - loggedAtSeconds >= LOG_EVERY_SECONDS) {
-      loggedAtSeconds = nowSeconds;
+    if (warnings.tryTake(TimeUnit.SECONDS.toNanos(nowSeconds))) {
       log.warn(
           "more than {} UDP responses a second to the network of {}; limiting them until it queries"
               + " less often, over TCP or with DNS cookies",

@@ -10,6 +10,7 @@ import io.paceline.service.internal.TokenBucket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ final class TlsHandshakes {
 
   private final PemTls files;
   private final TokenBucket rate;
-  private final TokenBucket warnings = new TokenBucket(1.0 / 60, 1);
+  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
   private final DnsCounters counters;
 
   TlsHandshakes(DnsTlsConfig config, DnsCounters counters) throws IOException {

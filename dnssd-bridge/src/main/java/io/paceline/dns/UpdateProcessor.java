@@ -198,7 +198,7 @@ final class UpdateProcessor implements AutoCloseable {
   }
 
   private byte[] onInternalError(byte[] wire, Throwable failure) {
-    if (!thread.isShutdown() && counters.countFailure()) {
+    if (!thread.isShutdown() && counters.countFailure(System.nanoTime())) {
       log.error("could not answer a DNS update", failure);
     }
     return SignedRequest.emptyResponse(wire, Rcode.SERVFAIL).toWire();

@@ -1,11 +1,13 @@
 package io.paceline.dns.mdns;
 
 import io.paceline.service.Bytes;
+import io.paceline.service.internal.TokenBucket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.channels.Selector;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +30,7 @@ final class Link implements AutoCloseable {
   private final LongSupplier clock;
   private final LinkSockets sockets;
   private final MdnsResponder responder;
-  private final RateWindow malformedLogs = new RateWindow(1, 60_000);
+  private final TokenBucket malformedLogs = TokenBucket.onePer(Duration.ofMinutes(1));
   private long malformed;
   private @Nullable String deviceName;
   private String lastError = "";
@@ -110,8 +112,7 @@ final class Link implements AutoCloseable {
       responder.onMessage(now, from, MdnsMessage.parse(packet));
     } catch (WireParseException e) {
       malformed++;
-      if (!malformedLogs.isFull(now)) {
-        malformedLogs.add(now);
+      if (malformedLogs.tryTake(System.nanoTime())) {
         log.warn("dropped a malformed mDNS packet from {} ({} in all)", from.address(), malformed);
       }
     }

@@ -6,6 +6,7 @@ import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.Subscription;
 import io.paceline.service.internal.OwnedThreads;
+import io.paceline.service.internal.TokenBucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Selector;
@@ -50,7 +51,7 @@ final class Publisher implements AutoCloseable {
   private volatile Map<String, String> rejected = Map.of();
 
   // owned by the thread
-  private final RateWindow failureLogs = new RateWindow(1, 60_000);
+  private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
   private long nextPoll;
   private long nextPublish;
 
@@ -115,8 +116,7 @@ final class Publisher implements AutoCloseable {
           deadline = runTimers();
         } catch (RuntimeException e) {
           deadline = now() + POLL_MILLIS;
-          if (!failureLogs.isFull(now())) {
-            failureLogs.add(now());
+          if (failureLogs.tryTake(System.nanoTime())) {
             log.error("the mDNS responder failed; continuing", e);
           }
         }

@@ -1,5 +1,7 @@
 package io.paceline.service.internal;
 
+import java.time.Duration;
+
 /** Tokens at a steady rate, up to a burst; full at first. Time is a parameter. Not thread-safe. */
 public final class TokenBucket {
   private static final double SECOND_NANOS = 1e9;
@@ -19,6 +21,11 @@ public final class TokenBucket {
     this.perSecond = perSecond;
     this.burst = burst;
     this.tokens = burst;
+  }
+
+  /** A bucket that allows one event in each period, such as a line in the log. */
+  public static TokenBucket onePer(Duration period) {
+    return new TokenBucket(SECOND_NANOS / period.toNanos(), 1);
   }
 
   /** Takes a token; false if there is none. */

@@ -1,5 +1,6 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.service.internal.TokenBucket;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
@@ -23,9 +24,9 @@ final class MissingStoreApi {
       "key/value, sessions, transactions and prepared queries need Consul's servers; start the agent with --consul";
   private static final HttpReply REPLY =
       HttpReply.text(501, REASON).withHeader("X-Consul-Index", "1");
-  private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
-  private final Map<String, Long> loggedAt = new HashMap<>();
+  private final Map<String, TokenBucket> warnings = new HashMap<>();
 
   void addTo(Router.Builder routes) {
     PassThrough.STORE_PATHS.forEach(api -> routes.any(api, call -> reject(api, call)));
@@ -47,10 +48,8 @@ final class MissingStoreApi {
 
   /** Without the rest of the path: the ID of a session or a prepared query grants access. */
   private synchronized void warn(String api) {
-    long now = System.nanoTime();
-    Long last = loggedAt.get(api);
-    if (last == null || now - last >= LOG_INTERVAL_NANOS) {
-      loggedAt.put(api, now);
+    TokenBucket ofApi = warnings.computeIfAbsent(api, key -> TokenBucket.onePer(LOG_INTERVAL));
+    if (ofApi.tryTake(System.nanoTime())) {
       log.warn(
           "rejected a request to {} with 501; the client gets no configuration or locks: {}",
           api,
