@@ -29,6 +29,7 @@ public final class HostAndPort {
   private static final Pattern IPV4 = Pattern.compile("(" + OCTET + "\\.){3}" + OCTET);
   private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
   private static final Pattern IPV6 = Pattern.compile("([0-9a-fA-F:.]+)(%[\\w.-]+)?");
+  private static final Pattern PORT = Pattern.compile("\\d{1,5}");
   private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,252}");
 
   private final String host;
@@ -104,7 +105,7 @@ public final class HostAndPort {
   /** Parses the port after the colon at this index. */
   private static int port(String text, int colon) {
     String digits = text.substring(colon + 1);
-    if (text.charAt(colon) == ':' && digits.matches("\\d{1,5}")) {
+    if (text.charAt(colon) == ':' && PORT.matcher(digits).matches()) {
       int port = Integer.parseInt(digits);
       if (port <= PORT_MAX) {
         return port;
@@ -128,7 +129,8 @@ public final class HostAndPort {
     var address = IPV6.matcher(host);
     try {
       if (address.matches()) {
-        InetAddress unused = InetAddress.getByName(address.group(1)); // a literal: no DNS lookup
+        // in brackets, even a malformed literal causes no DNS lookup
+        InetAddress unused = InetAddress.getByName("[" + address.group(1) + "]");
         return;
       }
     } catch (UnknownHostException e) {

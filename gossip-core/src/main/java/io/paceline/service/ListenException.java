@@ -1,7 +1,6 @@
 package io.paceline.service;
 
 import java.net.BindException;
-import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 
 /** A server could not bind its address. The message says which server, why, and what to do. */
@@ -49,10 +48,7 @@ public final class ListenException extends BindException {
   }
 
   private static String text(InetSocketAddress address) {
-    String ip = address.getAddress().getHostAddress();
-    return (address.getAddress() instanceof Inet6Address ? "[" + ip + "]" : ip)
-        + ":"
-        + address.getPort();
+    return HostAndPort.of(address.getAddress().getHostAddress(), address.getPort()).toString();
   }
 
   /** The JDK exposes errno only as the system's text for it. */

@@ -1,5 +1,6 @@
 package io.paceline.gossip.message;
 
+import io.paceline.service.HostAndPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -106,7 +107,6 @@ public final class PeerAddress implements Comparable<PeerAddress> {
   /** {@code 10.0.0.1:7946} or {@code [2001:db8::1]:7946}. */
   @Override
   public String toString() {
-    String text = host();
-    return (text.indexOf(':') >= 0 ? "[" + text + "]" : text) + ":" + port;
+    return HostAndPort.of(host(), port).toString();
   }
 }

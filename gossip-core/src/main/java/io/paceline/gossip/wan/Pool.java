@@ -174,10 +174,10 @@ public final class Pool {
 
   private static Optional<Candidate> candidate(Member member) {
     Map<String, String> tags = member.tags();
-    String host = host(member);
     Optional<HostAndPort> advertised =
         Optional.ofNullable(tags.get(ADVERTISE)).flatMap(Pool::address);
-    return address((host.contains(":") ? "[" + host + "]:" : host + ":") + tags.get(PORT))
+    return address("host:" + tags.get(PORT)) // validates the port
+        .map(parsed -> HostAndPort.of(host(member), parsed.port()))
         .filter(inPool -> WanNames.isValid(member.name()))
         .map(
             inPool ->

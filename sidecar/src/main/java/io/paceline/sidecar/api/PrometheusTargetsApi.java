@@ -2,6 +2,7 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
 import io.paceline.service.HealthStatus;
+import io.paceline.service.HostAndPort;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceFilter;
 import io.paceline.service.ServiceInstance;
@@ -51,7 +52,7 @@ final class PrometheusTargetsApi {
     String host = entry.address();
     out.beginObject();
     out.name("targets").beginArray();
-    out.value((host.contains(":") ? "[" + host + "]" : host) + ":" + instance.port());
+    out.value(HostAndPort.of(host, instance.port()).toString());
     out.endArray();
     out.name("labels").beginObject();
     out.name(LABEL + "dc").value(entry.node().datacenter());

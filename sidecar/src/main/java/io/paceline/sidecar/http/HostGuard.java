@@ -1,6 +1,7 @@
 package io.paceline.sidecar.http;
 
 import io.netty.util.NetUtil;
+import io.paceline.service.HostAndPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +42,12 @@ final class HostGuard {
     }
   }
 
-  private static String withoutPort(String host) {
-    if (host.startsWith("[")) {
-      int end = host.indexOf(']');
-      return end < 0 ? "" : host.substring(1, end);
+  /** Empty if the header is malformed or has no host. */
+  private static String withoutPort(String header) {
+    try {
+      return HostAndPort.parseLocal(header, 0).host(); // parse() would read ":80" as localhost
+    } catch (IllegalArgumentException e) {
+      return "";
     }
-    int colon = host.indexOf(':');
-    return colon < 0 ? host : host.substring(0, colon);
   }
 }

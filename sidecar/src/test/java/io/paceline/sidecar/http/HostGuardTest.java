@@ -35,6 +35,11 @@ class HostGuardTest {
         "10.0.0.1",
         "",
         "[::1",
+        ":80",
+        "[localhost]",
+        "[::1].evil.example",
+        "localhost:80@evil.example",
+        "127.0.0.1/8",
         "0.0.0.0:8500",
         "2130706433",
         "127.1"
