@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.dns.internal.Arguments;
+import io.paceline.service.internal.Arguments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

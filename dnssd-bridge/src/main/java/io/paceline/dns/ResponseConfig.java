@@ -1,7 +1,7 @@
 package io.paceline.dns;
 
-import io.paceline.dns.internal.Arguments;
 import io.paceline.service.HealthStatus;
+import io.paceline.service.internal.Arguments;
 import io.paceline.service.selection.SelectionPolicy;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Type;

@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.dns.internal.Arguments;
+import io.paceline.service.internal.Arguments;
 import io.paceline.service.selection.Locality;
 import io.paceline.service.selection.RoundTrips;
 import io.paceline.service.selection.SelectionPolicy;

@@ -13,7 +13,6 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -53,13 +52,6 @@ final class ConfigRules {
   static List<String> requireSeeds(List<String> seeds) {
     seeds.forEach(seed -> HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT));
     return List.copyOf(seeds);
-  }
-
-  static Duration requireNotNegative(String what, Duration value) {
-    if (value.isNegative()) {
-      throw new IllegalArgumentException(what + " (" + value + ") must not be negative");
-    }
-    return value;
   }
 
   static String requireLabel(String label) {

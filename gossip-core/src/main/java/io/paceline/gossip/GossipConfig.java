@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.gossip.internal.GossipSecurity;
 import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.service.Bytes;
+import io.paceline.service.internal.Arguments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -366,7 +367,7 @@ public final class GossipConfig {
 
     /** The time limit of the leave in {@link GossipNode#close}; zero skips it. Default: 5 s. */
     public Builder leaveTimeout(Duration value) {
-      settings.leaveTimeout = ConfigRules.requireNotNegative("leave timeout", value);
+      settings.leaveTimeout = Arguments.notNegative("leave timeout", value);
       return this;
     }
 

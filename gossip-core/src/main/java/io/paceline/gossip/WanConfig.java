@@ -3,6 +3,7 @@ package io.paceline.gossip;
 import io.paceline.gossip.wan.WanLimits;
 import io.paceline.gossip.wan.WanNames;
 import io.paceline.service.HostAndPort;
+import io.paceline.service.internal.Arguments;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -234,11 +235,11 @@ public final class WanConfig {
      */
     public Builder exports(List<String> value) {
       for (String pattern : value) {
-        require(
+        Arguments.require(
             pattern.matches("tag:[^,*]+|(?!tag:)[^,*]+\\*?|\\*"),
             "export",
             pattern,
-            "NAME, PREFIX*, * or tag:TAG");
+            "be NAME, PREFIX*, * or tag:TAG");
       }
       exports = List.copyOf(value);
       return this;
@@ -247,11 +248,11 @@ public final class WanConfig {
     /** The services to import before their first query: names, or {@code *}. */
     public Builder imports(List<String> value) {
       for (String name : value) {
-        require(
+        Arguments.require(
             WanNames.isValid(name) && name.matches("[^*]+|\\*"),
             "import",
             name,
-            "a service's name or *");
+            "be a service's name or *");
       }
       imports = List.copyOf(value);
       return this;
@@ -265,7 +266,7 @@ public final class WanConfig {
       boolean valid =
           value.compareTo(Duration.ofNanos(WanLimits.TIMEOUT_NANOS)) >= 0
               && value.compareTo(Duration.ofNanos(WanLimits.AGE_NANOS)) <= 0;
-      require(valid, "stale time", value, "between 5 seconds and 30 days");
+      Arguments.require(valid, "stale time", value, "be between 5 seconds and 30 days");
       staleTime = Optional.of(value);
       return this;
     }
@@ -275,12 +276,14 @@ public final class WanConfig {
      * the member's gateway, else none.
      */
     public Builder failoverOrder(List<String> value) {
-      require(
+      Arguments.require(
           value.size() <= WanLimits.DATACENTERS,
           "failover order",
           value,
-          "at most " + WanLimits.DATACENTERS + " names");
-      value.forEach(name -> require(WanNames.isValid(name), "datacenter", name, "1 to 255 bytes"));
+          "be at most " + WanLimits.DATACENTERS + " names");
+      value.forEach(
+          name ->
+              Arguments.require(WanNames.isValid(name), "datacenter", name, "be 1 to 255 bytes"));
       failoverOrder = value.stream().map(WanNames::fold).toList();
       return this;
     }
@@ -305,12 +308,6 @@ public final class WanConfig {
             "verifying the names of gateways needs a CA, a certificate and a key");
       }
       return new WanConfig(copy());
-    }
-
-    private static void require(boolean valid, String what, Object value, String rule) {
-      if (!valid) {
-        throw new IllegalArgumentException(what + " (" + value + ") must be " + rule);
-      }
     }
   }
 }

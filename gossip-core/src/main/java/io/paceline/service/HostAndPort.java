@@ -2,6 +2,7 @@ package io.paceline.service;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.service.internal.Arguments;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Objects;

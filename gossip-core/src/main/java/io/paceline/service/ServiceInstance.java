@@ -2,6 +2,7 @@ package io.paceline.service;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.service.internal.Arguments;
 import io.paceline.service.internal.OrderedMap;
 import java.time.Duration;
 import java.time.Instant;

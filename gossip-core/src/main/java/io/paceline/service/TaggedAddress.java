@@ -2,6 +2,7 @@ package io.paceline.service;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.service.internal.Arguments;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

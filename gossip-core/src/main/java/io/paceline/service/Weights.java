@@ -1,5 +1,6 @@
 package io.paceline.service;
 
+import io.paceline.service.internal.Arguments;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package io.paceline.gossip.message;
 
 import io.paceline.service.HostAndPort;
+import io.paceline.service.internal.Arguments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -30,11 +31,8 @@ public final class PeerAddress implements Comparable<PeerAddress> {
    * @param port 0 to 65535; 0 stands for "the receiver's own port" in messages
    */
   public PeerAddress(InetAddress ip, int port) {
-    if (port < 0 || port > 65_535) {
-      throw new IllegalArgumentException("port (" + port + ") must be 0 to 65535");
-    }
     this.ip = ip;
-    this.port = port;
+    this.port = Arguments.uint16("port", port);
     this.hash = 31 * ip.hashCode() + port;
   }
 

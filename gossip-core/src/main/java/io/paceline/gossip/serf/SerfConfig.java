@@ -1,6 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.service.internal.Arguments;
 import java.time.Duration;
 
 /**
@@ -22,8 +23,8 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
    */
   public record Leaving(Duration broadcastTimeout, Duration propagateDelay) {
     public Leaving {
-      requirePositive("broadcast timeout", broadcastTimeout);
-      requirePositive("leave propagate delay", propagateDelay);
+      Arguments.positive("broadcast timeout", broadcastTimeout);
+      Arguments.positive("leave propagate delay", propagateDelay);
     }
   }
 
@@ -46,11 +47,11 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
       Duration intentTimeout,
       int membersMax) {
     public Memory {
-      requirePositive("reap interval", reapInterval);
-      requirePositive("reconnect interval", reconnectInterval);
-      requirePositive("reconnect timeout", reconnectTimeout);
-      requirePositive("tombstone timeout", tombstoneTimeout);
-      requirePositive("intent timeout", intentTimeout);
+      Arguments.positive("reap interval", reapInterval);
+      Arguments.positive("reconnect interval", reconnectInterval);
+      Arguments.positive("reconnect timeout", reconnectTimeout);
+      Arguments.positive("tombstone timeout", tombstoneTimeout);
+      Arguments.positive("intent timeout", intentTimeout);
       requireWithin("members maximum", membersMax, 1, Integer.MAX_VALUE);
     }
   }
@@ -96,7 +97,7 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
     public Queries {
       requireWithin("query size", bytesMax, 1, 1 << 16);
       requireWithin("query response size", responseBytesMax, 1, 1 << 16);
-      requirePositive("query timeout unit", timeoutUnit);
+      Arguments.positive("query timeout unit", timeoutUnit);
     }
   }
 
@@ -140,12 +141,6 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
   /** Returns a copy with the given user event settings. */
   public SerfConfig withEvents(Events value) {
     return new SerfConfig(leaving, memory, value, queries);
-  }
-
-  private static void requirePositive(String what, Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException(what + " (" + value + ") must be positive");
-    }
   }
 
   private static void requireWithin(String what, int value, int least, int most) {

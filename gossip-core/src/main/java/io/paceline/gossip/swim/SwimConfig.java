@@ -1,5 +1,6 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.service.internal.Arguments;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -50,8 +51,8 @@ public record SwimConfig(
       boolean tcpFallback,
       int healthMultiplierMax) {
     public Probe {
-      requirePositive("probe interval", interval);
-      requirePositive("probe timeout", timeout);
+      Arguments.positive("probe interval", interval);
+      Arguments.positive("probe timeout", timeout);
       if (timeout.compareTo(interval) >= 0) {
         throw new IllegalArgumentException(
             "probe timeout (" + timeout + ") must be < probe interval (" + interval + ")");
@@ -85,9 +86,9 @@ public record SwimConfig(
    */
   public record Gossip(Duration interval, int nodes, Duration toTheDead, int retransmitMultiplier) {
     public Gossip {
-      requirePositive("gossip interval", interval);
+      Arguments.positive("gossip interval", interval);
       requireAtLeast("gossip nodes", nodes, 1);
-      requirePositive("gossip to the dead time", toTheDead);
+      Arguments.positive("gossip to the dead time", toTheDead);
       requireAtLeast("retransmit multiplier", retransmitMultiplier, 1);
     }
   }
@@ -100,8 +101,8 @@ public record SwimConfig(
    */
   public record PushPull(Duration interval, Duration streamTimeout) {
     public PushPull {
-      requirePositive("push/pull interval", interval);
-      requirePositive("stream timeout", streamTimeout);
+      Arguments.positive("push/pull interval", interval);
+      Arguments.positive("stream timeout", streamTimeout);
     }
   }
 
@@ -181,12 +182,6 @@ public record SwimConfig(
   /** Returns a copy that uses only the given additions to SWIM. */
   public SwimConfig withMechanisms(Set<Mechanism> value) {
     return new SwimConfig(probe, suspicion, gossip, pushPull, admission, value);
-  }
-
-  private static void requirePositive(String what, Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException(what + " (" + value + ") must be positive");
-    }
   }
 
   private static void requireAtLeast(String what, int value, int least) {
