@@ -6,6 +6,7 @@ import io.paceline.service.Bytes;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.checks.ServiceRegistry;
 import io.paceline.service.internal.DisplayText;
+import io.paceline.service.internal.Futures;
 import io.paceline.service.internal.TokenBucket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,7 +14,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -172,7 +172,7 @@ final class UpdateProcessor implements AutoCloseable {
   }
 
   private Result onNotApplied(InetAddress client, UpdateKey key, Throwable failure) {
-    Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+    Throwable cause = Futures.unwrap(failure);
     int rcode = Rcode.SERVFAIL;
     if (cause instanceof UpdateException rejection) {
       rcode = rejection.rcode();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.service.Check;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Subscription;
+import io.paceline.service.internal.Futures;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -187,7 +188,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     replace(changes, false);
     publish(changes.keySet());
     writer.storeResultsSoon();
-    batch.fail(RegistryWriter.cause(failure));
+    batch.fail(Futures.unwrap(failure));
   }
 
   private void replace(Map<String, Optional<RegisteredService>> changes, boolean atOnce) {
@@ -239,7 +240,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     publish(List.of(id))
         .exceptionally(
             failure -> {
-              String reason = RegistryWriter.cause(failure).getMessage();
+              String reason = Futures.unwrap(failure).getMessage();
               LOG.warn("could not restore service {}; dropping it: {}", id, reason);
               timer.execute(() -> replace(Map.of(id, Optional.empty()), false));
               return null;

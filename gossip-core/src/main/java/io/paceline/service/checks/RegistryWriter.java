@@ -1,10 +1,10 @@
 package io.paceline.service.checks;
 
+import io.paceline.service.internal.Futures;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -111,16 +111,11 @@ final class RegistryWriter {
       togetherMax = Math.min(2 * togetherMax, TOGETHER_MAX);
       commit.accept(batch);
     } else {
-      onNotStored(batch, cause(failure));
+      onNotStored(batch, Futures.unwrap(failure));
     }
     if (!waiting.isEmpty()) {
       storeNext();
     }
-  }
-
-  static Throwable cause(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 
   private void onNotStored(RegistryBatch batch, Throwable cause) {
@@ -171,7 +166,7 @@ final class RegistryWriter {
           .orTimeout(CLOSE_SECONDS, TimeUnit.SECONDS)
           .exceptionally(
               failure -> {
-                LOG.warn("could not store the last results of checks", cause(failure));
+                LOG.warn("could not store the last results of checks", Futures.unwrap(failure));
                 return null;
               })
           .join();

@@ -10,6 +10,7 @@ import io.paceline.gossip.internal.GossipSecurity;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.Faults;
 import io.paceline.service.ServiceCatalog;
+import io.paceline.service.internal.Futures;
 import io.paceline.service.internal.LinkedCatalog;
 import io.paceline.service.internal.SharedThreads;
 import io.paceline.sidecar.api.HttpApi;
@@ -141,7 +142,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private static String cause(Throwable failure) {
-    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    Throwable cause = Futures.unwrap(failure);
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 

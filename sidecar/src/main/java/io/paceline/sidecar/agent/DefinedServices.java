@@ -1,6 +1,7 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.service.internal.Futures;
 import io.paceline.service.internal.OwnedThreads;
 import io.paceline.sidecar.api.Registration;
 import java.nio.file.Path;
@@ -143,7 +144,7 @@ final class DefinedServices implements AutoCloseable {
       return true;
     } catch (RuntimeException e) {
       failed = true;
-      Throwable cause = e.getCause() == null ? e : e.getCause();
+      Throwable cause = Futures.unwrap(e);
       log.error("could not {} {}; retrying in {} s: {}", what, id, RETRY_SECONDS, cause.toString());
       return false;
     }

@@ -5,6 +5,7 @@ import com.google.gson.stream.JsonWriter;
 import io.paceline.gossip.ClusterKeyring;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.KeyringReport;
+import io.paceline.service.internal.Futures;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
@@ -78,8 +79,7 @@ final class KeyringApi {
   }
 
   private static String sentence(Throwable failure) {
-    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-    return String.valueOf(cause.getMessage());
+    return String.valueOf(Futures.unwrap(failure).getMessage());
   }
 
   /** Lists the members on which the operation failed. */

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.http;
 
+import io.paceline.service.internal.Futures;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -83,10 +83,7 @@ public final class Router implements HttpHandler {
   }
 
   private static HttpReply failed(String method, String path, Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Futures.unwrap(failure);
     if (cause instanceof HttpProblem problem) {
       return problem.reply();
     }
