@@ -24,12 +24,12 @@ final class Backoff {
 
   /** How long to wait after one more failure. */
   long nextNanos() {
-    long ceiling = longestNanos;
-    if (failures < DOUBLINGS_MAX && firstNanos < longestNanos >> failures) {
-      ceiling = firstNanos << failures;
-    }
-    failures++;
-    return random.nextLong(ceiling + 1);
+    return random.nextLong(doubled(firstNanos, longestNanos, failures++) + 1);
+  }
+
+  /** The delay without jitter: {@code min(longest, first · 2ⁿ)}. */
+  static long doubled(long firstNanos, long longestNanos, int n) {
+    return n < DOUBLINGS_MAX && firstNanos < longestNanos >> n ? firstNanos << n : longestNanos;
   }
 
   void reset() {

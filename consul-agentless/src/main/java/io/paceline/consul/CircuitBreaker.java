@@ -10,28 +10,27 @@ final class CircuitBreaker {
   private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  private long openNanos;
+  private int failures;
   private long openUntil;
 
   /** Whether the server may be asked. */
   boolean allows(long nowNanos) {
-    return openNanos == 0 || nowNanos - openUntil >= 0;
+    return failures == 0 || nowNanos - openUntil >= 0;
   }
 
   /** How long it stays open; not positive if it does not. */
   long remaining(long nowNanos) {
-    return openNanos == 0 ? 0 : openUntil - nowNanos;
+    return failures == 0 ? 0 : openUntil - nowNanos;
   }
 
   void onSuccess() {
-    openNanos = 0;
+    failures = 0;
   }
 
   void onFailure(long nowNanos) {
     if (!allows(nowNanos)) {
       return; // ignore requests that were in progress when it opened
     }
-    openNanos = openNanos == 0 ? FIRST_NANOS : Math.min(openNanos * 2, LONGEST_NANOS);
-    openUntil = nowNanos + openNanos;
+    openUntil = nowNanos + Backoff.doubled(FIRST_NANOS, LONGEST_NANOS, failures++);
   }
 }

@@ -142,7 +142,7 @@ final class Session {
   private void onFailure(long nowNanos, ConsulException e) {
     log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
     boolean patient = renewalAge(nowNanos) > ttlNanos;
-    long quick = Math.min(RETRY_FIRST.toNanos() << Math.min(failures, 8), RETRY_LONGEST.toNanos());
+    long quick = Backoff.doubled(RETRY_FIRST.toNanos(), RETRY_LONGEST.toNanos(), failures);
     long retry = Math.min(quick, ttlNanos / 6);
     renewAt = nowNanos + (patient ? servers.random().nextLong(ttlNanos + 1) : retry);
     failures++;
