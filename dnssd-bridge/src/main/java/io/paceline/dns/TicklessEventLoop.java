@@ -18,7 +18,11 @@ final class TicklessEventLoop extends SingleThreadIoEventLoop {
     return nextScheduledTaskDeadlineNanos();
   }
 
-  /** Netty 4.2 leaves the sockets open if a shutdown begins while the loop runs a task. */
+  /**
+   * Netty 4.2 leaves the sockets open if a shutdown begins while the loop runs a task. Gossip uses
+   * a shutdown hook instead, because it also runs on Netty 4.1. A hook runs only once, so it would
+   * miss a connection that another loop hands over later.
+   */
   @Override
   protected boolean confirmShutdown() {
     if (!isShuttingDown()) {
