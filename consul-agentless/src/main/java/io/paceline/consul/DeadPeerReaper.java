@@ -3,10 +3,10 @@ package io.paceline.consul;
 import io.paceline.consul.Cluster.Member;
 import io.paceline.service.Subscription;
 import io.paceline.service.internal.OwnedThreads;
+import io.paceline.service.internal.SharedThreads;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,7 +80,7 @@ public final class DeadPeerReaper implements AutoCloseable {
   private DeadPeerReaper(ConsulServers servers, ReaperConfig config, Cluster cluster) {
     this.servers = servers;
     this.loop = new ReaperLoop(servers, config, cluster.localName(), cluster.members());
-    this.membership = cluster.listen(this::onMembership, ForkJoinPool.commonPool());
+    this.membership = cluster.listen(this::onMembership, SharedThreads.EXECUTOR);
   }
 
   /** Starts to follow the cluster's members. The caller closes the servers, after the reaper. */

@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -80,7 +79,7 @@ public final class Agent implements AutoCloseable {
     Checked checked = Checked.of(config);
     Agent agent = new Agent(GossipNode.bind(checked.gossip));
     try {
-      agent.node.listen(new MemberLog(agent.left::countDown), ForkJoinPool.commonPool());
+      agent.node.listen(new MemberLog(agent.left::countDown));
       agent.startCatalog(config);
       agent.startDns(config.dns(), checked.dns);
       agent.startHttp(config, checked.http);

@@ -11,6 +11,7 @@ import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.RegisteredService;
 import io.paceline.service.internal.NodeRecord;
+import io.paceline.service.internal.SharedThreads;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
@@ -36,11 +36,11 @@ final class CoordinateApi {
   private final BlockingQueries blocking;
   private volatile Set<String> measured;
 
-  CoordinateApi(LocalAgent agent, BlockingQueries blocking, Executor executor) {
+  CoordinateApi(LocalAgent agent, BlockingQueries blocking) {
     this.agent = agent;
     this.blocking = blocking;
     this.measured = Set.of(agent.localMember().name());
-    agent.node().watchCoordinates(this::onMeasured, executor);
+    agent.node().watchCoordinates(this::onMeasured, SharedThreads.EXECUTOR);
   }
 
   private void onMeasured(Set<String> members) {

@@ -10,7 +10,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 
 /** {@code /v1/event/}: Serf's user events in Consul's form. */
@@ -26,7 +25,7 @@ final class EventApi {
     this.agent = agent;
     this.blocking = blocking;
     this.log = new EventLog(topic -> topic.isFor(agent), blocking::onChange);
-    agent.node().listen(log, ForkJoinPool.commonPool());
+    agent.node().listen(log);
   }
 
   void addTo(Router.Builder routes) {

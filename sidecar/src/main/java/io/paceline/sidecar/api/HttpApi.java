@@ -7,8 +7,6 @@ import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 
 /** The whole HTTP API of an agent. Thread-safe. */
 public final class HttpApi implements HttpHandler {
@@ -25,10 +23,8 @@ public final class HttpApi implements HttpHandler {
    */
   public HttpApi(
       LocalAgent agent, CheckTargets targets, boolean diagnostics, Optional<PassThrough> consul) {
-    // Not the pool itself: on two cores CompletableFuture replaces it with a thread for each task.
-    Executor executor = task -> ForkJoinPool.commonPool().execute(task);
-    BlockingQueries blocking = new BlockingQueries(agent.services(), executor);
-    agent.watch(blocking::onChange, executor);
+    BlockingQueries blocking = new BlockingQueries(agent.services(), RequestPool.EXECUTOR);
+    agent.watch(blocking::onChange);
     Router.Builder routes = Router.builder().afterWrite(agent.services()::caughtUp);
     new AgentApi(agent, blocking).addTo(routes);
 
@@ -49,12 +45,12 @@ public final class HttpApi implements HttpHandler {
     new DatacentersApi(agent).addTo(routes);
     new PrometheusTargetsApi(agent).addTo(routes);
     new EventApi(agent, blocking).addTo(routes);
-    new CoordinateApi(agent, blocking, executor).addTo(routes);
+    new CoordinateApi(agent, blocking).addTo(routes);
     new ClusterApi(agent).addTo(routes);
     new KeyringApi(agent).addTo(routes);
     new MetricsApi(agent).addTo(routes);
     new MonitorApi().addTo(routes);
-    new ChangesApi(agent, executor).addTo(routes);
+    new ChangesApi(agent, RequestPool.EXECUTOR).addTo(routes);
     new OverviewApi(agent).addTo(routes);
     PageApi.addTo(routes);
     if (diagnostics) {

@@ -8,8 +8,6 @@ import io.paceline.sidecar.http.HttpHandler;
 import io.paceline.sidecar.http.HttpReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Predicate;
 
 /**
@@ -17,11 +15,6 @@ import java.util.function.Predicate;
  * needs. Only the first read of a service waits, for a second at most. Thread-safe.
  */
 final class ImportingReads {
-  /**
-   * Not the pool itself: on two cores CompletableFuture replaces it with a thread for each task.
-   */
-  private static final Executor EXECUTOR = task -> ForkJoinPool.commonPool().execute(task);
-
   private final LocalAgent agent;
 
   ImportingReads(LocalAgent agent) {
@@ -56,7 +49,7 @@ final class ImportingReads {
     CompletionStage<HttpReply> reply =
         imported.isDone() || staysLocal(service, call)
             ? read.handle(call)
-            : imported.thenComposeAsync(done -> read.handle(call), EXECUTOR);
+            : imported.thenComposeAsync(done -> read.handle(call), RequestPool.EXECUTOR);
     if (!call.has("index")) {
       return reply;
     }

@@ -11,7 +11,6 @@ import io.paceline.service.selection.RoundTrips;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -58,10 +57,10 @@ public record LocalAgent(
   }
 
   /** Runs the listener after changes of the catalog or of this node's registrations. */
-  void watch(Runnable listener, Executor executor) {
-    services.watchAll(snapshot -> listener.run(), executor);
-    registry().watchNodeChecks(listener, executor);
-    node.catalog().watchAll(snapshot -> listener.run(), executor);
+  void watch(Runnable listener) {
+    services.watchAll(snapshot -> listener.run());
+    registry().watchNodeChecks(listener);
+    node.catalog().watchAll(snapshot -> listener.run());
   }
 
   /** Only to find the member that owns or owned a record, which Consul's catalog does not tell. */

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,7 @@ public final class MemberServiceCatalog implements ServiceCatalog {
   /** Follows the node until that is closed. */
   public static ServiceCatalog of(GossipNode node) {
     MemberServiceCatalog catalog = new MemberServiceCatalog(node);
-    node.catalog().watchAll(changed -> catalog.refresh(), ForkJoinPool.commonPool());
+    node.catalog().watchAll(changed -> catalog.refresh());
     return catalog;
   }
 

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 
 /** {@code /v1/paceline/overview}: what the page shows besides members, instances and history. */
 final class OverviewApi {
@@ -20,7 +19,7 @@ final class OverviewApi {
     // Not Consul's catalog: there a failed node stays, and a node that vanishes was deregistered.
     ServiceCatalog gossip = agent.gossipCatalog();
     this.down = new DownServices(gossip::snapshot, InstantSource.system());
-    gossip.watchAll(changed -> down.update(), ForkJoinPool.commonPool());
+    gossip.watchAll(changed -> down.update());
   }
 
   void addTo(Router.Builder routes) {

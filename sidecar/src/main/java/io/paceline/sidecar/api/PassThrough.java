@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 
 /** Passes requests through to Consul's servers, with the caller's token (ADR 33). Thread-safe. */
@@ -77,7 +76,7 @@ public final class PassThrough {
       HttpCall leader =
           new HttpCall(
               "GET", "/v1/status/leader", "", Map.of("index", List.of(index)), Bytes.EMPTY);
-      ForkJoinPool.commonPool().execute(() -> forward(leader));
+      RequestPool.EXECUTOR.execute(() -> forward(leader));
     }
   }
 
