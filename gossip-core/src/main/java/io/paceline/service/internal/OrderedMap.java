@@ -1,9 +1,14 @@
 package io.paceline.service.internal;
 
+import static java.util.stream.Collectors.toMap;
+
 import java.util.AbstractMap;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.AbstractSet;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +20,18 @@ import org.jspecify.annotations.Nullable;
 public final class OrderedMap<K, V> extends AbstractMap<K, V> {
   private static final OrderedMap<?, ?> EMPTY = new OrderedMap<>(Map.of());
 
-  private final Map<K, V> map;
+  private static final int SCANNED_MAX = 8;
+
+  private final List<Entry<K, V>> entries;
+
+  /** Absent for a small map: most instances have one, and a hash table would double its size. */
+  private final @Nullable Map<K, Entry<K, V>> index;
 
   private OrderedMap(Map<? extends K, ? extends V> map) {
-    this.map = Collections.unmodifiableMap(new LinkedHashMap<>(map));
+    List<Entry<K, V>> copy = new ArrayList<>(map.size());
+    map.forEach((key, value) -> copy.add(new SimpleImmutableEntry<>(key, value)));
+    entries = List.copyOf(copy);
+    index = copy.size() > SCANNED_MAX ? copy.stream().collect(toMap(Entry::getKey, e -> e)) : null;
   }
 
   /** An immutable copy in the map's iteration order. */
@@ -32,21 +45,44 @@ public final class OrderedMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public @Nullable V get(@Nullable Object key) {
-    return map.get(key);
+    Entry<K, V> entry = find(key);
+    return entry == null ? null : entry.getValue();
   }
 
   @Override
   public boolean containsKey(@Nullable Object key) {
-    return map.containsKey(key);
+    return find(key) != null;
+  }
+
+  private @Nullable Entry<K, V> find(@Nullable Object key) {
+    if (index != null) {
+      return index.get(key);
+    }
+    for (int i = 0; i < entries.size(); i++) {
+      if (Objects.equals(key, entries.get(i).getKey())) {
+        return entries.get(i);
+      }
+    }
+    return null;
   }
 
   @Override
   public int size() {
-    return map.size();
+    return entries.size();
   }
 
   @Override
   public Set<Entry<K, V>> entrySet() {
-    return map.entrySet();
+    return new AbstractSet<>() {
+      @Override
+      public Iterator<Entry<K, V>> iterator() {
+        return entries.iterator();
+      }
+
+      @Override
+      public int size() {
+        return entries.size();
+      }
+    };
   }
 }

@@ -43,4 +43,16 @@ class OrderedMapTest {
     assertThat(OrderedMap.copyOf(copy)).isSameAs(copy);
     assertThat(OrderedMap.copyOf(Map.of())).isSameAs(OrderedMap.copyOf(new LinkedHashMap<>()));
   }
+
+  @Test
+  void small_and_large_maps_find_their_keys_and_no_others() {
+    for (int i = 0; i < 20; i++) {
+      source.put("key-" + i, i);
+      OrderedMap<String, Integer> copy = OrderedMap.copyOf(source);
+      source.forEach((key, value) -> assertThat(copy.get(key)).isEqualTo(value));
+      assertThat(copy).containsExactlyEntriesOf(source).hasSameHashCodeAs(source);
+      assertThat(copy.containsKey("absent")).isFalse();
+      assertThat(copy.get(null)).isNull();
+    }
+  }
 }
