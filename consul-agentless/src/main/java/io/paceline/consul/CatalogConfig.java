@@ -2,6 +2,7 @@ package io.paceline.consul;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.service.internal.Arguments;
 import java.time.Duration;
 import java.util.List;
 
@@ -113,9 +114,7 @@ public final class CatalogConfig {
 
     /** How long a service without a watch is followed after its last lookup. Default: 10 min. */
     public Builder idle(Duration value) {
-      if (value.isNegative() || value.isZero()) {
-        throw new IllegalArgumentException("idle (" + value + ") must be > 0");
-      }
+      Arguments.positive("idle", value);
       idle = value;
       return this;
     }

@@ -2,6 +2,7 @@ package io.paceline.consul;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.service.internal.Arguments;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -108,18 +109,12 @@ public final class ConsulConfig {
         new Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(10), Duration.ofSeconds(55));
 
     Timeouts {
-      requirePositive("connectTimeout", connect);
-      requirePositive("requestTimeout", request);
-      requirePositive("blockingQueryWait", hold);
+      Arguments.positive("connectTimeout", connect);
+      Arguments.positive("requestTimeout", request);
+      Arguments.positive("blockingQueryWait", hold);
       if (hold.compareTo(Duration.ofMinutes(10)) > 0) {
         throw new IllegalArgumentException(
             "blockingQueryWait (" + hold + ") must be <= 10 min, Consul's limit");
-      }
-    }
-
-    private static void requirePositive(String name, Duration value) {
-      if (value.isNegative() || value.isZero()) {
-        throw new IllegalArgumentException(name + " (" + value + ") must be > 0");
       }
     }
 

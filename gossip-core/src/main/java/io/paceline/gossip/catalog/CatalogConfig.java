@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.service.internal.Arguments;
 import java.time.Duration;
 
 /**
@@ -71,21 +72,15 @@ public record CatalogConfig(
     // a whole log travels as one reliable user message, of which memberlist takes 20 MiB
     require("bytes per owner", ownerBytesMax, CatalogLimits.SMALL_RECORD_BYTES, 16 << 20);
     require("bytes of all owners", totalBytesMax, ownerBytesMax, Long.MAX_VALUE);
-    requirePositive("retransmit interval", retransmitInterval);
-    requirePositive("epoch hold", epochHold);
-    requirePositive("tombstone retention", tombstoneKeep);
-    requirePositive("log retention for dead and left members", downKeep);
+    Arguments.positive("retransmit interval", retransmitInterval);
+    Arguments.positive("epoch hold", epochHold);
+    Arguments.positive("tombstone retention", tombstoneKeep);
+    Arguments.positive("log retention for dead and left members", downKeep);
   }
 
   private static void require(String what, long value, long min, long max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(what + " (" + value + ") must be " + min + " to " + max);
-    }
-  }
-
-  private static void requirePositive(String what, Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException(what + " (" + value + ") must be positive");
     }
   }
 }

@@ -41,9 +41,7 @@ public final class LastKnownGood {
       if (floorPercent < 1 || floorPercent > 100) {
         throw new IllegalArgumentException("floor (" + floorPercent + ") must be 1 to 100 percent");
       }
-      if (hold.isNegative() || hold.isZero()) {
-        throw new IllegalArgumentException("hold (" + hold + ") must be positive");
-      }
+      Arguments.positive("hold", hold);
     }
   }
 
