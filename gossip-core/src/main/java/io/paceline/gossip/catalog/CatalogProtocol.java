@@ -308,7 +308,8 @@ public final class CatalogProtocol {
 
   private void sendStandaloneDigest(long nowNanos) {
     expireState(nowNanos);
-    for (CatalogPeer peer : peers.random(1, List.of())) {
+    CatalogPeer peer = peers.randomOne().orElse(null);
+    if (peer != null) {
       counters.increment(CatalogCounter.DIGESTS_SENT);
       antiEntropy.compareWith(peer, false);
     }

@@ -4,6 +4,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.Suspicion;
 import io.paceline.service.internal.SortedTree;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,12 @@ final class Peers {
   @Nullable CatalogPeer capableAt(@Nullable PeerAddress address) {
     CatalogPeer peer = address == null ? null : index.byAddress.get(address);
     return peer != null && peer.isCapable() ? peer : null;
+  }
+
+  /** A capable member, chosen at random. */
+  Optional<CatalogPeer> randomOne() {
+    List<CatalogPeer> all = index.capable.values();
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
   }
 
   /** Up to {@code wanted} distinct capable members, chosen at random. */

@@ -94,7 +94,7 @@ final class Publication {
 
   private void requestEpoch(long nowNanos) {
     if (!local.isPublished()) {
-      peers.random(1, List.of()).forEach(peer -> antiEntropy.compareWith(peer, true));
+      peers.randomOne().ifPresent(peer -> antiEntropy.compareWith(peer, true));
     }
   }
 
