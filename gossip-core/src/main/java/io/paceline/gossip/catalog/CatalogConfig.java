@@ -12,7 +12,8 @@ import java.time.Duration;
  * @param fanOut how many random members a change is sent to immediately, by each member on first
  *     receipt. With 3, this first round reaches 94 % of the members
  * @param retransmits how many more times a change is sent to as many members
- * @param retransmitInterval the time between retransmissions
+ * @param retransmitInterval the time between rounds of retransmissions; one round may send a change
+ *     several times
  * @param broadcastBytesPerSecond retransmission pauses while broadcasts exceed this rate; the first
  *     round never does
  * @param packetBytesMax largest body sent as a datagram. Larger ones are sent on a stream
