@@ -77,6 +77,20 @@ class DigAndCurlIT {
     }
   }
 
+  @Test
+  void agree_about_the_services_of_consul_including_the_agents_own() throws IOException {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        RunningAgent a =
+            RunningAgent.start(
+                directory, "a", "--consul", consul.http(), "--consul-dns", "consul")) {
+      compare(
+          a,
+          List.of(
+              new Source(a.http(), true, List.of("web", "own")),
+              new Source(consul.http(), false, List.of("web", "db"))));
+    }
+  }
+
   private void compare(RunningAgent agent, List<Source> sources) throws IOException {
     System.out.println("-Dpaceline.seed=" + SEED);
     List<String> services =
