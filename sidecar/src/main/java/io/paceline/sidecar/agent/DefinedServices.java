@@ -6,6 +6,7 @@ import io.paceline.service.internal.OwnedThreads;
 import io.paceline.sidecar.api.Registration;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Syncs the agent's registrations with the definition files in a directory. It registers new and
- * changed services and deregisters removed ones. Services registered over HTTP are unaffected.
+ * changed services and deregisters removed ones. Services and checks that were registered over HTTP
+ * are unaffected.
  *
  * <p>The directory is read on {@link #reload} and polled every {@value #POLL_SECONDS} s, which
  * works on every file system. All work runs on one dedicated thread.
@@ -34,13 +37,15 @@ final class DefinedServices implements AutoCloseable {
 
   private final ServiceDirectory directory;
   private final ServiceRegistry registry;
-  private final Optional<StoredNames> memory;
+  private final Optional<StoredNames> storedServiceIds;
+  private final Optional<StoredNames> storedCheckIds;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(new OwnedThreads("paceline-service-files"));
 
   // Confined to that thread once it has started.
   private final Map<String, Registration> applied = new TreeMap<>();
   private Set<String> earlier = Set.of(); // from a previous run
+  private Set<String> checkIds = Set.of(); // of the registered checks that came from files
   private String seen = "";
   private boolean failed;
 
@@ -48,14 +53,17 @@ final class DefinedServices implements AutoCloseable {
       ServiceDirectory directory, ServiceRegistry registry, Optional<Path> dataDirectory) {
     this.directory = directory;
     this.registry = registry;
-    this.memory = dataDirectory.map(data -> new StoredNames(data.resolve("service-files")));
+    this.storedServiceIds =
+        dataDirectory.map(data -> new StoredNames(data.resolve("service-files")));
+    this.storedCheckIds =
+        dataDirectory.map(data -> new StoredNames(data.resolve("service-file-checks")));
   }
 
   /**
    * Registers the defined services.
    *
-   * @param dataDirectory stores the IDs, so that services are deregistered if their file is deleted
-   *     while the agent is stopped
+   * @param dataDirectory stores the IDs, so that services and checks are deregistered if their
+   *     definition is deleted while the agent is stopped
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
   static DefinedServices start(
@@ -63,7 +71,8 @@ final class DefinedServices implements AutoCloseable {
     DefinedServices services = new DefinedServices(directory, registry, dataDirectory);
     services.seen = directory.fingerprint();
     Map<String, Registration> defined = directory.read();
-    services.earlier = services.memory.flatMap(StoredNames::read).orElse(Set.of());
+    services.earlier = services.storedServiceIds.flatMap(StoredNames::read).orElse(Set.of());
+    services.checkIds = services.storedCheckIds.flatMap(StoredNames::read).orElse(Set.of());
     services.thread.execute(() -> services.apply(defined));
     services.thread.scheduleWithFixedDelay(
         () -> services.poll(false), POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
@@ -107,10 +116,19 @@ final class DefinedServices implements AutoCloseable {
     earlier = removed;
     Set<String> known = new LinkedHashSet<>(removed);
     known.addAll(defined.keySet());
-    memory.ifPresent(names -> names.write(known));
+    storedServiceIds.ifPresent(names -> names.write(known));
+    rememberChecks(defined.values());
     if (failed) { // the disk may have been full
       thread.schedule(() -> poll(true), RETRY_SECONDS, TimeUnit.SECONDS);
     }
+  }
+
+  /** After a failure, a check that is no longer defined may still be registered. */
+  private void rememberChecks(Collection<Registration> defined) {
+    Set<String> known = new LinkedHashSet<>(failed ? checkIds : Set.of());
+    defined.stream().flatMap(Registration::checkIds).forEach(known::add);
+    checkIds = known;
+    storedCheckIds.ifPresent(names -> names.write(known));
   }
 
   private void register(String id, Registration wanted) {
@@ -118,10 +136,11 @@ final class DefinedServices implements AutoCloseable {
     if (before != null && before.source().equals(wanted.source())) {
       return;
     }
+    Predicate<String> fromFile = checkIds::contains; // the set is replaced, never modified
     CompletableFuture<Void> change =
         registry.change(
             draft -> {
-              wanted.applyTo(draft, true);
+              wanted.applyTo(draft, fromFile);
               return null;
             });
     if (done("register", id, change)) {

@@ -8,6 +8,7 @@ import io.paceline.service.checks.RegisteredService;
 import io.paceline.service.checks.RegistryDraft;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -23,19 +24,22 @@ public record Registration(ServiceInstance instance, List<HealthCheck> checks, J
   /**
    * Registers the service. As in Consul, existing checks that are not listed here are kept.
    *
-   * @param replace whether to remove those checks instead
+   * @param replaced which of those checks to remove instead, by ID
    */
-  public void applyTo(RegistryDraft draft, boolean replace) {
+  public void applyTo(RegistryDraft draft, Predicate<String> replaced) {
     List<HealthCheck> all = new ArrayList<>();
-    if (!replace) {
-      draft.service(instance.id()).ifPresent(before -> all.addAll(before.checks()));
-      all.removeIf(old -> checks.stream().anyMatch(check -> check.id().equals(old.id())));
-    }
+    draft.service(instance.id()).ifPresent(before -> all.addAll(before.checks()));
+    all.removeIf(old -> replaced.test(old.id()) || checkIds().anyMatch(old.id()::equals));
     for (HealthCheck check : checks) {
       requireOwnId(draft, RegisteredCheck.of(instance.id(), check));
       all.add(check);
     }
     draft.register(instance, all);
+  }
+
+  /** The IDs of the listed checks. */
+  public Stream<String> checkIds() {
+    return checks.stream().map(HealthCheck::id);
   }
 
   /** As in Consul, check IDs are unique within an agent, because an update carries only the ID. */

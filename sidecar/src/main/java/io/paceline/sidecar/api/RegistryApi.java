@@ -70,7 +70,7 @@ public final class RegistryApi {
     boolean replace = List.of("", "1", "true").contains(call.parameter(REPLACE).orElse("false"));
     return registry.change(
         draft -> {
-          registration.applyTo(draft, replace);
+          registration.applyTo(draft, checkId -> replace);
           return HttpReply.empty();
         });
   }

@@ -10,8 +10,10 @@ import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of services and their checks when an agent with a data directory is killed. */
 class ChecksRestartIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
   @TempDir Path directory;
 
   private HttpServer healthy;
@@ -77,7 +81,7 @@ class ChecksRestartIT {
           .isEqualTo("upgrade");
       for (String id : new String[] {"db-tcp", "db-grpc"}) {
         await()
-            .atMost(Duration.ofSeconds(60))
+            .atMost(PATIENCE)
             .until(() -> check(again, id).get("Output").getAsString().contains("refused"));
       }
       put(again, "check/warn/ttl", "");
@@ -106,6 +110,41 @@ class ChecksRestartIT {
                 "deregistered service shop");
       }
     }
+  }
+
+  @Test
+  void a_service_file_replaces_its_own_checks_and_keeps_those_added_over_http() throws IOException {
+    Path files = Files.createDirectory(directory.resolve("services"));
+    String[] options = {
+      "--data-dir", directory.resolve("data").toString(), "--service-dir", files.toString()
+    };
+    defineWeb(files, "first");
+    try (RunningAgent agent = RunningAgent.start(directory, "a", options)) {
+      await().atMost(PATIENCE).until(() -> checkIds(agent).contains("first"));
+      put(
+          agent,
+          "check/register",
+          "{\"Name\": \"added\", \"TTL\": \"1h\", \"ServiceID\": \"web\"}");
+      defineWeb(files, "second");
+      put(agent, "reload", "");
+      assertThat(checkIds(agent)).containsExactlyInAnyOrder("second", "added");
+      agent.kill();
+    }
+    defineWeb(files, "third");
+    try (RunningAgent again = RunningAgent.start(directory, "a", options)) {
+      await().atMost(PATIENCE).until(() -> checkIds(again).contains("third"));
+      assertThat(checkIds(again)).containsExactlyInAnyOrder("third", "added");
+    }
+  }
+
+  private static void defineWeb(Path files, String checkId) throws IOException {
+    Files.writeString(
+        files.resolve("web.yaml"),
+        "service: {name: web, check: {checkid: " + checkId + ", ttl: 1h}}");
+  }
+
+  private static Set<String> checkIds(RunningAgent agent) throws IOException {
+    return get(agent, "/v1/agent/checks").getAsJsonObject().keySet();
   }
 
   private static JsonObject check(RunningAgent agent, String id) throws IOException {
