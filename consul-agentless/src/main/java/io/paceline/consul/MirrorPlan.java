@@ -6,6 +6,7 @@ import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.ServiceView;
+import io.paceline.service.internal.MirroredInstances;
 import io.paceline.service.internal.RendezvousRank;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -71,8 +72,7 @@ final class MirrorPlan {
    * multicast DNS is not: any device on the link can announce a service that Consul protects.
    */
   private boolean isRegisteredHere(ServiceInstance instance) {
-    boolean found = instance.meta().containsKey(Origin.KEY);
-    return !found
+    return !MirroredInstances.isMirrored(instance)
         || (!Origin.isFromConsul(instance) && config.shared().contains(instance.service()));
   }
 

@@ -4,6 +4,7 @@ import io.paceline.consul.Cluster.Member;
 import io.paceline.service.Check;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.MirroredInstances;
 import io.paceline.service.internal.NodeChecks;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,8 +16,8 @@ import java.util.function.Predicate;
  * Where an instance that is seen in one catalog really lives, so that it is the same one in the
  * other, is shown once and is never carried back.
  *
- * <p>An instance that was carried over says so in its service meta ({@value #KEY}) and has an id
- * that cannot be a native one of the carrier:
+ * <p>An instance that was carried over says so in its service meta ({@link MirroredInstances}) and
+ * has an id that cannot be a native one of the carrier:
  *
  * <pre>
  * Consul → gossip   id consul:NODE:ID     paceline-source consul
@@ -27,9 +28,6 @@ import java.util.function.Predicate;
  * @param identity equal for two sights of the same instance, whichever catalogs they come from
  */
 record Origin(Optional<String> member, String identity) {
-  /** The same meta key by which the mDNS bridge marks what it brings in. */
-  static final String KEY = "paceline-source";
-
   static final String CONSUL = "consul";
   private static final String GOSSIP = "gossip/";
 
@@ -57,7 +55,7 @@ record Origin(Optional<String> member, String identity) {
     if (!ours) {
       return new Origin(Optional.empty(), importedId(entry));
     }
-    String source = instance.meta().getOrDefault(KEY, "");
+    String source = instance.meta().getOrDefault(MirroredInstances.SOURCE_KEY, "");
     return source.startsWith(GOSSIP)
         ? new Origin(Optional.of(source.substring(GOSSIP.length())), instance.id())
         : ofMember(node.getOrDefault("member", ""), instance.id());
@@ -74,7 +72,7 @@ record Origin(Optional<String> member, String identity) {
   }
 
   static boolean isFromConsul(ServiceInstance instance) {
-    return CONSUL.equals(instance.meta().get(KEY));
+    return CONSUL.equals(instance.meta().get(MirroredInstances.SOURCE_KEY));
   }
 
   private static String importedId(ServiceEntry entry) {
@@ -96,7 +94,7 @@ record Origin(Optional<String> member, String identity) {
   /** The mirroring member's address is not the instance's. */
   private static ServiceInstance.Builder marked(ServiceEntry entry, String source) {
     Map<String, String> meta = new LinkedHashMap<>(entry.instance().meta());
-    meta.put(KEY, source);
+    meta.put(MirroredInstances.SOURCE_KEY, source);
     return entry.instance().toBuilder().address(entry.address()).meta(meta);
   }
 }

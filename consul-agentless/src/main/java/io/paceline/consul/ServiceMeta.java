@@ -4,6 +4,7 @@ import io.paceline.service.Bytes;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Transport;
 import io.paceline.service.TxtAttributes;
+import io.paceline.service.internal.MirroredInstances;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -94,7 +95,7 @@ final class ServiceMeta {
     Map<Integer, String> strings = new TreeMap<>();
     meta.forEach(
         (key, value) -> {
-          if (!key.startsWith(PREFIX) || key.equals(Origin.KEY)) {
+          if (!key.startsWith(PREFIX) || key.equals(MirroredInstances.SOURCE_KEY)) {
             plain.put(key, value);
           } else if (key.matches(TXT + "[0-9]{1,2}")) {
             strings.put(Integer.valueOf(key.substring(TXT.length())), value);

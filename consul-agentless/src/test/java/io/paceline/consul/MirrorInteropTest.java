@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +12,8 @@ import io.paceline.gossip.MemberStatus;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.checks.RegisteredService;
+import io.paceline.service.internal.MirroredInstances;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -146,7 +149,7 @@ final class MirrorInteropTest {
     assertThat(in(merged, "legacy")).containsExactly("10.9.9.9:70");
     assertThat(c.catalog().snapshot().service("legacy").entries().get(0).instance().meta())
         .containsEntry("k", "v")
-        .containsEntry(Origin.KEY, Origin.CONSUL);
+        .containsEntry(MirroredInstances.SOURCE_KEY, Origin.CONSUL);
 
     // no loop: nothing more is written, and nothing is shown twice
     long settled = consul.raftWrites();
@@ -161,6 +164,26 @@ final class MirrorInteropTest {
 
     c.shutdown();
     awaitTrue(() -> inConsul("web").isEmpty() && in(merged, "web").isEmpty());
+  }
+
+  @Test
+  void maintenance_of_the_mirroring_member_leaves_the_instances_of_consul_healthy()
+      throws Exception {
+    awaitTrue(() -> in(c.catalog(), "legacy").equals(List.of("10.9.9.9:70")));
+    for (GossipNode carrier : List.of(a.node, b.node)) {
+      carrier.catalog().register(ServiceInstance.builder("own").port(1).build()).get();
+      carrier
+          .catalog()
+          .change(
+              draft -> {
+                draft.beginMaintenance(RegisteredService.NODE, "");
+                return null;
+              })
+          .get();
+    }
+
+    awaitTrue(() -> in(c.catalog(), "own").equals(nCopies(2, "not passing: 127.0.0.1:1")));
+    assertThat(in(c.catalog(), "legacy")).containsExactly("10.9.9.9:70");
   }
 
   @Test

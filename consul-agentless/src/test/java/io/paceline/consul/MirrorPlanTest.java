@@ -8,6 +8,7 @@ import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.MirroredInstances;
 import io.paceline.service.internal.SnapshotBuilder;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,8 @@ final class MirrorPlanTest {
   @Test
   void own_services_reach_consul_but_not_what_was_found_on_the_link() throws Exception {
     ServiceInstance own = instance("web").build();
-    ServiceInstance found = instance("db").meta(Map.of(Origin.KEY, "mdns")).build();
+    ServiceInstance found =
+        instance("db").meta(Map.of(MirroredInstances.SOURCE_KEY, "mdns")).build();
     CatalogSnapshot none = catalog(B);
     assertThat(plan().toConsul(List.of(own, found), none)).containsOnlyKeys("web-1");
     assertThat(plan("db").toConsul(List.of(own, found), none)).containsOnlyKeys("web-1", "db-1");

@@ -3,6 +3,7 @@ package io.paceline.dns.mdns;
 import io.paceline.dns.internal.TxtRecords;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Transport;
+import io.paceline.service.internal.MirroredInstances;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.util.Locale;
@@ -39,7 +40,7 @@ final class DiscoveredInstance {
             .port(info.getPort())
             .transport(udp ? Transport.UDP : Transport.TCP)
             .attributes(TxtRecords.attributes(info.getTextBytes()))
-            .meta(Map.of(Imports.SOURCE, Imports.MDNS))
+            .meta(Map.of(MirroredInstances.SOURCE_KEY, Imports.MDNS))
             .build());
   }
 

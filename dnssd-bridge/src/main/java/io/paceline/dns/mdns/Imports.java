@@ -3,6 +3,7 @@ package io.paceline.dns.mdns;
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.MirroredInstances;
 import io.paceline.service.internal.RendezvousRank;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,9 +19,7 @@ final class Imports {
   /** The import limit. Any host on a link can announce an unlimited number of instances. */
   static final int MAX = 1_000;
 
-  /** Service meta that tells an imported instance from one that its owner registered. */
-  static final String SOURCE = "paceline-source";
-
+  /** The source that the meta of an imported instance names. */
   static final String MDNS = "mdns";
 
   /** After a browser restart, instances not seen again within this time expire. */
@@ -39,7 +38,7 @@ final class Imports {
   }
 
   static boolean isImported(ServiceInstance instance) {
-    return MDNS.equals(instance.meta().get(SOURCE));
+    return MDNS.equals(instance.meta().get(MirroredInstances.SOURCE_KEY));
   }
 
   /** An instance was seen, or seen again, perhaps changed. */

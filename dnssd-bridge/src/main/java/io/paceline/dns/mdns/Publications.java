@@ -1,5 +1,6 @@
 package io.paceline.dns.mdns;
 
+import static io.paceline.service.internal.MirroredInstances.isMirrored;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
@@ -96,19 +97,14 @@ final class Publications {
   }
 
   private boolean isLocal(ServiceEntry entry) {
-    return local.is(entry.node()) && !isMirrored(entry);
+    return local.is(entry.node()) && !isMirrored(entry.instance());
   }
 
   /** A member on the link publishes its instances itself; a proxy would conflict with it. */
   private boolean needsProxy(ServiceEntry entry) {
-    String owner = isMirrored(entry) ? entry.address() : entry.node().address();
+    String owner = isMirrored(entry.instance()) ? entry.address() : entry.node().address();
     byte[] ip = NetUtil.createByteArrayFromIpAddressString(owner);
     return !isLocal(entry) && (ip == null || link.stream().noneMatch(a -> a.subnetContains(ip)));
-  }
-
-  /** The node of a mirrored instance only carries it between gossip and Consul. */
-  private static boolean isMirrored(ServiceEntry entry) {
-    return entry.instance().meta().containsKey(Imports.SOURCE);
   }
 
   private void addAll(List<ServiceEntry> entries, Predicate<ServiceEntry> selected) {

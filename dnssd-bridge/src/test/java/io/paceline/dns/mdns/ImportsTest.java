@@ -3,6 +3,7 @@ package io.paceline.dns.mdns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.MirroredInstances;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ class ImportsTest {
         .id(name + "._ipp._tcp.local")
         .address("10.0.0.9")
         .port(631)
-        .meta(Map.of(Imports.SOURCE, Imports.MDNS))
+        .meta(Map.of(MirroredInstances.SOURCE_KEY, Imports.MDNS))
         .build();
   }
 

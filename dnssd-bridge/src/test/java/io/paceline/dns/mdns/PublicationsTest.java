@@ -10,6 +10,7 @@ import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.MirroredInstances;
 import io.paceline.service.internal.SnapshotBuilder;
 import java.time.Instant;
 import java.util.HashMap;
@@ -53,7 +54,7 @@ class PublicationsTest {
     add(OWN, web("warning").putCheck(Catalogs.check(HealthStatus.WARNING)));
     add(OWN, web("critical").putCheck(Catalogs.check(HealthStatus.CRITICAL)));
     add(OWN, web("draining").drainingUntil(Instant.ofEpochSecond(1)));
-    add(OWN, web("mirrored").meta(Map.of(Imports.SOURCE, "consul")));
+    add(OWN, web("mirrored").meta(Map.of(MirroredInstances.SOURCE_KEY, "consul")));
     add(OWN, web("other").service("db"));
     add(FAR, web("far"));
     assertThat(targets()).containsExactly("warning h.local.");
@@ -63,7 +64,7 @@ class PublicationsTest {
   void a_proxy_skips_members_on_the_link_and_imports() {
     config.proxy(List.of("web"));
     add(FAR, web("far"));
-    add(FAR, web("imported").meta(Map.of(Imports.SOURCE, Imports.MDNS)));
+    add(FAR, web("imported").meta(Map.of(MirroredInstances.SOURCE_KEY, Imports.MDNS)));
     add(NodeEntry.builder("near", "10.9.1.255", "dc1").build(), web("near"));
     assertThat(targets()).containsExactly("far paceline-addr-0a090201.local.");
   }

@@ -2,6 +2,7 @@ package io.paceline.service.checks;
 
 import io.paceline.service.Check;
 import io.paceline.service.ServiceInstance;
+import io.paceline.service.internal.MirroredInstances;
 import io.paceline.service.internal.NodeChecks;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -86,12 +87,17 @@ record RegistryState(Map<String, RegisteredService> services, Map<String, Regist
   }
 
   private static ServiceInstance shown(ServiceInstance instance, List<Check> ofNode) {
-    if (ofNode.isEmpty() || instance.externalNode().isPresent()) {
+    if (ofNode.isEmpty() || runsElsewhere(instance)) {
       return instance;
     }
     List<Check> all = new ArrayList<>(instance.checks());
     all.addAll(ofNode);
     return instance.toBuilder().checks(all).build();
+  }
+
+  /** The health of this node says nothing about such an instance. */
+  private static boolean runsElsewhere(ServiceInstance instance) {
+    return instance.externalNode().isPresent() || MirroredInstances.isMirrored(instance);
   }
 
   /** The ids that have no service. */
