@@ -99,6 +99,10 @@ final class EventLoops implements AutoCloseable {
     return io == Io.EPOLL ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
   }
 
+  Io io() {
+    return io;
+  }
+
   EventLoop engine() {
     return engineGroup.next();
   }

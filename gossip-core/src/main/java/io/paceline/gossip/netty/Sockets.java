@@ -29,7 +29,7 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   private static final int SEND_QUEUE_BYTES = 1 << 20;
   private static final int BACKLOG = 256;
 
-  /** For outgoing datagrams, in chunks of 128 kB. Netty's default pool begins with 4 MB. */
+  /** In chunks of 128 kB, two datagrams of any size. Netty's default pool begins with 4 MB. */
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 0, 0, false);
 
@@ -67,7 +67,7 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
         .channel(loops.datagramChannel())
         .option(ChannelOption.AUTO_READ, false) // until the engine is there
         .option(ChannelOption.SO_RCVBUF, RECEIVE_SOCKET_BYTES) // the system cuts it to its maximum
-        .option(ChannelOption.RCVBUF_ALLOCATOR, new ReceiveBuffer())
+        .option(ChannelOption.RCVBUF_ALLOCATOR, ReceiveBuffer.of(loops.io()))
         .option(ChannelOption.ALLOCATOR, BUFFERS)
         .option(
             ChannelOption.WRITE_BUFFER_WATER_MARK,
