@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import static io.paceline.gossip.catalog.DecodedMessages.withRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,7 +64,7 @@ class CatalogCodecTest {
             new Request("n1", List.of(state, LogState.none("n2"))),
             new Blocks(List.of(log().block(0, 2), log().wholeBlock()), true),
             new Blocks(List.of(log().block(1, 1)), false))) {
-      assertThat(CatalogCodec.decode(CatalogCodec.encode(message))).isEqualTo(message);
+      assertThat(withRecords(CatalogCodec.encode(message))).isEqualTo(message);
     }
   }
 
@@ -149,7 +150,7 @@ class CatalogCodecTest {
       }
       byte[] cut = java.util.Arrays.copyOf(bytes, random.nextInt(bytes.length + 1));
       try {
-        CatalogCodec.decode(Bytes.wrap(random.nextBoolean() ? cut : bytes));
+        withRecords(Bytes.wrap(random.nextBoolean() ? cut : bytes));
       } catch (WireFormatException e) {
         assertThat(e.reason()).isNotNull();
       } catch (RuntimeException e) {
@@ -170,8 +171,7 @@ class CatalogCodecTest {
     Bytes broadcast = CatalogCodec.encode(new Blocks(List.of(log.block(1, 3)), true));
     assertThat(HexFormat.of().formatHex(broadcast.toByteArray()))
         .isEqualTo(WireDocument.example("broadcast"));
-    assertThat(CatalogCodec.decode(broadcast))
-        .isEqualTo(new Blocks(List.of(log.block(1, 3)), true));
+    assertThat(withRecords(broadcast)).isEqualTo(new Blocks(List.of(log.block(1, 3)), true));
   }
 
   private static OwnerLog log() {
@@ -191,7 +191,7 @@ class CatalogCodecTest {
   }
 
   private static CatalogRecord decoded(Bytes message) throws WireFormatException {
-    Blocks blocks = (Blocks) Objects.requireNonNull(CatalogCodec.decode(message));
+    Blocks blocks = (Blocks) Objects.requireNonNull(withRecords(message));
     return blocks.blocks().get(0).records().get(0);
   }
 

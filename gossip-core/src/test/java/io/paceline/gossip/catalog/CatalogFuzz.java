@@ -28,7 +28,7 @@ public final class CatalogFuzz {
   }
 
   private static @Nullable CatalogMessage decode(Bytes body) {
-    return FuzzRules.decode(body.size(), () -> CatalogCodec.decode(body));
+    return FuzzRules.decode(body.size(), () -> DecodedMessages.withRecords(body));
   }
 
   private static @Nullable ServiceInstance record(Bytes body) {
