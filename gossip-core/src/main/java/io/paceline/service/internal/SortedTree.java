@@ -147,16 +147,13 @@ public final class SortedTree<K extends Comparable<K>, V> {
   public List<V> random(RandomGenerator random, int count, Predicate<V> filter) {
     List<V> values = values();
     List<V> chosen = new ArrayList<>(Math.min(count, size()));
-    Map<Integer, Integer> swapped = Map.of();
+    Map<Integer, Integer> swapped = new HashMap<>();
     for (int i = 0; i < size() && chosen.size() < count; i++) {
       int drawn = i + random.nextInt(size() - i);
       V value = values.get(swapped.getOrDefault(drawn, drawn));
+      swapped.put(drawn, swapped.getOrDefault(i, i));
       if (filter.test(value)) {
         chosen.add(value);
-      }
-      if (chosen.size() < count) { // a single draw needs no map
-        swapped = i == 0 ? new HashMap<>() : swapped;
-        swapped.put(drawn, swapped.getOrDefault(i, i));
       }
     }
     return chosen;
