@@ -55,16 +55,15 @@
 
     <!-- The last release that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.13.0</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- The last release that runs on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
     <jmh.version>1.37</jmh.version>
-    <!-- The newest release for which all native epoll libraries are available. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- Of the same line as Spring Boot's. -->
     <micrometer.version>1.15.12</micrometer.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <!-- Spring Cloud 2025.0 is the release train for Spring Boot 3.5. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-cloud-commons.version>4.3.3</spring-cloud-commons.version>
@@ -82,7 +81,7 @@
     <!-- For the command line: more options for the JVMs of tests, and whether to keep the runnable jars as they are. -->
     <argLine />
     <shade.skip>false</shade.skip>
-    <surefire.version>3.5.4</surefire.version>
+    <surefire.version>3.6.1</surefire.version>
   </properties>
 
   <dependencyManagement>
@@ -282,12 +281,12 @@
       <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
-        <version>1.0.0</version>
+        <version>1.0.1</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
-        <version>2.4</version>
+        <version>2.7</version>
       </dependency>
       <!-- Regular expressions in queries are untrusted. RE2 matches in linear time and has the same syntax as in Serf. -->
       <dependency>
@@ -298,7 +297,7 @@
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
-        <version>3.2.3</version>
+        <version>3.3.1</version>
         <exclusions>
           <!-- Annotations only: a compiler or an embedder does not need them. -->
           <exclusion>
@@ -352,7 +351,7 @@
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.13.2</version>
+        <version>2.15.0</version>
         <exclusions>
           <exclusion>
             <groupId>com.google.errorprone</groupId>
@@ -369,7 +368,7 @@
         <!-- httpclient depends on an old version. consul-agentless declares this one, so that its users get it too. -->
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
-        <version>1.19.0</version>
+        <version>1.23.0</version>
       </dependency>
 
       <dependency>
@@ -402,25 +401,25 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>2.53.0</version>
       </dependency>
 
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>5.13.4</version>
+        <version>6.1.3</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
-        <version>3.27.6</version>
+        <version>3.27.7</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
-        <version>4.3.0</version>
+        <version>4.4.0</version>
       </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>
@@ -429,8 +428,8 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
-        <version>1.4.1</version>
+        <artifactId>archunit-junit6</artifactId>
+        <version>1.5.1</version>
       </dependency>
       <dependency>
         <groupId>org.seleniumhq.selenium</groupId>
@@ -453,12 +452,12 @@
       <dependency>
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
-        <version>0.24.0</version>
+        <version>0.30.0</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-tree</artifactId>
-        <version>9.8</version>
+        <version>9.11.1</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
@@ -518,27 +517,27 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -553,7 +552,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <!-- Tests use the class path, as most applications do. StableApiIT covers the module path. -->
             <useModulePath>false</useModulePath>
@@ -597,7 +596,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
           <configuration>
             <skip>${shade.skip}</skip>
             <createDependencyReducedPom>false</createDependencyReducedPom>
@@ -647,7 +646,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -683,7 +682,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.46.1</version>
+        <version>3.11.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
@@ -740,7 +739,7 @@
 
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.4.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -779,7 +778,7 @@
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>2.9.1</version>
+        <version>2.9.3</version>
         <executions>
           <execution>
             <id>sbom</id>

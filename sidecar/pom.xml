@@ -90,7 +90,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -188,7 +188,7 @@
               <dependency>
                 <groupId>com.guardsquare</groupId>
                 <artifactId>proguard-base</artifactId>
-                <version>7.8.1</version>
+                <version>7.10.0</version>
               </dependency>
             </dependencies>
             <executions>
