@@ -78,23 +78,6 @@
   <build>
     <plugins>
       <plugin>
-        <!-- RE2/J is on the class path (ADR 54). -->
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <arg>--add-reads=${module.name}=ALL-UNNAMED</arg>
-            <!-- The tests are compiled without that module. -->
-            <arg>-Xlint:-options</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <additionalOptions>--add-reads=${module.name}=ALL-UNNAMED</additionalOptions>
-        </configuration>
-      </plugin>
-      <plugin>
         <!-- io.paceline.testing, for the tests of the other modules. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

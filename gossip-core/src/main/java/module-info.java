@@ -2,11 +2,12 @@
  * Cluster membership on the memberlist and Serf protocol, and a service catalog that is replicated
  * by gossip. Start with {@link io.paceline.gossip.GossipNode}.
  */
-// Our other modules are compiled later. Micrometer has no module descriptor. RE2/J: see Re2jModule.
+// Our other modules are compiled later. Micrometer and RE2/J have no module descriptor.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.gossip {
   requires static micrometer.core;
   requires transitive org.jspecify;
+  requires com.google.re2j;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.common;

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of docs/api.md. */
@@ -78,40 +77,6 @@ class StableApiIT {
       String java = "java " + paths.formatted(example, libraries);
       assertThat(shell.run(java + " io.paceline.examples.ConsulDnsExample " + consul.http()))
           .contains("web.service.consul [8080]", "db.service.consul [5432]");
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "-cp re2j.jar -p $LIB, filtered",
-    "-p re2j.jar:$LIB --add-modules re2j, filtered",
-    "-p $LIB, could not load RE2/J"
-  })
-  void the_gossip_module_finds_re2j_on_either_path_or_fails_at_the_start(
-      String paths, String output, @TempDir Path directory) throws IOException {
-    Files.copy(jars(CURRENT, "re2j-.*").get(0), directory.resolve("re2j.jar"));
-    Files.writeString(
-        directory.resolve("Filter.java"),
-        """
-        import io.paceline.gossip.*;
-        class Filter {
-          public static void main(String[] args) throws Exception {
-            GossipNode.start(GossipConfig.local("a").bind("127.0.0.1", 0).build()).shutdown();
-            QueryRequest.builder("uptime").filterTag("role", "db.*");
-            System.out.println("filtered");
-          }
-        }
-        """);
-    try (Shell shell =
-        new Shell(directory, Map.of("LIB", path("(gossip-core|netty|slf4j|jspecify)-.*")))) {
-      assertThat(
-              shell.run(
-                  "cd '"
-                      + directory
-                      + "'; java "
-                      + paths
-                      + " --add-modules io.paceline.gossip Filter.java 2>&1 || true"))
-          .contains(output);
     }
   }
 

@@ -11,7 +11,6 @@ import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.service.Bytes;
 import io.paceline.service.HostAndPort;
-import io.paceline.service.internal.Re2jModule;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -140,7 +139,6 @@ final class NodeSettings {
   NettyDriver.Settings driver(Optional<Keyring> keyring) {
     WireOptions wire =
         new WireOptions(label, keyring.orElse(null), compression, verifyIncoming, verifyOutgoing);
-    Re2jModule.require(); // fail at the start, not at a peer's first filtered query
     return new NettyDriver.Settings(name, bind, wire, tuning.streamTimeout(), joinPolicy::allows);
   }
 }

@@ -2,7 +2,6 @@ package io.paceline.gossip.serf;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.paceline.service.internal.Re2jModule;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -13,10 +12,6 @@ import java.util.function.Predicate;
 public final class BoundedPattern {
   /** Roughly the limit of Go's regexp package, which allows a thousand repetitions. */
   static final int COST_MAX = 4096;
-
-  static {
-    Re2jModule.require();
-  }
 
   private BoundedPattern() {}
 
