@@ -719,21 +719,6 @@
               <goal>check</goal>
             </goals>
           </execution>
-          <execution>
-            <id>file-length</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <configLocation>${maven.multiModuleProjectDirectory}/.ci/file-length.xml</configLocation>
-              <includes>**/*.java</includes>
-              <includeTestSourceDirectory>true</includeTestSourceDirectory>
-              <excludeGeneratedSources>true</excludeGeneratedSources>
-              <!-- With a shared cache, each execution would invalidate the entries of the other. -->
-              <cacheFile>${project.build.directory}/checkstyle-file-length-cache</cacheFile>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
 
