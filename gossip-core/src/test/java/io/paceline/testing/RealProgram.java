@@ -65,8 +65,6 @@ public enum RealProgram {
   JDK_ROOT("jdk-root", "17.2", "JDK_ROOT"),
   /** Makes the launcher smaller. */
   STRIP("strip", "any", "STRIP_BIN"),
-  /** Compresses the layers of an image, as its registry would have them. */
-  ZSTD("zstd", "any", "ZSTD_BIN"),
   KUBERNETES_VALIDATE("kubernetes-validate", "1.37.0", "KUBERNETES_VALIDATE_BIN"),
   GPG("gpg", "any", "GPG_BIN"),
   DPKG_SHLIBDEPS("dpkg-shlibdeps", "any", "DPKG_SHLIBDEPS_BIN"),

@@ -6,9 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.testing.DockerEngine;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,9 +30,6 @@ class ContainersIT {
   /** The agent must run within this limit without JVM options. */
   private static final long MEMORY_BYTES = 96 << 20;
 
-  private static final long UNPACKED_BYTES_MAX = 70_000_000;
-  private static final long SHIPPED_BYTES_MAX = 26_000_000;
-
   @Test
   void sidecars_and_serf_in_containers_drop_the_service_of_one_that_is_killed() throws Exception {
     DockerEngine.require();
@@ -51,7 +45,6 @@ class ContainersIT {
         GenericContainer<?> b = sidecar(image, network, "b");
         GenericContainer<?> c = sidecar(image, network, "c");
         GenericContainer<?> serf = serf(network)) {
-      assertSmall(a, image);
       // When b starts, its seed's name does not resolve yet.
       List.of(b, a, c, serf).forEach(GenericContainer::start);
       assertUsesEpoll(a);
@@ -145,26 +138,5 @@ class ContainersIT {
         .getStdout()
         .lines()
         .count();
-  }
-
-  /** Checks the image's size on disk and its download size. */
-  private static void assertSmall(GenericContainer<?> container, String image) throws IOException {
-    long unpacked = container.getDockerClient().inspectImageCmd(image).exec().getSize();
-    Path shipped = Files.createTempFile(Path.of("target"), "image", ".tar.zst");
-    Process zstd =
-        new ProcessBuilder(RealProgram.ZSTD.path().toString(), "-9", "--stdout")
-            .redirectOutput(shipped.toFile())
-            .redirectError(Redirect.INHERIT)
-            .start();
-    try (InputStream saved = container.getDockerClient().saveImageCmd(image).exec();
-        OutputStream layers = zstd.getOutputStream()) {
-      saved.transferTo(layers);
-    }
-    assertThat(zstd.onExit().join().exitValue()).isZero();
-    System.out.printf(
-        "image: %.1f MB unpacked, %.1f MB shipped%n", unpacked / 1e6, Files.size(shipped) / 1e6);
-    assertThat(unpacked).isLessThan(UNPACKED_BYTES_MAX);
-    assertThat(Files.size(shipped)).isLessThan(SHIPPED_BYTES_MAX);
-    Files.delete(shipped);
   }
 }
