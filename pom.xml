@@ -274,11 +274,6 @@
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp</artifactId>
-        <version>0.27.0</version>
-      </dependency>
-      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>1.0.1</version>
@@ -881,6 +876,61 @@
       <properties>
         <failOnWarnings>true</failOnWarnings>
       </properties>
+    </profile>
+
+    <profile>
+      <!-- Compares the libraries' exported packages with the release that -Dpaceline.latestRelease names (docs/api.md). -->
+      <id>api-compatibility</id>
+      <activation>
+        <property>
+          <name>paceline.latestRelease</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.27.0</version>
+            <configuration>
+              <oldVersion>
+                <dependency>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${paceline.latestRelease}</version>
+                </dependency>
+              </oldVersion>
+              <parameter>
+                <includeModules>
+                  <includeModule>gossip-core|dnssd-bridge|consul-agentless</includeModule>
+                </includeModules>
+                <!-- Without their subpackages. StableApiIT compares this list with the module descriptors. -->
+                <includeExclusively>true</includeExclusively>
+                <includes>
+                  <include>io.paceline.gossip</include>
+                  <include>io.paceline.service</include>
+                  <include>io.paceline.service.checks</include>
+                  <include>io.paceline.service.selection</include>
+                  <include>io.paceline.dns</include>
+                  <include>io.paceline.dns.mdns</include>
+                  <include>io.paceline.consul</include>
+                  <include>io.paceline.consul.gossip</include>
+                </includes>
+                <onlyModified>true</onlyModified>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              </parameter>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <profile>

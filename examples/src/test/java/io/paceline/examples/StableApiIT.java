@@ -1,134 +1,156 @@
 package io.paceline.examples;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.ConsulProcess;
-import io.paceline.testing.RealProgram;
-import japicmp.cmp.JApiCmpArchive;
-import japicmp.cmp.JarArchiveComparator;
-import japicmp.cmp.JarArchiveComparatorOptions;
-import japicmp.config.Options;
-import japicmp.filter.JavadocLikePackageFilter;
-import japicmp.model.JApiClass;
-import japicmp.output.OutputFilter;
-import japicmp.output.stdout.StdoutOutputGenerator;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Exports;
 import java.lang.module.ModuleFinder;
+import java.lang.reflect.Modifier;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The promises of docs/api.md. */
+/** The promises of docs/api.md, tested with the packaged libraries. */
 class StableApiIT {
-  private static final Path CURRENT = Path.of("target").toAbsolutePath();
+  private static final String LIBRARIES = "(gossip-core|dnssd-bridge|consul-agentless)-.*";
+  private static final String LIBRARIES_AND_DEPENDENCIES = "(?!sidecar|jdk-resolver).*";
+
+  /** Not the examples' jar, whose manifest would add the libraries to the class path. */
+  private static final String EXAMPLES = Path.of("target", "classes").toString();
+
+  private static final String DB_IN_CONSUL =
+      """
+      [{"Node": {"Node": "db-1", "Address": "192.0.2.1", "Datacenter": "dc1"},
+        "Service": {"ID": "db", "Service": "db", "Port": 5432}}]
+      """;
+
+  @TempDir Path directory;
 
   @Test
-  void the_exported_packages_are_compatible_with_the_baseline() throws IOException {
-    List<Path> baseline = libraries(RealProgram.API_BASELINE.pathIfInHistory());
+  void japicmp_compares_exactly_the_exported_packages() throws IOException {
+    String pom = Files.readString(Path.of("..", "pom.xml"));
 
-    assertThat(exports(libraries(CURRENT))).containsAll(exports(baseline));
-    assertThat(breakingChanges(compare(baseline, libraries(CURRENT)))).isEmpty();
+    assertThat(Pattern.compile("<include>(io\\.paceline\\..*)</include>").matcher(pom).results())
+        .map(include -> include.group(1))
+        .containsExactlyInAnyOrderElementsOf(exportedPackages());
   }
 
   @Test
-  void a_removed_class_is_a_breaking_change() throws IOException {
-    assertThat(breakingChanges(compare(libraries(CURRENT), jars(CURRENT, "gossip-core-.*"))))
-        .contains("io.paceline.dns.DnsServer");
+  void no_exported_type_is_a_record() throws Exception {
+    assertThat(exportedTypes()).isNotEmpty().filteredOn(Class::isRecord).isEmpty();
   }
 
   @Test
-  void no_exported_type_is_a_record() throws IOException {
-    assertThat(compare(libraries(CURRENT), libraries(CURRENT)))
-        .isNotEmpty()
-        .filteredOn(type -> type.getSuperclass().getSuperclassNew().equals("java.lang.Record"))
-        .extracting(JApiClass::getFullyQualifiedName)
-        .isEmpty();
+  void an_example_runs_on_the_class_path() throws Exception {
+    assertExampleRuns("--class-path", EXAMPLES + File.pathSeparator + libraryPath());
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "-cp '%s:%s'",
-        "-cp '%s' -p '%s' --add-modules io.paceline.dns,io.paceline.consul"
-      })
-  void an_example_compiled_at_the_baseline_runs_with_the_current_libraries(
-      String paths, @TempDir Path directory) throws IOException {
-    // Not its jar, whose manifest names the baseline's libraries.
-    Path example = RealProgram.API_BASELINE.pathIfInHistory().resolve("classes");
-    String libraries = path("(?!sidecar|jdk-resolver).*");
-    try (ConsulProcess consul = ConsulProcess.startDev();
-        Shell shell = new Shell(directory, Map.of())) {
-      consul.put(
-          "/v1/catalog/register",
-          """
-          {"Node": "db-1", "Address": "127.0.0.2", "Service": {"Service": "db", "Port": 5432}}
-          """);
+  @Test
+  void an_example_runs_on_the_module_path() throws Exception {
+    assertExampleRuns(
+        "--class-path=" + EXAMPLES,
+        "--module-path=" + libraryPath(),
+        "--add-modules=io.paceline.dns,io.paceline.consul");
+  }
 
-      String java = "java " + paths.formatted(example, libraries);
-      assertThat(shell.run(java + " io.paceline.examples.ConsulDnsExample " + consul.http()))
+  private void assertExampleRuns(String... options) throws Exception {
+    HttpServer consul = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    consul.createContext("/v1/health/service/db", StableApiIT::respondWithDb);
+    consul.start();
+    try {
+      List<String> arguments = new ArrayList<>(List.of(options));
+      arguments.add(ConsulDnsExample.class.getName());
+      arguments.add("127.0.0.1:" + consul.getAddress().getPort());
+
+      assertThat(runJava(arguments))
           .contains("web.service.consul [8080]", "db.service.consul [5432]");
+    } finally {
+      consul.stop(0);
     }
   }
 
-  private static String path(String pattern) throws IOException {
-    return jars(CURRENT, pattern).stream().map(Path::toString).collect(joining(File.pathSeparator));
-  }
-
-  /** The public types of the packages that the old jars export. */
-  private static List<JApiClass> compare(List<Path> old, List<Path> current) {
-    JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
-    options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true); // optional dependencies
-    for (String name : exports(old)) {
-      options.getFilters().getIncludes().add(new JavadocLikePackageFilter(name, true));
+  private static void respondWithDb(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      exchange.getResponseHeaders().add("X-Consul-Index", "1");
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().write(DB_IN_CONSUL.getBytes(UTF_8));
     }
-    List<JApiClass> types =
-        new JarArchiveComparator(options).compare(archives(old), archives(current));
-    // The member types of a package-private interface are public, but inaccessible.
-    List<String> names = types.stream().map(JApiClass::getFullyQualifiedName).toList();
-    return types.stream()
-        .filter(type -> names.contains(type.getFullyQualifiedName().split("\\$")[0]))
-        .toList();
   }
 
-  private static String breakingChanges(List<JApiClass> types) {
-    List<JApiClass> broken = new ArrayList<>(types);
-    Options report = Options.newDefault();
-    report.setOutputOnlyModifications(true);
-    new OutputFilter(report).filter(broken); // drops the members that callers cannot access
-    broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
-    return broken.isEmpty() ? "" : new StdoutOutputGenerator(report, broken).generate();
+  /** The output of a program that must succeed. */
+  private String runJava(List<String> arguments) throws Exception {
+    Path output = directory.resolve("output");
+    ProcessBuilder java =
+        new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    java.command().addAll(arguments);
+    Process process = java.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    if (!process.waitFor(2, TimeUnit.MINUTES)) {
+      process.destroyForcibly().waitFor();
+    }
+    assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+    return Files.readString(output);
   }
 
-  private static List<String> exports(List<Path> jars) {
-    return ModuleFinder.of(jars.toArray(Path[]::new)).findAll().stream()
+  private static List<Class<?>> exportedTypes() throws Exception {
+    List<String> packages = exportedPackages();
+    List<Class<?>> types = new ArrayList<>();
+    for (Path library : jars(LIBRARIES)) {
+      for (String name : classNames(library)) {
+        Class<?> type = Class.forName(name, false, StableApiIT.class.getClassLoader());
+        if (packages.contains(type.getPackageName()) && isAccessible(type)) {
+          types.add(type);
+        }
+      }
+    }
+    return types;
+  }
+
+  /** A member type of a package-private interface is public, but inaccessible. */
+  private static boolean isAccessible(Class<?> type) {
+    Class<?> outer = type.getEnclosingClass();
+    return Modifier.isPublic(type.getModifiers()) && (outer == null || isAccessible(outer));
+  }
+
+  private static List<String> classNames(Path library) throws IOException {
+    try (JarFile jar = new JarFile(library.toFile())) {
+      return jar.stream()
+          .map(JarEntry::getName)
+          .filter(name -> name.endsWith(".class") && !name.endsWith("-info.class"))
+          .map(name -> name.replace(".class", "").replace('/', '.'))
+          .toList();
+    }
+  }
+
+  private static List<String> exportedPackages() throws IOException {
+    return ModuleFinder.of(jars(LIBRARIES).toArray(Path[]::new)).findAll().stream()
         .flatMap(module -> module.descriptor().exports().stream())
         .filter(exports -> !exports.isQualified())
         .map(Exports::source)
         .toList();
   }
 
-  private static List<JApiCmpArchive> archives(List<Path> jars) {
-    return jars.stream().map(jar -> new JApiCmpArchive(jar.toFile(), "0.0.0")).toList();
+  private static String libraryPath() throws IOException {
+    return jars(LIBRARIES_AND_DEPENDENCIES).stream()
+        .map(Path::toString)
+        .collect(joining(File.pathSeparator));
   }
 
-  private static List<Path> libraries(Path target) throws IOException {
-    List<Path> jars = jars(target, "(gossip-core|dnssd-bridge|consul-agentless)-.*");
-    assertThat(jars).hasSize(3);
-    return jars;
-  }
-
-  private static List<Path> jars(Path target, String pattern) throws IOException {
-    try (Stream<Path> files = Files.list(target.resolve("lib"))) {
+  private static List<Path> jars(String pattern) throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("target", "lib"))) {
       return files.filter(file -> file.getFileName().toString().matches(pattern)).toList();
     }
   }

@@ -1,7 +1,6 @@
 package io.paceline.testing;
 
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,11 +67,7 @@ public enum RealProgram {
   KUBERNETES_VALIDATE("kubernetes-validate", "1.37.0", "KUBERNETES_VALIDATE_BIN"),
   GPG("gpg", "any", "GPG_BIN"),
   DPKG_SHLIBDEPS("dpkg-shlibdeps", "any", "DPKG_SHLIBDEPS_BIN"),
-  SYSTEMD_ANALYZE("systemd-analyze", "any", "SYSTEMD_ANALYZE_BIN"),
-  /** The jar of an earlier Paceline, to be run by {@code java -jar}. */
-  PREVIOUS("paceline-previous", "9cab807", "PREVIOUS_BIN"),
-  /** A folder: {@code examples/target} at the commit whose API must keep working. */
-  API_BASELINE("paceline-baseline", "76c749f", "API_BASELINE_DIR");
+  SYSTEMD_ANALYZE("systemd-analyze", "any", "SYSTEMD_ANALYZE_BIN");
 
   private final String command;
   private final String version;
@@ -98,22 +93,6 @@ public enum RealProgram {
                             + version
                             + " is not installed: run .ci/install-peers, or set "
                             + variable));
-  }
-
-  /** The path of a build of one of our commits. A clone without that commit skips the test. */
-  public Path pathIfInHistory() {
-    Assumptions.assumeTrue(
-        isHere() || isInHistory(), "commit " + version + " is not in this clone");
-    return path();
-  }
-
-  private boolean isInHistory() {
-    try {
-      Process git = new ProcessBuilder("git", "cat-file", "-e", version + "^{commit}").start();
-      return git.onExit().join().exitValue() == 0;
-    } catch (IOException e) {
-      return false; // git is not installed
-    }
   }
 
   /** Whether it is installed, for tests that have a fallback. */
