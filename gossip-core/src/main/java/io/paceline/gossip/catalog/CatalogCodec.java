@@ -125,11 +125,9 @@ final class CatalogCodec {
     out.uint64(block.floor()).uint64(block.from()).uint64(block.to()).bool(block.whole());
     out.arrayHeader(block.records().size());
     for (CatalogRecord record : block.records()) {
-      out.arrayHeader(record.isLarge() ? 4 : 3).uint64(record.version()).string(record.id());
+      out.arrayHeader(3).uint64(record.version()).string(record.id());
       if (record.isTombstone()) {
         out.nil();
-      } else if (record.isLarge()) {
-        out.bytes(CatalogRecord.PLACEHOLDER).bytes(record.body());
       } else {
         out.bytes(record.body());
       }
@@ -280,10 +278,7 @@ final class CatalogCodec {
         throw invalid("versions of a block out of order");
       }
       List<CatalogRecord> records = readRecords(in, from, whole ? CatalogLimits.NUMBER : to);
-      // an earlier release relays a large record without its body; another peer has all of it
-      if (records.stream().noneMatch(CatalogRecord::isPlaceholder)) {
-        blocks.add(new LogBlock(owner, logId, floor, from, to, whole, records));
-      }
+      blocks.add(new LogBlock(owner, logId, floor, from, to, whole, records));
       skip(elements - 8, in);
     }
     return blocks;
@@ -302,10 +297,6 @@ final class CatalogCodec {
       last = version;
       String id = readName(in);
       Bytes body = in.bytes();
-      if (elements > 3 && body.equals(CatalogRecord.PLACEHOLDER)) {
-        body = in.bytes();
-        elements--;
-      }
       if (body.size() > CatalogLimits.RECORD_BYTES) {
         throw new WireFormatException(
             Reason.TOO_LARGE, "record above " + CatalogLimits.RECORD_BYTES + " bytes");

@@ -71,7 +71,7 @@ public record CatalogConfig(
     require("packet bytes", packetBytesMax, 512, 65_000);
     require("records per owner", ownerRecordsMax, 1, 1_000_000);
     // a whole log travels as one reliable user message, of which memberlist takes 20 MiB
-    require("bytes per owner", ownerBytesMax, CatalogLimits.SMALL_RECORD_BYTES, 16 << 20);
+    require("bytes per owner", ownerBytesMax, 8 << 10, 16 << 20);
     require("bytes of all owners", totalBytesMax, ownerBytesMax, Long.MAX_VALUE);
     Arguments.positive("retransmit interval", retransmitInterval);
     Arguments.positive("epoch hold", epochHold);

@@ -7,9 +7,6 @@ final class CatalogLimits {
   /** One encoded record. */
   static final int RECORD_BYTES = 32 << 10;
 
-  /** The limit of earlier releases, which drop a whole message for one larger body (ADR 37). */
-  static final int SMALL_RECORD_BYTES = 8 << 10;
-
   /** Service ids, and names of owners, in UTF-8. */
   static final int NAME_BYTES = 255;
 

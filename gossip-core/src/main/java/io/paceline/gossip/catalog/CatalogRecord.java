@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  *     shown
  */
 record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInstance instance) {
-  /** What earlier releases read in the place of a large body: an empty map, which is not shown. */
-  static final Bytes PLACEHOLDER = Bytes.wrap(new byte[] {(byte) 0x80});
-
   static CatalogRecord tombstone(String id, long version) {
     return new CatalogRecord(id, version, Bytes.EMPTY, null);
   }
@@ -33,14 +30,6 @@ record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInsta
     } catch (WireFormatException e) {
       return this;
     }
-  }
-
-  boolean isLarge() {
-    return body.size() > CatalogLimits.SMALL_RECORD_BYTES;
-  }
-
-  boolean isPlaceholder() {
-    return body.equals(PLACEHOLDER);
   }
 
   boolean isTombstone() {

@@ -127,6 +127,14 @@ class CatalogCodecTest {
   }
 
   @Test
+  void a_record_body_may_take_32_kib() throws WireFormatException {
+    Bytes largest = Bytes.utf8("x".repeat(32_768));
+
+    assertThat(decoded(record(largest)).body()).isEqualTo(largest);
+    assertMalformed(record(Bytes.utf8("x".repeat(32_769))));
+  }
+
+  @Test
   void versions_out_of_order_and_numbers_out_of_range_are_malformed() {
     assertMalformed(block(5, 4, false, 0));
     assertMalformed(block(1, 4, true, 0));
@@ -206,18 +214,5 @@ class CatalogCodecTest {
 
   private static Bytes hex(String text) {
     return Bytes.wrap(HexFormat.of().parseHex(text.replace(" ", "")));
-  }
-
-  @Test
-  void a_block_is_ignored_if_an_earlier_release_relayed_it_without_a_large_body() throws Exception {
-    LogBlock stripped = blockOf(new CatalogRecord("big", 1, CatalogRecord.PLACEHOLDER, null));
-    LogBlock intact = blockOf(new CatalogRecord("big", 1, Bytes.utf8("x".repeat(9_000)), null));
-    assertThat(
-            CatalogCodec.decode(CatalogCodec.encode(new Blocks(List.of(stripped, intact), true))))
-        .isEqualTo(new Blocks(List.of(intact), true));
-  }
-
-  private static LogBlock blockOf(CatalogRecord record) {
-    return new LogBlock("n1", new LogId(1, 1), 0, 0, 1, false, List.of(record));
   }
 }
