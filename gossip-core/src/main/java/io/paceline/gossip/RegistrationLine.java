@@ -16,8 +16,7 @@ import java.util.Optional;
 
 /**
  * Encodes a local service as one line of text: its key, its record in wire format, and its check
- * definitions. The first version of the format ends after the record; its parser also reads the
- * current version.
+ * definitions.
  */
 final class RegistrationLine {
   private static final String NODE_ID = "node";
@@ -58,7 +57,7 @@ final class RegistrationLine {
 
   private static List<HealthCheck> checks(MsgpackReader in) throws WireFormatException {
     List<HealthCheck> checks = new ArrayList<>();
-    for (int left = in.remaining() == 0 ? 0 : in.arrayHeader(); left > 0; left--) {
+    for (int left = in.arrayHeader(); left > 0; left--) {
       Map<String, String> definition = new LinkedHashMap<>();
       for (int fields = in.mapHeader(); fields > 0; fields--) {
         String key = in.string();

@@ -52,7 +52,7 @@ final class StoredKeys implements KeyManager {
     Keyring fresh = Keyring.of(configured);
     String hash = KeyFingerprint.of(fresh);
     String lastHash = directory == null ? "" : directory.configuredKeysHash();
-    // without a hash, the directory is from an earlier version or the file was damaged
+    // without a hash, no keys were configured before or the file was damaged
     boolean isChanged = !lastHash.isEmpty() && !lastHash.equals(hash);
     Keyring ring = stored.isPresent() && !isChanged ? stored.get() : fresh;
     logPrimary(ring, origin(ring, fresh, isChanged));

@@ -3,10 +3,8 @@ package io.paceline.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.catalog.RecordCodec;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.Keyring;
-import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.service.Bytes;
 import io.paceline.service.Check;
 import io.paceline.service.HealthStatus;
@@ -27,7 +25,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -138,20 +135,6 @@ final class DataDirectoryTest {
       assertThat(read)
           .extracting(HealthCheck::definition)
           .isEqualTo(checks.stream().map(HealthCheck::definition).toList());
-    }
-  }
-
-  /** Written by the version before checks were kept: the line ends after the record. */
-  @Test
-  void a_registration_of_the_first_version_is_read() throws IOException {
-    ServiceInstance web = ServiceInstance.builder("web").node("a").port(80).build();
-    byte[] first = new MsgpackWriter().string("web").bytes(RecordCodec.encode(web)).toByteArray();
-    Files.createDirectories(path());
-    Files.write(
-        path().resolve("registrations"),
-        CheckedLines.format(List.of(Base64.getEncoder().encodeToString(first))));
-    try (DataDirectory directory = DataDirectory.open(path())) {
-      assertThat(registrations(directory)).containsExactly(kept(web));
     }
   }
 

@@ -76,7 +76,6 @@ final class CheckDefinition {
     }
   }
 
-  /** Keys that earlier releases did not write are optional. */
   static HealthCheck read(Map<String, String> definition) {
     try {
       HealthCheck.Builder check =
@@ -89,14 +88,12 @@ final class CheckDefinition {
               .jitterPercent(number(definition, "jitter"))
               .successesBeforePassing(number(definition, "successes"))
               .failuresBeforeCritical(number(definition, "failures"))
+              .failuresBeforeWarning(number(definition, "failures-before-warning"))
               .initially(HealthStatus.parse(text(definition, "initially")));
       if (definition.containsKey("tls")) {
         CheckTls tls =
             text(definition, "tls").equals("unverified") ? CheckTls.UNVERIFIED : CheckTls.VERIFIED;
         check.tls(tls.serverName(text(definition, "tls-server-name")));
-      }
-      if (definition.containsKey("failures-before-warning")) {
-        check.failuresBeforeWarning(number(definition, "failures-before-warning"));
       }
       if (definition.containsKey("deregister-after")) {
         check.deregisterAfter(Duration.parse(text(definition, "deregister-after")));
@@ -113,9 +110,8 @@ final class CheckDefinition {
       case "ttl" -> HealthCheck.ttl(Duration.parse(text(definition, "interval")));
       case "http" ->
           HealthCheck.http(text(definition, "url"), headers(definition))
-              .request(
-                  definition.getOrDefault("method", "GET"), definition.getOrDefault("body", ""))
-              .followRedirects(Boolean.parseBoolean(definition.get("redirects")));
+              .request(text(definition, "method"), text(definition, "body"))
+              .followRedirects(Boolean.parseBoolean(text(definition, "redirects")));
       case "udp" -> HealthCheck.udp(text(definition, "host"), number(definition, "port"));
       case "h2ping" -> HealthCheck.h2ping(text(definition, "host"), number(definition, "port"));
       case "alias" -> HealthCheck.alias(text(definition, "node"), text(definition, "service"));

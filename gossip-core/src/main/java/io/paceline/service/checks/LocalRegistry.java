@@ -228,8 +228,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
         call,
         () -> {
           Map<String, Optional<RegisteredService>> restored = new LinkedHashMap<>();
-          RegisteredService.afterRestart(stored)
-              .forEach((id, service) -> restored.put(id, Optional.of(service)));
+          stored.forEach((id, service) -> restored.put(id, Optional.of(service.afterRestart())));
           replace(restored, true);
           restored.keySet().stream().filter(id -> !id.isEmpty()).forEach(this::publishRestored);
           published.thenRun(call::succeed);

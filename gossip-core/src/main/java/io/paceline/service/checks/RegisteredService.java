@@ -5,17 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.service.Check;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.NodeChecks;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,36 +180,17 @@ public final class RegisteredService {
   }
 
   RegisteredService withoutMaintenance() {
-    return keeping(check -> !check.isMaintenance());
-  }
-
-  private RegisteredService keeping(Predicate<Check> wanted) {
-    List<Check> kept = instance.checks().stream().filter(wanted).toList();
+    List<Check> kept = instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
     return new RegisteredService(key, instance.toBuilder().checks(kept).build(), checks, restored);
   }
 
   // After a restart.
 
-  /** The stored services, adjusted for the restart. */
-  static Map<String, RegisteredService> afterRestart(Map<String, RegisteredService> stored) {
-    Map<String, RegisteredService> now = new LinkedHashMap<>();
-    stored.forEach((id, service) -> now.put(id, service.afterRestart()));
-    if (!stored.containsKey(NODE)) { // the first versions kept its maintenance in each service
-      stored.values().stream()
-          .filter(service -> service.instance.externalNode().isEmpty())
-          .flatMap(service -> service.instance.checks().stream())
-          .filter(check -> check.isNodeCheck() && check.isMaintenance())
-          .findFirst()
-          .ifPresent(check -> now.put(NODE, node().withResult(NodeChecks.unmark(check))));
-    }
-    return now;
-  }
-
   /**
    * A result that no check renews must not show a healthy service indefinitely; results of checks
    * that run elsewhere stay.
    */
-  private RegisteredService afterRestart() {
+  RegisteredService afterRestart() {
     RegisteredService now = new RegisteredService(key, instance, checks, true);
     if (instance.externalNode().isPresent()) {
       return now;
@@ -223,7 +201,7 @@ public final class RegisteredService {
         now = now.withResult(notChecked(check));
       }
     }
-    return now.keeping(check -> !check.isNodeCheck());
+    return now;
   }
 
   private static Check notChecked(Check check) {

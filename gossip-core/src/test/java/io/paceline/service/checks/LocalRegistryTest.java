@@ -332,27 +332,6 @@ class LocalRegistryTest {
     assertThat(registry.nodeChecks()).extracting(Check::id).containsExactly("n");
   }
 
-  /** The first version kept results without checks, and maintenance of the node in each service. */
-  @Test
-  void what_the_first_version_kept_is_not_healthy_without_a_check_and_stays_in_maintenance() {
-    Check ttl = Check.builder("a", HealthStatus.PASSING).name("").type("ttl").build();
-    Check node =
-        Check.builder("_node_maintenance", HealthStatus.CRITICAL)
-            .name("")
-            .type("node/maintenance")
-            .build();
-    ServiceInstance web = ServiceInstance.builder("web").checks(List.of(ttl, node)).build();
-    owner.disk = Map.of("web", new RegisteredService("web", web, List.of(), true));
-    restart();
-    assertThat(shown("web").checks())
-        .extracting(Check::output)
-        .containsExactly("not checked since the restart", "");
-    changeNode(draft -> draft.endMaintenance(RegisteredService.NODE));
-    register("web", ttl("a"));
-    report("web", "a", CheckResult.PASSING);
-    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
-  }
-
   @Test
   void number_of_checks_is_bounded() {
     register("web");
