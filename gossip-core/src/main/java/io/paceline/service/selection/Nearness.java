@@ -43,7 +43,7 @@ interface Nearness {
     all.forEach(e -> seconds.computeIfAbsent(e.node().name(), roundTrips::seconds));
     double shortest =
         fit.stream()
-            .mapToDouble(e -> seconds.get(e.node().name()))
+            .mapToDouble(e -> seconds.getOrDefault(e.node().name(), Double.NaN))
             .filter(known -> !Double.isNaN(known))
             .min()
             .orElse(Double.NaN);
