@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Exports;
 import java.lang.module.ModuleFinder;
 import java.lang.reflect.Modifier;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,8 @@ class StableApiIT {
   }
 
   private void assertExampleRuns(String... options) throws Exception {
-    HttpServer consul = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer consul =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     consul.createContext("/v1/health/service/db", StableApiIT::respondWithDb);
     consul.start();
     try {
