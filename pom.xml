@@ -71,6 +71,9 @@
     <!-- The release train for that Spring Boot. -->
     <spring-cloud-5.version>2026.0.0</spring-cloud-5.version>
     <failOnWarnings>false</failOnWarnings>
+    <!-- The suite, and the JUnit tags of its tests (io.paceline.testing.Suite). The profile "interop" selects the other one. -->
+    <paceline.suite>portable</paceline.suite>
+    <test.tags>!interop</test.tags>
     <!-- Test classes that run concurrently. Most tests wait for timers and real programs, so four fit on two cores. -->
     <test.processes>4</test.processes>
     <!-- For JVMs that end before the optimizing compiler repays its CPU time. -->
@@ -417,6 +420,11 @@
         <version>4.4.0</version>
       </dependency>
       <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-pkitesting</artifactId>
+        <version>${netty.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.testcontainers</groupId>
         <artifactId>testcontainers</artifactId>
         <version>2.0.5</version>
@@ -561,6 +569,10 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <groups>${test.tags}</groups>
+            <systemPropertyVariables>
+              <paceline.suite>${paceline.suite}</paceline.suite>
+            </systemPropertyVariables>
             <forkCount>${test.processes}</forkCount>
             <argLine>${test.jvm.options} ${argLine}</argLine>
             <useModulePath>false</useModulePath>
@@ -577,6 +589,10 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <groups>${test.tags}</groups>
+            <systemPropertyVariables>
+              <paceline.suite>${paceline.suite}</paceline.suite>
+            </systemPropertyVariables>
             <forkCount>${test.processes}</forkCount>
             <argLine>${test.jvm.options} ${argLine}</argLine>
             <useModulePath>false</useModulePath>
@@ -776,6 +792,15 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The tests that need Linux, root or real programs. .ci/interop installs those and uses this profile. -->
+      <id>interop</id>
+      <properties>
+        <paceline.suite>interop</paceline.suite>
+        <test.tags>interop | both-suites</test.tags>
+      </properties>
+    </profile>
+
     <profile>
       <!-- -DskipTests builds only what is needed to run, which takes seconds instead of minutes. -->
       <id>no-checks</id>

@@ -89,6 +89,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- For io.paceline.testing.TestCa. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
@@ -149,7 +155,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <groups>stable-network</groups>
+              <groups>(${test.tags}) &amp; stable-network</groups>
               <forkCount>1</forkCount>
               <summaryFile>${project.build.directory}/failsafe-reports/stable-network-summary.xml</summaryFile>
             </configuration>

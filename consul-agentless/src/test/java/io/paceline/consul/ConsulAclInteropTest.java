@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.service.ServiceInstance;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A real server that denies whatever no rule allows: the rules are those of the README. */
+@Interop
 final class ConsulAclInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String MAY_READ =

@@ -13,6 +13,7 @@ import io.paceline.service.ServiceInstance;
 import io.paceline.service.ServiceView;
 import io.paceline.service.TaggedAddress;
 import io.paceline.service.Weights;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.TestInstance;
  * This one knows no checks that follow a session; {@link RegistrationLoopTest} has them in memory.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Interop
 class ConsulInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -12,6 +12,7 @@ import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.UserEvent;
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Paceline nodes as clients of the LAN pool of a real Consul server with an {@code encrypt} key.
  */
+@Interop
 final class ConsulLanInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final byte[] KEY = new byte[32];

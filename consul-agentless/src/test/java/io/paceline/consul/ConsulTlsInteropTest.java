@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTPS with a real server that asks for client certificates; all of them from consul tls. */
+@Interop
 final class ConsulTlsInteropTest {
   private static final ConsulRequest READ =
       ConsulRequest.get(Duration.ofSeconds(10), "catalog", "service", "consul");

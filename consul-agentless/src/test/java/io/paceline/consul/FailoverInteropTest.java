@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.service.ServiceInstance;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Three real servers, killed one by one under a query for all of 50 services and a query for one.
  */
+@Interop
 final class FailoverInteropTest {
   private static final Logger log = LoggerFactory.getLogger(FailoverInteropTest.class);
   private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.consul.ConsulRequest.Method;
+import io.paceline.testing.Interop;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,8 +28,6 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.slf4j.LoggerFactory;
 
 /** What a server may do to its client, and what the client must not do by itself. */
@@ -317,7 +316,7 @@ final class HttpTransportTest {
 
   /** By the kernel's own word, in which 2 is the timer that asks a silent peer, in 1/100 s. */
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @Interop
   void host_that_vanishes_during_a_blocking_query_is_missed_after_seconds() throws Exception {
     server.script((request, out) -> true);
     var unused = CompletableFuture.supplyAsync(() -> failure(READ));

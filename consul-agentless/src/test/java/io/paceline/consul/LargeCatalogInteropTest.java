@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceView;
+import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * 5,000 services with a check each, on 100 nodes of a real Consul with its default connection
  * limit. Prints how long each change took to arrive.
  */
+@Interop
 final class LargeCatalogInteropTest {
   private static final int NODES = 100;
   private static final int SERVICES = 5_000;

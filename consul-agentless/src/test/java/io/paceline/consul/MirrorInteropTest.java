@@ -14,6 +14,7 @@ import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.RegisteredService;
 import io.paceline.service.internal.MirroredInstances;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * Gossip and a real Consul side by side: nodes a and b have access to Consul, c has not; the
  * service {@code legacy} is in Consul only. Gossip and Consul share {@code web} and {@code legacy}.
  */
+@Interop
 final class MirrorInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final SharedServices SHARED = SharedServices.of(List.of("web", "legacy"));

@@ -3,12 +3,14 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Finds servers that are not configured. */
+@Interop
 final class ServerDiscoveryInteropTest {
   private static ConsulProcess consul;
 

@@ -3,11 +3,13 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client without a token reads a real server whose ACLs hide the service "db" from it. */
+@Interop
 final class TokenlessAclInteropTest {
   private static final String ACLS =
       """

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.management.ThreadMXBean;
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.DatagramPacket;
@@ -16,12 +17,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.xbill.DNS.Type;
 
 /** {@link DnsServerTest} shows that it answers as the other transports do. */
-@EnabledOnOs(OS.LINUX)
+@Interop
 class BatchedUdpHandlerTest {
   private static final int TIMEOUT_MILLIS = 20_000;
 

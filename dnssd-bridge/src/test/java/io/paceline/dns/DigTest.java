@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.dns.internal.InstanceName;
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Paceline queried by {@code dig} itself. */
+@Interop
 class DigTest {
   private final String dig = RealProgram.DIG.path().toString();
   private final DnsServer server = startServer();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.service.ListenException;
 import io.paceline.service.internal.PemTls;
+import io.paceline.testing.BothSuites;
 import io.paceline.testing.TestCa;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -51,8 +52,9 @@ class DnsOverTlsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  @BothSuites
   void pipelined_queries_share_one_handshake_on_each_transport(String version) throws IOException {
-    for (NettyTransport transport : NettyTransport.available()) {
+    for (NettyTransport transport : LoopbackDns.transports().toList()) {
       try (DnsServer server = start(transport);
           SSLSocket client = connect(server)) {
         client.setEnabledProtocols(new String[] {version});

@@ -1,21 +1,18 @@
 package io.paceline.dns;
 
 import static io.paceline.dns.LoopbackDns.TIMEOUT_MILLIS;
-import static io.paceline.dns.LoopbackDns.TRANSPORTS;
 import static io.paceline.dns.LoopbackDns.config;
 import static io.paceline.dns.LoopbackDns.connect;
 import static io.paceline.dns.LoopbackDns.readEnd;
 import static io.paceline.dns.LoopbackDns.receive;
 import static io.paceline.dns.LoopbackDns.send;
 import static io.paceline.dns.LoopbackDns.start;
-import static io.paceline.dns.LoopbackDns.transports;
 import static io.paceline.dns.LoopbackDns.udp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.netty.channel.epoll.Epoll;
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramPacket;
@@ -31,7 +28,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Message;
@@ -41,15 +37,23 @@ import org.xbill.DNS.Type;
 
 /** The server behind real sockets of the loopback interface, with each kind of socket there is. */
 class DnsServerTest {
-  static Stream<List<Object>> transportsAndAddresses() {
-    return transports().flatMap(t -> Stream.of("127.0.0.1", "::1").map(a -> List.of(t, a)));
+  private static final String ALL_TRANSPORTS = "io.paceline.dns.NettyTransport#available";
+
+  @EachTransport
+  void answers_by_udp_and_tcp_on_the_same_port(NettyTransport transport) throws IOException {
+    assertAnswersByUdpAndTcp("127.0.0.1", transport);
   }
 
+  @Interop
   @ParameterizedTest
-  @MethodSource("transportsAndAddresses")
-  void answers_by_udp_and_tcp_on_the_same_port(List<Object> parameters) throws IOException {
-    DnsConfig config = config((String) parameters.get(1)).build();
-    NettyTransport transport = (NettyTransport) parameters.get(0);
+  @MethodSource(ALL_TRANSPORTS)
+  void answers_over_ipv6(NettyTransport transport) throws IOException {
+    assertAnswersByUdpAndTcp("::1", transport);
+  }
+
+  private static void assertAnswersByUdpAndTcp(String address, NettyTransport transport)
+      throws IOException {
+    DnsConfig config = config(address).build();
     try (DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load(), transport)) {
       byte[] query = Exchange.query("_web._tcp.service.consul", Type.SRV);
       assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(3);
@@ -61,8 +65,9 @@ class DnsServerTest {
     }
   }
 
+  @Interop // the MTU is known on Linux only
   @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @MethodSource(ALL_TRANSPORTS)
   void response_by_udp_is_as_large_as_the_client_accepts_where_one_packet_carries_it(
       NettyTransport transport) throws IOException {
     FixedCatalog catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
@@ -70,7 +75,6 @@ class DnsServerTest {
       catalog.instance(
           ServiceInstance.builder("web").node("n1").id("i" + i).address("10.0.1." + i).port(i));
     }
-    assumeThat(Epoll.isAvailable()).as("the MTU is known on Linux only").isTrue();
     for (String address : List.of("127.0.0.1", "::1")) {
       try (DnsServer server = DnsServer.start(config(address).build(), catalog, transport)) {
         Message whole = udp(server, Exchange.query("web.service.consul", Type.SRV, 65_535));
@@ -81,8 +85,9 @@ class DnsServerTest {
   }
 
   /** More than one system call reads, from clients of both families whose queries are mixed. */
+  @Interop
   @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @MethodSource(ALL_TRANSPORTS)
   void each_of_many_clients_gets_the_responses_to_its_own_queries(NettyTransport transport)
       throws IOException {
     int queries = 100;
@@ -117,8 +122,7 @@ class DnsServerTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void port_in_use_is_an_error_that_names_the_address(NettyTransport transport) throws IOException {
     try (DnsServer first = start(transport, ClientLimits.builder().build())) {
       DnsConfig same = DnsConfig.builder().bind(first.address()).build();
@@ -128,8 +132,7 @@ class DnsServerTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void close_leaves_no_thread_and_frees_the_port(NettyTransport transport) throws IOException {
     DnsServer server = start(transport, ClientLimits.builder().build());
     InetSocketAddress address = server.address();
@@ -145,8 +148,7 @@ class DnsServerTest {
     DnsServer.start(again, new FixedCatalog(), transport).close();
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void two_servers_of_one_process_share_nothing(NettyTransport transport) throws IOException {
     byte[] query = Exchange.query("web.service.consul", Type.A);
     try (DnsServer full = start(transport, ClientLimits.builder().build())) {
@@ -158,8 +160,9 @@ class DnsServerTest {
   }
 
   /** The route to 127.0.0.1 would have the kernel respond from 127.0.0.1. */
+  @Interop
   @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @MethodSource(ALL_TRANSPORTS)
   void response_leaves_from_the_address_that_received_the_query(NettyTransport transport)
       throws IOException {
     List<InetAddress> destinations = new ArrayList<>(List.of(addressBesideLoopback()));
@@ -185,13 +188,10 @@ class DnsServerTest {
   }
 
   private static InetAddress addressBesideLoopback() throws IOException {
-    InetAddress found =
-        NetworkInterface.networkInterfaces()
-            .flatMap(NetworkInterface::inetAddresses)
-            .filter(a -> a instanceof Inet4Address && !a.isLoopbackAddress())
-            .findFirst()
-            .orElse(null);
-    assumeThat(found).as("an IPv4 address of this host beside loopback").isNotNull();
-    return java.util.Objects.requireNonNull(found);
+    return NetworkInterface.networkInterfaces()
+        .flatMap(NetworkInterface::inetAddresses)
+        .filter(a -> a instanceof Inet4Address && !a.isLoopbackAddress())
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("this host has no IPv4 address beside loopback"));
   }
 }

@@ -1,7 +1,6 @@
 package io.paceline.dns;
 
 import static io.paceline.dns.LoopbackDns.TIMEOUT_MILLIS;
-import static io.paceline.dns.LoopbackDns.TRANSPORTS;
 import static io.paceline.dns.LoopbackDns.connect;
 import static io.paceline.dns.LoopbackDns.framed;
 import static io.paceline.dns.LoopbackDns.readEnd;
@@ -17,16 +16,13 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** The server's TCP connections on each transport: framing, limits and back pressure. */
 class DnsTcpServerTest {
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void tcp_takes_queries_in_pieces_of_one_byte(NettyTransport transport) throws IOException {
     try (DnsServer server = start(transport, ClientLimits.builder().build());
         Socket socket = connect(server)) {
@@ -42,8 +38,7 @@ class DnsTcpServerTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void answered_queries_are_freed_although_each_read_ends_inside_the_next(NettyTransport transport)
       throws IOException {
     byte[] query =
@@ -65,8 +60,7 @@ class DnsTcpServerTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void tcp_client_that_announces_more_than_a_query_is_closed(NettyTransport transport)
       throws IOException {
     try (DnsServer server = start(transport, ClientLimits.builder().build());
@@ -79,8 +73,7 @@ class DnsTcpServerTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void half_closed_client_gets_all_its_responses_and_then_eof(NettyTransport transport)
       throws IOException {
     try (DnsServer server = start(transport, ClientLimits.builder().build());
@@ -97,8 +90,7 @@ class DnsTcpServerTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void idle_connection_is_closed(NettyTransport transport) throws IOException {
     var quick = ClientLimits.builder().idleTimeout(Duration.ofMillis(100)).build();
     try (DnsServer server = start(transport, quick);
@@ -109,8 +101,7 @@ class DnsTcpServerTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void connection_beyond_the_limit_of_an_address_is_closed_until_a_slot_is_free(
       NettyTransport transport) throws IOException {
     var narrow = ClientLimits.builder().connectionsMax(8).connectionsPerAddressMax(2).build();
@@ -142,8 +133,7 @@ class DnsTcpServerTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void client_that_does_not_read_stops_being_answered_and_gets_the_rest_later(
       NettyTransport transport) throws IOException {
     int queries = 20_000;
@@ -180,8 +170,7 @@ class DnsTcpServerTest {
             });
   }
 
-  @ParameterizedTest
-  @MethodSource(TRANSPORTS)
+  @EachTransport
   void three_hundred_idle_connections_delay_no_client(NettyTransport transport) throws IOException {
     List<Socket> idle = new java.util.ArrayList<>();
     byte[] query = Exchange.query("web.service.consul", Type.A);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Envoy, nginx, gRPC and MongoDB's driver, configured with the examples of docs/dns-clients.md. */
+@Interop
 class DocumentedClientsInteropTest {
   private static final String FIRST = "127.0.0.2";
   private static final String SECOND = "127.0.0.3";

@@ -3,6 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Paceline behind the forwarders that hosts have, set up as {@code docs/dns.md} says. One service
  * has 500 instances.
  */
+@Interop
 class ForwarderTest {
   private static final List<String> WEB =
       List.of(

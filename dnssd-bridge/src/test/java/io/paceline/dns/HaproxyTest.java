@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Weights;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.File;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HAProxy fills the servers of a backend from SRV records: {@code server-template}. */
+@Interop
 class HaproxyTest {
   private final FixedCatalog catalog = new FixedCatalog().node("n1", "127.0.0.1", Map.of());
 

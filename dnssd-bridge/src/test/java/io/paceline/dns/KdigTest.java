@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
 import java.net.InetAddress;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Paceline queried by {@code kdig}, which sends many queries on one TCP connection. */
+@Interop
 class KdigTest {
   private final String kdig = RealProgram.KDIG.path().toString();
 

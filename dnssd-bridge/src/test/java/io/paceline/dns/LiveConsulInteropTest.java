@@ -3,6 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Message;
 
 /** The recorded queries, sent to a live Consul and to Paceline. */
+@Interop
 class LiveConsulInteropTest {
   /**
    * In which fields Consul 1.14.11, which runs beside the test, differs from the recorded 1.22.7:

@@ -1,5 +1,6 @@
 package io.paceline.dns;
 
+import io.paceline.testing.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.xbill.DNS.Message;
 
@@ -15,13 +17,13 @@ import org.xbill.DNS.Message;
 final class LoopbackDns {
   static final int TIMEOUT_MILLIS = 20_000;
 
-  /** The method source for a test that runs on every available transport. */
-  static final String TRANSPORTS = "io.paceline.dns.LoopbackDns#transports";
-
   private LoopbackDns() {}
 
   static Stream<NettyTransport> transports() {
-    return NettyTransport.available().stream();
+    List<NettyTransport> all = NettyTransport.available();
+    return Suite.cases(
+        all.stream().filter(each -> !each.isEpoll()).toList(),
+        all.stream().filter(NettyTransport::isEpoll).toList());
   }
 
   static DnsConfig.Builder config(String address) {

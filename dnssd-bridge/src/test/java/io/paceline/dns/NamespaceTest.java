@@ -2,17 +2,18 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server in a network namespace of its own, where port 53 and all addresses are free. */
+@Interop
 class NamespaceTest {
   /** Network and mounts of its own: both end with the last process in them. */
   private static final String SETUP =
@@ -26,7 +27,6 @@ class NamespaceTest {
     RealProgram.CURL.path();
     String prometheus = RealProgram.PROMETHEUS.path().toString();
     Path resolver = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
-    assumeNamespaces(unshare);
     String output =
         Output.of(
             List.of(
@@ -58,7 +58,6 @@ class NamespaceTest {
   void address_that_appears_later_responds_from_itself() throws Exception {
     String unshare = RealProgram.UNSHARE.path().toString();
     String ip = RealProgram.IP.path().toString();
-    assumeNamespaces(unshare);
     List<String> command =
         new ArrayList<>(
             List.of(unshare, "--net", "sh", "-c", "ip link set lo up && exec \"$0\" \"$@\""));
@@ -77,14 +76,5 @@ class NamespaceTest {
         .containsPattern("nio fd00::[0-9] [0-9]+\n")
         .containsPattern("nio 10\\.9\\.0\\.[0-9] [0-9]+\n")
         .doesNotContain("never");
-  }
-
-  private static void assumeNamespaces(String unshare) throws Exception {
-    String tried = Output.of(List.of(unshare, "--net", "--mount", "sh", "-c", "ip link set lo up"));
-    boolean required = System.getProperty("paceline.peers", "").equals("required");
-    if (!tried.isEmpty() && !required) {
-      Assumptions.abort("no network namespace here: " + tried);
-    }
-    assertThat(tried).isEmpty();
   }
 }

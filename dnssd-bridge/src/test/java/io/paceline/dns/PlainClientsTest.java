@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -69,6 +70,7 @@ class PlainClientsTest {
   }
 
   @Test
+  @Interop
   void host_looks_up_names_and_addresses() throws Exception {
     assertThat(host("web.service.consul"))
         .contains("web.service.consul has address 10.0.0.5")

@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.SystemdResolved;
 import io.paceline.testing.TestCa;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** systemd-resolved in its strict mode of DNS over TLS, set up as {@code docs/dns.md} says. */
+@Interop
 class ResolvedTlsInteropTest {
   @Test
   void resolved_verifies_the_server_and_keeps_its_connection(@TempDir Path directory)

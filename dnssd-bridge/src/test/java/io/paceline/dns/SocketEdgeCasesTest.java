@@ -3,13 +3,15 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.paceline.testing.BothSuites;
+import io.paceline.testing.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,6 +28,7 @@ import org.xbill.DNS.Type;
  * The odd queries again, through the sockets: UDP and TCP, IPv4 and IPv6. {@link
  * QueryEdgeCasesTest} and {@link EdnsEdgeCasesTest} verify the responses in detail.
  */
+@BothSuites
 class SocketEdgeCasesTest {
   private static final String WEB = "web.service.consul";
   private static final int NOTHING = -1;
@@ -33,8 +36,7 @@ class SocketEdgeCasesTest {
   private static final int ID = 0x1234;
   private static final int NEXT_ID = 0x4321;
 
-  private static DnsServer four;
-  private static DnsServer six;
+  private static List<DnsServer> servers;
 
   /**
    * A received message and how it is answered.
@@ -111,37 +113,34 @@ class SocketEdgeCasesTest {
 
   @BeforeAll
   static void start() throws IOException {
-    four = start("127.0.0.1");
-    six = start("::1");
-  }
-
-  private static DnsServer start(String address) throws IOException {
-    DnsConfig config = DnsConfig.builder().bind(new InetSocketAddress(address, 0)).build();
-    return DnsServer.start(config, ConsulVectorCatalog.load());
+    servers = new ArrayList<>();
+    for (String address : Suite.cases(List.of("127.0.0.1"), List.of("::1")).toList()) {
+      DnsConfig config = LoopbackDns.config(address).build();
+      servers.add(DnsServer.start(config, ConsulVectorCatalog.load()));
+    }
   }
 
   @AfterAll
   static void stop() {
-    four.close();
-    six.close();
+    servers.forEach(DnsServer::close);
   }
 
   @TestFactory
   Stream<DynamicTest> every_odd_message_is_answered_alike_by_all_ways() {
-    return rows().stream()
-        .flatMap(
-            row ->
-                Stream.of(
-                    dynamicTest(row.received + ", UDP, IPv4", () -> udp(row, four)),
-                    dynamicTest(row.received + ", UDP, IPv6", () -> udp(row, six)),
-                    dynamicTest(row.received + ", TCP, IPv4", () -> tcp(row, four)),
-                    dynamicTest(row.received + ", TCP, IPv6", () -> tcp(row, six))));
+    return servers.stream().flatMap(server -> rows().stream().flatMap(row -> tests(row, server)));
+  }
+
+  private static Stream<DynamicTest> tests(Row row, DnsServer server) {
+    String name = row.received + ", " + server.address().getHostString();
+    return Stream.of(
+        dynamicTest(name + ", UDP", () -> udp(row, server)),
+        dynamicTest(name + ", TCP", () -> tcp(row, server)));
   }
 
   @TestFactory
   Stream<DynamicTest> fewer_than_12_bytes_are_dropped() {
     byte[] cut = Arrays.copyOf(web().build(), 11);
-    return Stream.of(four, six)
+    return servers.stream()
         .flatMap(
             server ->
                 Stream.of(

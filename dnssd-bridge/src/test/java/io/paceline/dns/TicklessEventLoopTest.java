@@ -7,17 +7,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class TicklessEventLoopTest {
-  @Test
-  void has_a_deadline_only_while_a_task_is_scheduled() throws Exception {
-    for (NettyTransport transport : NettyTransport.available()) {
-      var loop = new TicklessEventLoop(Thread::new, transport.io());
-      try {
-        assertThat(loop.submit(() -> loop.deadlineNanos()).get()).isEqualTo(-1);
-        assertThat(loop.schedule(() -> "ran", 20, TimeUnit.MILLISECONDS).get(1, TimeUnit.MINUTES))
-            .isEqualTo("ran");
-      } finally {
-        loop.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
-      }
+  @EachTransport
+  void has_a_deadline_only_while_a_task_is_scheduled(NettyTransport transport) throws Exception {
+    var loop = new TicklessEventLoop(Thread::new, transport.io());
+    try {
+      assertThat(loop.submit(() -> loop.deadlineNanos()).get()).isEqualTo(-1);
+      assertThat(loop.schedule(() -> "ran", 20, TimeUnit.MILLISECONDS).get(1, TimeUnit.MINUTES))
+          .isEqualTo("ran");
+    } finally {
+      loop.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
     }
   }
 

@@ -3,6 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.GossipConfig;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Type;
 
 /** The update clients of BIND, Knot and dnspython. Each verifies the signature of the response. */
+@Interop
 class UpdateInteropTest {
   private static final String NAME = "a._web._tcp.dnssd.consul.";
   private static final String ZONE = "zone dnssd.consul.\n";

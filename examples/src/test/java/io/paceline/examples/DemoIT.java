@@ -2,6 +2,7 @@ package io.paceline.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ class DemoIT {
   }
 
   @Test
+  @Interop
   void demo_keeps_running_and_the_commands_that_it_prints_work() throws IOException {
     RealProgram.CURL.path();
     RealProgram.DIG.path();

@@ -3,6 +3,7 @@ package io.paceline.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The README's commands as they stand, on two hosts that are namespaces. Needs root. */
+@Interop
 class ReadmeIT {
   private static final String FIRST_HOST = "10.0.0.1";
 
@@ -25,9 +27,6 @@ class ReadmeIT {
     RealProgram.DIG.path();
     RealProgram.CURL.path();
     try (Shell shell = new Shell(directory, Map.of())) {
-      RealProgram.requireMachine(
-          shell.run("unshare --net --uts true || echo denied").isEmpty(),
-          "no namespace can be made here: it takes root");
       shell.run("ln -s \"$PWD\"/{sidecar,examples} " + directory); // the key file goes there
       Host first = new Host(shell, "first");
       Host second = new Host(shell, "second");

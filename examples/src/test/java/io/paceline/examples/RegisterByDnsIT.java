@@ -2,6 +2,7 @@ package io.paceline.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The transcript of docs/dns-update.md is what its script prints. Needs root. */
+@Interop
 class RegisterByDnsIT {
   @TempDir Path directory;
 
@@ -31,10 +33,6 @@ class RegisterByDnsIT {
             RealProgram.AVAHI_BROWSE)
         .forEach(RealProgram::path);
     try (Shell shell = new Shell(directory, Map.of())) {
-      RealProgram.requireMachine(
-          shell.run("unshare --net --pid --mount-proc --fork true || echo denied").isEmpty(),
-          "no namespace can be made here: it takes root");
-
       String transcript = shell.run("examples/register-by-dns");
 
       assertThat(Files.readString(Shell.ROOT.resolve("docs/dns-update.md")))

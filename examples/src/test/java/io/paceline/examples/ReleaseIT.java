@@ -2,21 +2,20 @@ package io.paceline.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code deploy/central/release} with a throw-away key. To save time it releases one pom of each
  * kind: the parent, the BOM and a library.
  */
-@EnabledOnOs(OS.LINUX)
+@Interop
 class ReleaseIT {
   @TempDir Path directory;
 

@@ -3,6 +3,7 @@ package io.paceline.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,6 +88,7 @@ final class ClusterSecurityTest {
 
   /** Streams originate from the first loopback address, regardless of the node's bind address. */
   @Test
+  @Interop
   void a_join_from_an_address_that_is_not_allowed_is_rejected() throws Exception {
     GossipNode strict =
         start("strict", "127.0.0.2", c -> c.allow(List.of(Cidr.parse("127.0.0.2/31"))));
@@ -99,6 +101,7 @@ final class ClusterSecurityTest {
   }
 
   @Test
+  @Interop
   void a_gossiped_member_at_a_disallowed_address_is_ignored() throws Exception {
     GossipNode strict =
         start("strict", "127.0.0.1", c -> c.allow(List.of(Cidr.parse("127.0.0.0/30"))));

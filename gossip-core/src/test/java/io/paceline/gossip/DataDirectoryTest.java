@@ -14,6 +14,7 @@ import io.paceline.service.checks.CheckResult;
 import io.paceline.service.checks.CheckTls;
 import io.paceline.service.checks.HealthCheck;
 import io.paceline.service.checks.RegisteredService;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -149,6 +150,7 @@ final class DataDirectoryTest {
   }
 
   @Test
+  @Interop
   void stored_files_are_readable_by_their_owner_only() throws IOException {
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeKeyring(Keyring.of(List.of(Bytes.wrap(new byte[16]))), "");

@@ -12,6 +12,7 @@ import io.paceline.service.selection.RoundTrips;
 import io.paceline.service.selection.SelectionPolicy;
 import io.paceline.service.selection.ServiceChooser;
 import io.paceline.testing.DelayingUdpProxy;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,6 +81,7 @@ final class EstimatedRoundTripsTest {
   }
 
   @Test
+  @Interop // the proxy needs other loopback addresses
   void a_chooser_prefers_the_instance_with_the_lower_rtt() throws Exception {
     DelayingUdpProxy proxy = new DelayingUdpProxy(Duration.ofMillis(40));
     open.add(proxy);

@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A name conflict between two nodes, on real sockets. */
@@ -28,16 +30,17 @@ class NameLossTest {
   }
 
   /** Of two nodes that start within a second the one with the lower address keeps the name. */
-  private static GossipConfig.Builder twin(String ip) {
-    return GossipConfig.local("twin").leaveTimeout(Duration.ZERO).bind(ip, 0);
+  private static GossipConfig.Builder twin(int port) {
+    return GossipConfig.local("twin").leaveTimeout(Duration.ZERO).bind("127.0.0.1", port);
   }
 
   @Test
   void a_node_that_lost_its_name_notifies_listeners_and_rejects_registrations() throws IOException {
-    try (GossipNode first = GossipNode.start(twin("127.0.0.1").build())) {
+    int[] ports = IntStream.generate(Ports::free).limit(2).sorted().toArray();
+    try (GossipNode first = GossipNode.start(twin(ports[0]).build())) {
       InetSocketAddress winner = first.address();
       try (GossipNode second =
-          GossipNode.start(twin("127.0.0.2").seeds(PeerAddress.of(winner).toString()).build())) {
+          GossipNode.start(twin(ports[1]).seeds(PeerAddress.of(winner).toString()).build())) {
         Losses losses = new Losses(new ConcurrentLinkedQueue<>());
         second.listen(losses, Runnable::run);
         await().atMost(PATIENCE).until(() -> !losses.winners().isEmpty());

@@ -7,6 +7,7 @@ import io.paceline.service.Bytes;
 import io.paceline.service.HostAndPort;
 import io.paceline.service.RemoteDatacenter;
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -167,6 +168,7 @@ final class WanTest {
   /** Linux connects to 127.0.0.2 from 127.0.0.1, unless the client binds its own address. */
   @ParameterizedTest
   @ValueSource(strings = {"::1", "127.0.0.2"})
+  @Interop
   void pools_without_a_key_link_on_any_loopback_address(String ip) throws Exception {
     WanConfig.Builder wan =
         WanConfig.builder().bind(new InetSocketAddress(ip, 0)).exports(List.of("*"));
@@ -222,6 +224,7 @@ final class WanTest {
 
   /** A proxy on the gateway's host would otherwise let its clients bypass TLS. */
   @Test
+  @Interop
   void a_pool_without_a_key_rejects_a_loopback_address_that_no_member_has() throws Exception {
     InetSocketAddress bind =
         new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), 0);

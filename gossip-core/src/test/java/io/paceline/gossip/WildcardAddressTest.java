@@ -2,6 +2,7 @@ package io.paceline.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
  * with the last process in it.
  */
 @Timeout(180)
+@Interop
 final class WildcardAddressTest {
   /** A container bridge comes first; the default route's link has a public address as well. */
   private static final String HOST =
@@ -37,7 +39,7 @@ final class WildcardAddressTest {
   @Test
   void nodes_advertise_a_private_address_of_the_host_and_follow_it() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    assumeHost();
+    RealProgram.IP.path();
 
     Output output =
         inHost(
@@ -55,13 +57,6 @@ final class WildcardAddressTest {
         .contains("told to say 203.0.113.5, seen at 203.0.113.5, sends from elsewhere: true")
         .contains("both nodes follow the host")
         .containsPattern("refused: .*this host has no usable private address.*203\\.0\\.113");
-  }
-
-  private static void assumeHost() throws Exception {
-    RealProgram.IP.path();
-    Output tried = inHost("exit 0");
-    RealProgram.requireMachine(
-        tried.exitCode() == 0, "no network namespace can be made here: " + tried.text());
   }
 
   private record Output(int exitCode, String text) {}

@@ -3,6 +3,7 @@ package io.paceline.testing;
 import static java.net.http.HttpRequest.BodyPublishers.ofByteArray;
 import static java.net.http.HttpRequest.BodyPublishers.ofString;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.Optional;
  * A real Consul: a server in development mode, a cluster of servers with data directories, or a
  * client agent. If the program is installed (see {@link RealProgram}), it runs as a process on free
  * loopback ports. Otherwise a development server runs in a container if {@code
- * -Dpaceline.consul.image} names an image. With neither, the calling test is skipped.
+ * -Dpaceline.consul.image} names an image. With neither, the calling test fails.
  *
  * <p>Development mode keeps everything in memory and gossips with very short timers: for timing
  * tests, use a cluster.
@@ -214,7 +215,7 @@ public final class ConsulProcess implements AutoCloseable {
   }
 
   private int port(int which) {
-    RealProgram.requireMachine(!ports.isEmpty(), "a Consul in a container is reached by HTTP only");
+    assertThat(ports).as("a Consul in a container is reached by HTTP only").isNotEmpty();
     return ports.get(which);
   }
 

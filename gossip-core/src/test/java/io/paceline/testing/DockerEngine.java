@@ -1,6 +1,7 @@
 package io.paceline.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -62,8 +63,9 @@ public final class DockerEngine {
             .start();
     Path socket = folder.resolve("socket");
     await().atMost(UP_MAX).until(() -> Files.exists(socket) || !engine.isAlive());
-    RealProgram.requireMachine(
-        engine.isAlive(), "no Docker engine can run here: " + Files.readString(log));
+    assertThat(engine.isAlive())
+        .as("Docker's engine runs; its log: %s", Files.readString(log))
+        .isTrue();
     TestcontainersConfiguration.getInstance()
         .getUserProperties()
         .setProperty("docker.host", "unix://" + socket);

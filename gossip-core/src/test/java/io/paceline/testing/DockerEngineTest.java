@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 
+@Interop
 class DockerEngineTest {
   @Test
   void a_program_of_this_machine_runs_in_a_container() throws IOException, InterruptedException {

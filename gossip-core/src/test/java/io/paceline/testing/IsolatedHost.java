@@ -64,7 +64,7 @@ public final class IsolatedHost implements AutoCloseable {
             .redirectErrorStream(true)
             .start();
     String line = anchor.inputReader(StandardCharsets.UTF_8).readLine();
-    RealProgram.requireMachine("ready".equals(line), "could not create namespaces: " + line);
+    assertThat(line).as("creating namespaces needs root").isEqualTo("ready");
   }
 
   /** The command that runs a class of this JVM's class path in a small JVM. */

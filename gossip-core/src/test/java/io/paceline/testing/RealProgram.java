@@ -1,5 +1,7 @@
 package io.paceline.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,14 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * An external program used by tests. It is located by its environment variable, then in the
  * directory of {@code .ci/install-peers}. The PATH is searched only if any version will do; the
- * other programs are pinned because tests need features of that version. A test that needs a
- * missing program is skipped with the reason; with {@code -Dpaceline.peers=required} it fails
- * instead, so that CI cannot pass by testing nothing.
+ * other programs are pinned because tests need features of that version. A test whose program is
+ * missing fails. So does a test that lacks {@link Interop}, even if the program is installed.
  */
 public enum RealProgram {
   // the versions are those of .ci/install-peers
@@ -62,6 +62,8 @@ public enum RealProgram {
   DOCKERD("dockerd", "any", "DOCKERD_BIN"),
   /** The files of an image with a JDK, as a tar: what a Dockerfile would pull. */
   JDK_ROOT("jdk-root", "17.2", "JDK_ROOT"),
+  /** A folder: the home of a JDK 25. */
+  JDK_25("jdk", "25", "JDK_25_DIR"),
   /** Makes the launcher smaller. */
   STRIP("strip", "any", "STRIP_BIN"),
   KUBERNETES_VALIDATE("kubernetes-validate", "1.37.0", "KUBERNETES_VALIDATE_BIN"),
@@ -79,20 +81,18 @@ public enum RealProgram {
     this.variable = variable;
   }
 
-  /** The program's path. If it is missing, the calling test ends here. */
+  /** The program's path. If it is missing, the calling test fails. */
   public Path path() {
+    assertThat(Suite.INTEROP.isRunning())
+        .as("a test that runs %s needs @Interop", command)
+        .isTrue();
     String named = System.getenv(variable);
-    return find()
-        .orElseGet(
-            () ->
-                missing(
-                    named != null
-                        ? variable + "=" + named + " is not a program"
-                        : command
-                            + " "
-                            + version
-                            + " is not installed: run .ci/install-peers, or set "
-                            + variable));
+    String problem =
+        named != null
+            ? "%s=%s is not a program".formatted(variable, named)
+            : "%s %s is not installed: run .ci/install-peers, or set %s"
+                .formatted(command, version, variable);
+    return find().orElseThrow(() -> new AssertionError(problem));
   }
 
   /** Whether it is installed, for tests that have a fallback. */
@@ -124,19 +124,5 @@ public enum RealProgram {
   private static Path cache() {
     String named = System.getenv("XDG_CACHE_HOME");
     return named != null ? Path.of(named) : Path.of(System.getProperty("user.home"), ".cache");
-  }
-
-  /** Ends the calling test if this machine lacks a capability that it needs. */
-  public static void requireMachine(boolean able, String reason) {
-    if (!able) {
-      missing(reason);
-    }
-  }
-
-  private static Path missing(String reason) {
-    if (System.getProperty("paceline.peers", "").equals("required")) {
-      throw new AssertionError(reason);
-    }
-    return Assumptions.abort(reason);
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
+@Interop
 class SystemdResolvedTest {
   @Test
   void runs_with_its_settings_and_leaves_the_machines_resolver_alone() throws IOException {

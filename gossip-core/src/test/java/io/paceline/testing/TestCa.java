@@ -1,59 +1,63 @@
 package io.paceline.testing;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
+import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
-/** A new certificate authority, which writes PEM files into a directory with {@code openssl}. */
+/** A new certificate authority, which writes PEM files into a directory. */
 public final class TestCa {
-  private static final String P256 = "ec -pkeyopt ec_paramgen_curve:P-256";
-
-  /** A certificate and its private key, which has the mode 0600. */
+  /** A certificate and its private key, which only its owner may read. */
   public record Issued(Path certificate, Path key) {}
 
   private final Path directory;
-  private final String name;
-  private final Issued own;
+  private final X509Bundle authority;
+  private final Path file;
 
   public TestCa(Path directory, String name) throws IOException {
     this.directory = directory;
-    this.name = name;
-    this.own = create(name, P256, "-addext basicConstraints=critical,CA:true");
+    try {
+      authority =
+          new CertificateBuilder()
+              .subject("CN=" + name)
+              .setIsCertificateAuthority(true)
+              .buildSelfSigned();
+    } catch (Exception e) {
+      throw new IOException("could not create the authority " + name, e);
+    }
+    file = write(name, authority).certificate();
   }
 
   /** The authority's own certificate. */
   public Path file() {
-    return own.certificate();
+    return file;
   }
 
   /** A certificate for this host name and for 127.0.0.1, valid for servers and clients. */
   public Issued issue(String host) throws IOException {
-    return issue(host, P256);
+    return issue(host, Algorithm.ecp256);
   }
 
-  /** The same with another kind of key, as {@code openssl req -newkey} names it. */
-  public Issued issue(String host, String algorithm) throws IOException {
-    return create(
-        host,
-        algorithm,
-        "-CA %s.pem -CAkey %s.key -addext subjectAltName=DNS:%s,IP:127.0.0.1"
-            .formatted(name, name, host));
+  /** The same with another kind of key. */
+  public Issued issue(String host, Algorithm algorithm) throws IOException {
+    CertificateBuilder certificate =
+        new CertificateBuilder()
+            .subject("CN=" + host)
+            .algorithm(algorithm)
+            .addSanDnsName(host)
+            .addSanIpAddress("127.0.0.1");
+    try {
+      return write(host, certificate.buildIssuedBy(authority));
+    } catch (Exception e) {
+      throw new IOException("could not issue a certificate for " + host, e);
+    }
   }
 
-  private Issued create(String subject, String algorithm, String options) throws IOException {
-    String arguments =
-        "req -config /dev/null -x509 -nodes -subj /CN=%s -out %s.pem -keyout %s.key -newkey %s %s"
-            .formatted(subject, subject, subject, algorithm, options);
-    List<String> command = new ArrayList<>(List.of(arguments.split(" ")));
-    command.add(0, RealProgram.OPENSSL.path().toString());
-    Process openssl =
-        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
-    String output = new String(openssl.getInputStream().readAllBytes(), UTF_8);
-    assertThat(openssl.onExit().join().exitValue()).as(output).isZero();
-    return new Issued(directory.resolve(subject + ".pem"), directory.resolve(subject + ".key"));
+  private Issued write(String name, X509Bundle bundle) throws IOException {
+    return new Issued(
+        Files.writeString(directory.resolve(name + ".pem"), bundle.getCertificatePEM()),
+        Secrets.write(directory.resolve(name + ".key"), bundle.getPrivateKeyPEM()));
   }
 }

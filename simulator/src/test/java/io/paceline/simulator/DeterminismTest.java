@@ -1,16 +1,14 @@
 package io.paceline.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.paceline.testing.Interop;
+import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,12 +27,11 @@ class DeterminismTest {
   }
 
   @Test
+  @Interop
   void a_seed_has_the_same_trace_on_java_25() throws IOException, InterruptedException {
-    Optional<Path> other = java25();
-    assumeTrue(
-        other.isPresent(), "no Java 25 here: set PACELINE_JAVA_25 to the home directory of one");
+    Path java25 = RealProgram.JDK_25.path().resolve("bin/java");
     for (long seed : SEEDS) {
-      assertThat(trace(other.orElseThrow(), seed)).isEqualTo(trace(THIS_JAVA, seed));
+      assertThat(trace(java25, seed)).isEqualTo(trace(THIS_JAVA, seed));
     }
   }
 
@@ -71,32 +68,6 @@ class DeterminismTest {
       return printed;
     } finally {
       Files.delete(out);
-    }
-  }
-
-  private static Optional<Path> java25() throws IOException {
-    String named =
-        System.getProperty("paceline.java25", System.getenv().getOrDefault("PACELINE_JAVA_25", ""));
-    Stream<Path> candidates =
-        named.isEmpty() ? installed(Path.of("/usr/lib/jvm")) : Stream.of(Path.of(named));
-    List<Path> javas =
-        candidates
-            .map(home -> home.resolve("bin").resolve("java"))
-            .filter(Files::isExecutable)
-            .toList();
-    return javas.stream().findFirst();
-  }
-
-  private static Stream<Path> installed(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return Stream.empty();
-    }
-    try (Stream<Path> homes = Files.list(directory)) {
-      return homes
-          .filter(home -> home.getFileName().toString().contains("25"))
-          .sorted()
-          .toList()
-          .stream();
     }
   }
 }

@@ -10,6 +10,7 @@ import io.paceline.dns.DnsServer;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** grpc-java without this adapter: its own DNS resolver, as docs/dns-clients.md describes it. */
+@Interop
 class DnsResolverInteropTest {
   private static final List<String> INSTANCES = List.of("127.0.0.2", "127.0.0.3");
 

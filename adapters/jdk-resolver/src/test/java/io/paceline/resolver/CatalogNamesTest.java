@@ -20,6 +20,7 @@ import io.paceline.service.internal.SnapshotBuilder;
 import io.paceline.service.selection.SelectionContext;
 import io.paceline.service.selection.SelectionPolicy;
 import io.paceline.testing.FakeDatacenters;
+import io.paceline.testing.Interop;
 import java.net.UnknownHostException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.condition.JRE;
 
 /** Lookups with a built-in resolver that records the delegated names. */
 @EnabledForJreRange(min = JRE.JAVA_18) // the JDK's types are not in 17
+@Interop
 class CatalogNamesTest {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final CatalogWatches watches = new CatalogWatches();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.service.ServiceInstance;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -82,6 +83,7 @@ class CatalogResolverTest {
 
   @Test
   @EnabledForJreRange(min = JRE.JAVA_18)
+  @Interop
   void a_service_is_found_by_name_in_each_domain_until_it_is_deregistered() throws Exception {
     register("o1", "10.0.0.1", "v1");
     register("o2", "10.0.0.2", "v2");
@@ -104,6 +106,7 @@ class CatalogResolverTest {
 
   @Test
   @EnabledForJreRange(min = JRE.JAVA_18)
+  @Interop
   void a_name_that_the_catalog_does_not_know_is_unknown_and_others_are_left_to_the_jvm()
       throws Exception {
     CatalogResolver resolver = install("paceline");
@@ -119,6 +122,7 @@ class CatalogResolverTest {
 
   @Test
   @EnabledForJreRange(min = JRE.JAVA_18)
+  @Interop
   void a_closed_resolver_stops_resolving_and_frees_its_domains() throws Exception {
     register("o1", "10.0.0.1");
     awaitInstances(1);
@@ -139,6 +143,7 @@ class CatalogResolverTest {
 
   @Test
   @EnabledOnJre(JRE.JAVA_17)
+  @Interop
   void on_jdk_17_it_says_that_the_resolver_cannot_be_replaced() {
     assertThatThrownBy(() -> install("paceline"))
         .isInstanceOf(UnsupportedOperationException.class)

@@ -2,6 +2,7 @@ package io.paceline.benchmarks.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A few rows of the matrix, once each, with the packaged sidecar in one cluster. */
+@Interop
 class FaultMatrixIT {
   private static final int NODES = 4;
 
@@ -71,14 +73,13 @@ class FaultMatrixIT {
     new AgentHttp(network, member).put("/v1/agent/service/register", body);
   }
 
-  /** Where there is no right to make one, the test ends here. */
   private static Network network(int nodes) throws IOException {
     RealProgram.IP.path();
     RealProgram.IPTABLES.path();
     RealProgram.CURL.path();
-    RealProgram.requireMachine(
-        Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid")),
-        "network namespaces take root");
+    assertThat(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))
+        .as("network namespaces need root")
+        .isEqualTo(0);
     return new Network("plft" + ProcessHandle.current().pid(), nodes);
   }
 }

@@ -5,6 +5,7 @@ import static io.paceline.dns.mdns.AvahiLink.PEER_HOST;
 import static io.paceline.dns.mdns.AvahiLink.avahi;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.IsolatedHost.Program;
 import io.paceline.testing.RealProgram;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Interop
 class AvahiTest {
   private AvahiLink link;
   private Path peerLog;

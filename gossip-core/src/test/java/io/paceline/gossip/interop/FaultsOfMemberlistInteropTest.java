@@ -18,6 +18,7 @@ import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same forged packets at a real agent and at a node beside it, in a cluster without a key. */
 @Timeout(300)
+@Interop
 final class FaultsOfMemberlistInteropTest {
   private static final long LAST = 0xffff_ffffL;
 

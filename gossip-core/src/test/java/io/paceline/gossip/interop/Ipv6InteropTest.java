@@ -8,11 +8,10 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,8 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * either family: memberlist has one address per member, and addresses are not translated.
  */
 @Timeout(180)
+@Interop
 final class Ipv6InteropTest {
   private static final byte[] KEY = new byte[16];
   private static final String LOOPBACK = "[0:0:0:0:0:0:0:1]"; // as Java writes it
@@ -43,19 +41,6 @@ final class Ipv6InteropTest {
   private Path folder; // the logs of the agents: wanted after a failure
 
   private final List<Runnable> ends = new ArrayList<>();
-
-  @BeforeEach
-  void requireIpv6() {
-    Assumptions.assumeTrue(hasIpv6(), "this host has no ::1");
-  }
-
-  private static boolean hasIpv6() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getAllByName("::1")[0])) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
-  }
 
   @AfterEach
   void endAll() {

@@ -9,6 +9,7 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Labels between a node and bare memberlist: {@code serf} has no option for one. */
 @Timeout(300)
+@Interop
 final class LabelInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final byte[] KEY = new byte[32];

@@ -12,6 +12,7 @@ import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.service.Bytes;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a Paceline node and real {@code serf} agents see of each other. */
 @Timeout(300)
+@Interop
 final class SerfInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

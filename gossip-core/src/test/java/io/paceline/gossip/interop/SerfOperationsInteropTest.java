@@ -17,6 +17,7 @@ import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.UserEvent;
 import io.paceline.service.Bytes;
 import io.paceline.service.Subscription;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestMethodOrder(OrderAnnotation.class) // failures last: they use up transmissions
 @Timeout(300)
 @SuppressWarnings("NullAway.Init") // every run begins with start()
+@Interop
 final class SerfOperationsInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final byte[] KEY = "sixteen bytes ok".getBytes(StandardCharsets.US_ASCII);

@@ -32,8 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 final class NettyDriverTest {
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -75,8 +73,7 @@ final class NettyDriverTest {
     return new PeerAddress(socket.getLocalAddress(), socket.getLocalPort());
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @EachIo
   void messages_of_a_packet_reach_the_engine_in_order_with_their_sender(EventLoops.Io io)
       throws IOException {
     RunningDriver driver = driver(io);
@@ -90,8 +87,7 @@ final class NettyDriverTest {
             new Packet(addressOf(peer), nack(1)), new Packet(addressOf(peer), nack(2)));
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @EachIo
   void a_reply_is_sent_from_the_listening_port(EventLoops.Io io) throws Exception {
     RunningDriver driver = driver(io);
     DatagramSocket peer = peer();
@@ -109,8 +105,7 @@ final class NettyDriverTest {
     assertThat(read).containsExactly(ack);
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @EachIo
   void a_malformed_packet_is_counted_by_reason_and_the_next_one_is_handled(EventLoops.Io io)
       throws IOException {
     RunningDriver driver = driver(io);
@@ -126,8 +121,7 @@ final class NettyDriverTest {
         .containsEntry("malformed packet: EMPTY", 1L);
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @EachIo
   void an_engine_that_throws_gets_the_next_packet_anyway(EventLoops.Io io) throws IOException {
     RunningDriver driver = driver(io);
     DatagramSocket peer = peer();
@@ -154,8 +148,7 @@ final class NettyDriverTest {
   }
 
   /** A paused process must not suspect members whose acks wait in its socket. */
-  @ParameterizedTest
-  @EnumSource
+  @EachIo
   void after_a_stall_all_waiting_packets_are_read_before_the_deadline(EventLoops.Io io)
       throws Exception {
     RunningDriver driver = driver(io);
@@ -197,8 +190,7 @@ final class NettyDriverTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @EachIo
   void a_deadline_fires_when_it_is_due(EventLoops.Io io) throws IOException {
     RunningDriver driver = driver(io);
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(30);
@@ -246,8 +238,7 @@ final class NettyDriverTest {
     public void onEvent(EngineEvent event) {}
   }
 
-  @ParameterizedTest
-  @EnumSource
+  @EachIo
   void closing_twice_leaves_no_thread_and_rejects_commands(EventLoops.Io io) throws IOException {
     RunningDriver driver = driver(io);
     driver.act(() -> driver.engine.out.resolve("127.0.0.1:1"));

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Suite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A driver on loopback with a {@link RecordingEngine}. */
 final class RunningDriver implements AutoCloseable {
@@ -27,6 +29,10 @@ final class RunningDriver implements AutoCloseable {
 
   /** What the owner was told. */
   final List<Object> emitted = new CopyOnWriteArrayList<>();
+
+  static Stream<EventLoops.Io> kindsOfIo() {
+    return Suite.cases(List.of(EventLoops.Io.NIO), List.of(EventLoops.Io.EPOLL));
+  }
 
   RunningDriver(EventLoops.Io io, WireOptions wire, Duration streamTimeout) throws IOException {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -6,6 +6,7 @@ import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.testing.Interop;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The allow-list, at the sockets. */
+@Interop
 final class SourceFilterTest {
   private static void send(String ip, RunningDriver to, Message message) throws Exception {
     byte[] packet = new PacketCodec(WireOptions.plain()).encode(List.of(message), false);

@@ -4,6 +4,9 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
+import io.paceline.testing.Interop;
+import io.paceline.testing.RealProgram;
 import io.paceline.testing.TestCa;
 import io.paceline.testing.TestCa.Issued;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PemTlsTest {
@@ -36,13 +40,27 @@ final class PemTlsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"rsa:2048", "ed25519"})
-  void key_of_another_algorithm_is_accepted_with_its_own_certificate_only(String algorithm)
+  @EnumSource(names = {"rsa2048", "ed25519"})
+  void key_of_another_algorithm_is_accepted_with_its_own_certificate_only(Algorithm algorithm)
       throws IOException {
     Issued other = ca.issue("other", algorithm);
     assertThat(subject(server(other))).isEqualTo("CN=other");
     assertThatThrownBy(() -> PemTls.server(first.certificate(), other.key()))
         .hasMessageContaining("other.key is not the key");
+  }
+
+  @Interop
+  @ParameterizedTest
+  @ValueSource(strings = {"ec -pkeyopt ec_paramgen_curve:P-256", "rsa:2048", "ed25519"})
+  void files_of_openssl_are_accepted(String algorithm) throws IOException {
+    String command =
+        "%s req -config /dev/null -x509 -nodes -subj /CN=own -out own.pem -keyout own.key -newkey %s"
+            .formatted(RealProgram.OPENSSL.path(), algorithm);
+    Process openssl = new ProcessBuilder(command.split(" ")).directory(directory.toFile()).start();
+    assertThat(openssl.onExit().join().exitValue()).isZero();
+    Issued own = new Issued(directory.resolve("own.pem"), directory.resolve("own.key"));
+    assertThat(handshake(PemTls.client(own.certificate()).clientEngine(), server(own)))
+        .isEqualTo("CN=own");
   }
 
   @Test
@@ -90,6 +108,7 @@ final class PemTlsTest {
   }
 
   @Test
+  @Interop // symbolic links
   void swap_of_a_kubernetes_secret_volume_is_followed() throws IOException {
     mount("..1", first);
     PemTls server =

@@ -9,6 +9,8 @@ import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.HttpServer;
+import io.paceline.testing.Interop;
+import io.paceline.testing.Secrets;
 import io.paceline.testing.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,6 +66,7 @@ class HttpSettingsTest {
   }
 
   @Test
+  @Interop
   void secret_that_others_may_read_is_rejected() throws Exception {
     Path key = file("key", "PRIVATE KEY", new byte[100], "rw-r--r--");
     assertThatThrownBy(() -> tls(key, key).security())
@@ -77,6 +80,7 @@ class HttpSettingsTest {
   }
 
   @Test
+  @Interop
   void group_may_read_a_tls_key_only_if_root_owns_it() throws Exception {
     TestCa.Issued issued = new TestCa(directory, "ca").issue("a");
     HttpSettings settings = tls(issued.certificate(), issued.key());
@@ -91,8 +95,7 @@ class HttpSettingsTest {
   @Test
   void file_that_holds_no_key_or_too_short_a_token_is_rejected_without_being_shown()
       throws Exception {
-    Path noise = Files.writeString(directory.resolve("noise"), "a5ecret");
-    Files.setPosixFilePermissions(noise, PosixFilePermissions.fromString("rw-------"));
+    Path noise = Secrets.write(directory.resolve("noise"), "a5ecret");
     assertThatThrownBy(() -> tls(noise, noise).security())
         .isInstanceOf(KeyFileException.class)
         .hasMessageContaining("noise has no certificate")

@@ -2,14 +2,14 @@ package io.paceline.sidecar.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.paceline.testing.Interop;
+import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,24 +21,20 @@ class KeyFileTest {
 
   @TempDir Path directory;
 
-  @BeforeEach
-  void permissions_exist_here() {
-    assumeTrue(
-        directory.getFileSystem().supportedFileAttributeViews().contains("posix"),
-        "no POSIX permissions on this file system");
-  }
-
   @Test
   void keys_come_in_the_order_of_the_file() throws IOException {
-    Path file = file("[\"" + KEY_32 + "\",\n \"" + KEY_16 + "\"]", "rw-------");
+    Path file = file("[\"" + KEY_32 + "\",\n \"" + KEY_16 + "\"]");
     assertThat(KeyFile.read(file)).extracting(key -> key.size()).containsExactly(32, 16);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"rw-r-----", "rw----r--", "rw--w----", "rwx-----x"})
+  @Interop
   void file_that_is_open_to_others_is_rejected_with_the_remedy(String permissions)
       throws IOException {
-    assertRefused(file("[\"" + KEY_32 + "\"]", permissions), "chmod 600");
+    Path file = file("[\"" + KEY_32 + "\"]");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+    assertRefused(file, "chmod 600");
   }
 
   @ParameterizedTest
@@ -56,7 +52,7 @@ class KeyFileTest {
       })
   void content_that_is_no_keyring_is_rejected_without_showing_it(String content)
       throws IOException {
-    Path file = file(content, "rw-------");
+    Path file = file(content);
     assertThatThrownBy(() -> KeyFile.read(file))
         .isInstanceOf(KeyFileException.class)
         .hasMessageContaining(file.toString())
@@ -65,7 +61,7 @@ class KeyFileTest {
 
   @Test
   void key_of_a_wrong_length_is_reported_with_its_position() throws IOException {
-    Path file = file("[\"" + KEY_32 + "\",\"YWJj\"]", "rw-------");
+    Path file = file("[\"" + KEY_32 + "\",\"YWJj\"]");
     assertRefused(file, "key 2");
     assertRefused(file, "has 3 bytes");
   }
@@ -81,9 +77,7 @@ class KeyFileTest {
         .hasMessageContaining(reason);
   }
 
-  private Path file(String content, String permissions) throws IOException {
-    Path file = directory.resolve("keyring.json");
-    Files.writeString(file, content);
-    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+  private Path file(String content) throws IOException {
+    return Secrets.write(directory.resolve("keyring.json"), content);
   }
 }

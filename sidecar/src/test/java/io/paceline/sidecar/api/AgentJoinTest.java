@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 @SuppressWarnings("AddressSelection") // a literal
 class AgentJoinTest {
   @Test
-  @EnabledOnOs(OS.LINUX) // other systems have only one loopback address
+  @Interop
   void a_seed_without_a_port_is_also_tried_at_the_agents_own() throws IOException {
     try (TestAgent agent = new TestAgent("a");
         GossipNode peer =

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Nsupdate;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Agents between gossip and a real Consul server that also has a service of its own. */
+@Interop
 class AgentConsulInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.agent.AgentConfig;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,7 @@ class DeploymentFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kubernetes/daemonset.yaml", "kubernetes/sidecar.yaml"})
+  @Interop
   void manifests_fit_the_schemas_and_name_options_that_exist(String file) throws Exception {
     Path manifest = DEPLOY.resolve(file);
     assertThat(options(manifest))
@@ -119,6 +121,7 @@ class DeploymentFilesTest {
   }
 
   @Test
+  @Interop
   void the_unit_and_its_example_configuration_are_valid() throws Exception {
     String analyze = RealProgram.SYSTEMD_ANALYZE.path().toString();
     // It wants the program to be there.

@@ -12,6 +12,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.agent.DnsSettings;
 import io.paceline.sidecar.agent.KeyFileException;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.net.URI;
@@ -127,6 +128,7 @@ class DnsArgumentsTest {
   }
 
   @Test
+  @Interop
   void agent_answers_as_the_options_say() throws Exception {
     try (Agent agent =
         agent(
@@ -159,6 +161,7 @@ class DnsArgumentsTest {
   }
 
   @Test
+  @Interop
   void other_names_are_forwarded_to_the_recursors() throws Exception {
     try (Agent other = agent("--dns-domain corp");
         Agent agent = agent("--dns-recursor 127.0.0.1:" + other.dnsAddress().getPort())) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.dns.UpdateConfig;
 import io.paceline.dns.UpdateKey;
 import io.paceline.sidecar.agent.KeyFileException;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ class DnsUpdateArgumentsTest {
   @TempDir Path folder;
 
   @Test
+  @Interop
   void key_of_tsig_keygen_is_bound_to_the_service_of_its_name() throws IOException {
     Process keygen = new ProcessBuilder(RealProgram.TSIG_KEYGEN.path().toString(), "web").start();
     UpdateConfig config =

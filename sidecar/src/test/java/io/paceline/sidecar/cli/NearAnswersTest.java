@@ -9,6 +9,7 @@ import io.paceline.service.ServiceInstance;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.agent.AgentConfig;
 import io.paceline.testing.DelayingUdpProxy;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import org.xbill.DNS.Type;
 
 /** An agent and two members, one of them 40 ms away, by real sockets. */
 @Timeout(60)
+@Interop // the proxy needs other loopback addresses
 final class NearAnswersTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * token may do everything.
  */
 @Timeout(120)
+@Interop
 class PassThroughInteropTest {
   private static final String ROOT = "management-token";
   private static final HttpClient HTTP =

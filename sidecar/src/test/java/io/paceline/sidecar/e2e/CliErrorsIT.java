@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,13 +52,9 @@ class CliErrorsIT {
 
   /** The process owns no capability in its network namespace, even if root runs the test. */
   @Test
+  @Interop
   void privileged_port_is_3_and_names_the_capability() {
     String unshare = RealProgram.UNSHARE.path().toString();
-    RealProgram.requireMachine(
-        PacelineJar.finish(new ProcessBuilder(unshare, "--net", unshare, "--user", "true"))
-                .exitCode()
-            == 0,
-        "no namespace can be made here: it takes root");
     String script =
         "%s link set lo up && exec %s --user \"$@\"".formatted(RealProgram.IP.path(), unshare);
     ProcessBuilder agent = PacelineJar.command(agentArguments("--dns", "127.0.0.1:53"));
@@ -73,14 +71,19 @@ class CliErrorsIT {
 
   @Test
   void bad_keys_are_4_and_never_shown() throws IOException {
-    Path shortKey = keyFile("[\"c2VjcmV0\"]", "rw-------");
+    Path shortKey = Secrets.write(directory.resolve("key"), "[\"c2VjcmV0\"]");
     Result result = agent("--key-file", shortKey.toString());
     assertFailure(result, 4, "has 6 bytes");
     assertThat(result.err()).doesNotContain("c2VjcmV0");
-
-    Path open = keyFile("[\"cg8StVXbQJ0gPvMd9o7yrg==\"]", "rw-r--r--");
-    assertFailure(agent("--key-file", open.toString()), 4, "chmod 600");
     assertFailure(agent("--key-file", directory + "/none"), 4, "does not exist");
+  }
+
+  @Interop
+  @Test
+  void key_file_that_others_may_read_is_4() throws IOException {
+    Path open = Files.writeString(directory.resolve("key"), "[\"cg8StVXbQJ0gPvMd9o7yrg==\"]");
+    Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--r--"));
+    assertFailure(agent("--key-file", open.toString()), 4, "chmod 600");
   }
 
   @Test
@@ -147,11 +150,6 @@ class CliErrorsIT {
         eventually(() -> seed.cli("members").out().contains("late"));
       }
     }
-  }
-
-  private Path keyFile(String content, String permissions) throws IOException {
-    Path file = Files.writeString(directory.resolve("key" + permissions), content);
-    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
   }
 
   /** An agent on free ports, but for the option that is wrong. */

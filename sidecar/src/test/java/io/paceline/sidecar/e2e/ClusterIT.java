@@ -1,5 +1,7 @@
 package io.paceline.sidecar.e2e;
 
+import static io.paceline.sidecar.e2e.DnsClient.TCP;
+import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +10,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +24,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
 
 /**
  * Agents from the packaged jar, used as their users use them: two that all tests share, and a third
@@ -62,7 +68,6 @@ class ClusterIT {
 
   @Test
   void service_is_registered_at_one_agent_and_resolved_at_another() {
-    Dig dig = new Dig();
     try (RunningAgent b = third("b")) {
       Result registered =
           b.cli(
@@ -82,26 +87,25 @@ class ClusterIT {
       assertThat(registered.err()).isEmpty();
       assertThat(registered.out()).isEqualTo("registered web (id web-1)\n");
 
-      eventually(() -> !dig.answer(a, "web.service.consul", "A").isEmpty());
-      assertThat(dig.answer(a, "_web._tcp.service.consul", "SRV"))
+      eventually(() -> !UDP.answer(a, "web.service.consul", Type.A).isEmpty());
+      assertThat(UDP.answer(a, "_web._tcp.service.consul", Type.SRV))
           .containsExactly("1 1 8080 b.node.dc1.consul.");
-      assertThat(dig.answer(a, "+tcp", "_web._tcp.service.consul", "SRV"))
+      assertThat(TCP.answer(a, "_web._tcp.service.consul", Type.SRV))
           .containsExactly("1 1 8080 b.node.dc1.consul.");
-      assertThat(dig.answer(a, "web.service.consul", "A")).containsExactly("127.0.0.1");
-      assertThat(dig.answer(a, "v1.web.service.consul", "A")).containsExactly("127.0.0.1");
-      assertThat(dig.ask(a, "_web._tcp.service.consul", "SRV", "+noall", "+additional"))
-          .contains("b.node.dc1.consul.")
-          .contains("127.0.0.1");
+      assertThat(UDP.answer(a, "web.service.consul", Type.A)).containsExactly("127.0.0.1");
+      assertThat(UDP.answer(a, "v1.web.service.consul", Type.A)).containsExactly("127.0.0.1");
+      assertThat(UDP.query(a, "_web._tcp.service.consul", Type.SRV).getSection(Section.ADDITIONAL))
+          .extracting(record -> record.getName() + " " + record.rdataToString())
+          .contains("b.node.dc1.consul. 127.0.0.1");
 
       Result deregistered = b.cli("deregister", "web-1");
       assertThat(deregistered.out()).isEqualTo("deregistered web-1\n");
-      eventually(() -> dig.ask(a, "web.service.consul", "A").contains("status: NXDOMAIN"));
+      eventually(() -> UDP.query(a, "web.service.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
     }
   }
 
   @Test
   void a_node_without_an_agent_is_resolved_everywhere_until_its_agent_is_gone() throws IOException {
-    Dig dig = new Dig();
     String database =
         """
         {"Node": "rds", "Address": "10.0.0.9", "Service": {"Service": "db", "Port": 5432}}
@@ -109,15 +113,15 @@ class ClusterIT {
     try (RunningAgent b = third("speaker")) {
       assertThat(HttpExchange.ask(b.http(), "PUT /v1/catalog/register", database).status())
           .isEqualTo(200);
-      eventually(() -> dig.answer(a, "db.service.consul", "A").equals(List.of("10.0.0.9")));
-      assertThat(dig.answer(c, "rds.node.consul", "A")).containsExactly("10.0.0.9");
-      assertThat(dig.answer(a, "db.service.consul", "SRV"))
+      eventually(() -> UDP.answer(a, "db.service.consul", Type.A).equals(List.of("10.0.0.9")));
+      assertThat(UDP.answer(c, "rds.node.consul", Type.A)).containsExactly("10.0.0.9");
+      assertThat(UDP.answer(a, "db.service.consul", Type.SRV))
           .containsExactly("1 1 5432 rds.node.dc1.consul.");
       assertThat(HttpExchange.ask(a.http(), "PUT /v1/catalog/register", database).status())
           .as("at another agent")
           .isEqualTo(409);
       b.cli("leave");
-      eventually(() -> dig.ask(a, "rds.node.consul", "A").contains("status: NXDOMAIN"));
+      eventually(() -> UDP.query(a, "rds.node.consul", Type.A).getRcode() == Rcode.NXDOMAIN);
     }
   }
 
@@ -141,19 +145,18 @@ class ClusterIT {
 
   @Test
   void instance_is_browsed_as_rfc_6763_says() {
-    Dig dig = new Dig();
     try (RunningAgent b = third("browsed")) {
       b.cli("register", "--name", "site", "--id", "s1", "--port", "80", "--attr", "path=/x");
-      eventually(() -> !dig.answer(a, "site.service.consul", "A").isEmpty());
-      assertThat(dig.answer(a, "_services._dns-sd._udp.dnssd.consul", "PTR"))
+      eventually(() -> !UDP.answer(a, "site.service.consul", Type.A).isEmpty());
+      assertThat(UDP.answer(a, "_services._dns-sd._udp.dnssd.consul", Type.PTR))
           .contains("_site._tcp.dnssd.consul.");
-      String instance = dig.answer(a, "_site._tcp.dnssd.consul", "PTR").get(0);
+      String instance = UDP.answer(a, "_site._tcp.dnssd.consul", Type.PTR).get(0);
       assertThat(instance).endsWith("._site._tcp.dnssd.consul.");
-      assertThat(dig.answer(a, instance, "SRV"))
+      assertThat(UDP.answer(a, instance, Type.SRV))
           .singleElement()
           .asString()
           .startsWith("0 1 80 "); // no weights between instances of one name: there is one
-      assertThat(dig.answer(a, instance, "TXT")).containsExactly("\"path=/x\"");
+      assertThat(UDP.answer(a, instance, Type.TXT)).containsExactly("\"path=/x\"");
     }
   }
 
@@ -170,19 +173,19 @@ class ClusterIT {
 
   @Test
   void leaving_ends_the_agent_with_0_and_its_services_are_gone() {
-    Dig dig = new Dig();
     try (RunningAgent b = third("leaver")) {
       b.cli("register", "--name", "short", "--port", "80");
-      eventually(() -> !dig.answer(a, "short.service.consul", "A").isEmpty());
+      eventually(() -> !UDP.answer(a, "short.service.consul", Type.A).isEmpty());
       assertThat(b.cli("leave").out()).isEqualTo("the agent has left\n");
       assertThat(b.awaitEnd()).isZero();
       eventually(() -> status(a, "leaver") == LEFT && status(c, "leaver") == LEFT);
       assertThat(a.cli("members").out()).containsPattern("leaver +\\S+ +left");
-      eventually(() -> dig.answer(a, "short.service.consul", "A").isEmpty());
+      eventually(() -> UDP.answer(a, "short.service.consul", Type.A).isEmpty());
     }
   }
 
   @Test
+  @Interop
   void sigterm_leaves_gracefully_too() {
     try (RunningAgent b = third("terminated")) {
       b.terminate();
@@ -192,6 +195,7 @@ class ClusterIT {
   }
 
   @Test
+  @Interop
   void sigterm_during_the_start_leaves_no_failed_member_behind() throws IOException {
     Path log = directory.resolve("early.log");
     List<String> words = new ArrayList<>(List.of("agent", "--node", "early", "--join", a.gossip()));

@@ -2,11 +2,12 @@ package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real {@code consul} command line against an agent that asks for a token; no Consul runs. */
+@Interop
 class ConsulCliIT {
   private static final String DEFINITION =
       """
@@ -28,8 +30,7 @@ class ConsulCliIT {
 
   @Test
   void consuls_command_line_lists_registers_watches_maintains_and_leaves() throws IOException {
-    Path token = Files.writeString(directory.resolve("token"), "correct-horse-battery-staple");
-    Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
+    Path token = Secrets.write(directory.resolve("token"), "correct-horse-battery-staple");
     Path definition = Files.writeString(directory.resolve("web.json"), DEFINITION);
     try (RunningAgent agent =
         RunningAgent.start(directory, "a", "--http-token-file", token.toString())) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import io.paceline.sidecar.e2e.ConsulDifferences.Difference;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +75,7 @@ class ConsulContractIT {
   }
 
   @Test
+  @Interop
   void a_consul_that_runs_beside_it_answers_the_same_but_for_the_listed_differences()
       throws IOException {
     try (ConsulProcess consul = ConsulProcess.startDev("-hcl=disable_coordinates=false");

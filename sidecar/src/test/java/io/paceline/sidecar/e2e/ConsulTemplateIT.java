@@ -2,6 +2,7 @@ package io.paceline.sidecar.e2e;
 
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real consul-template renders a file from an agent's catalog; no Consul runs. */
+@Interop
 class ConsulTemplateIT {
   /** Lines of a load balancer's configuration. */
   private static final String TEMPLATE =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.testing.DockerEngine;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.testcontainers.images.builder.ImageFromDockerfile;
 
 /** The Dockerfile that is shipped, built and run. */
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the image brings a Java of its own")
+@Interop
 class ContainersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final Path ROOT = Path.of("..");

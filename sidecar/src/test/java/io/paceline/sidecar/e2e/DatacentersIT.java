@@ -1,10 +1,12 @@
 package io.paceline.sidecar.e2e;
 
+import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import io.paceline.testing.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +16,17 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.EDNSOption;
+import org.xbill.DNS.ExtendedErrorCodeOption;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
 
 /** Datacenters of real processes, each with its own gossip key, linked by mutual TLS. */
 class DatacentersIT {
   @TempDir Path directory;
 
   private final List<RunningAgent> agents = new ArrayList<>();
-  private final Dig dig = new Dig();
   private final CatalogApi api = new CatalogApi();
 
   @AfterEach
@@ -62,6 +68,7 @@ class DatacentersIT {
   }
 
   @Test
+  @Interop
   void gateway_carries_the_services_of_consul_and_writes_no_import_to_it() throws Exception {
     TestCa ca = new TestCa(directory, "ca");
     try (ConsulProcess consul = ConsulProcess.startDev()) {
@@ -125,14 +132,20 @@ class DatacentersIT {
   }
 
   private List<String> srv(RunningAgent agent, String name) {
-    return dig.answer(agent, name + ".consul", "SRV");
+    return UDP.answer(agent, name + ".consul", Type.SRV);
   }
 
   private void awaitStale(RunningAgent agent, String name, String target) {
     await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(
-            () -> assertThat(dig.ask(agent, name + ".consul", "SRV")).contains("EDE: 3", target));
+            () -> {
+              Message response = UDP.query(agent, name + ".consul", Type.SRV);
+              assertThat(response.sectionToString(Section.ANSWER)).contains(target);
+              assertThat(response.getOPT().getOptions(EDNSOption.Code.EDNS_EXTENDED_ERROR))
+                  .extracting(option -> ((ExtendedErrorCodeOption) option).getErrorCode())
+                  .containsExactly(ExtendedErrorCodeOption.STALE_ANSWER);
+            });
   }
 
   private void awaitSrv(RunningAgent agent, String name, String... records) {

@@ -7,6 +7,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Real {@code dig} and {@code curl} get the same instances from one agent while its catalog changes
  * at random, except those that DNS omits on purpose. {@code -Dpaceline.seed=N} replays a run.
  */
+@Interop
 class DigAndCurlIT {
   private static final long SEED = Long.getLong("paceline.seed", System.nanoTime());
   private static final int ROUNDS = 4;

@@ -2,8 +2,8 @@ package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Prints an agent's startup time and memory use under plain {@code java -jar}. The values depend on
  * the machine, so they are not asserted.
  */
+@Interop
 class FootprintIT {
   private static final int RUNS = 5;
   private static final int PORT = 8600;
@@ -39,8 +40,6 @@ class FootprintIT {
 
   @Test
   void time_to_first_dns_response_and_idle_memory_are_printed() throws IOException {
-    Path status = Path.of("/proc/self/status");
-    assumeTrue(Files.exists(status), "memory is read from /proc");
     List<Long> millis = new ArrayList<>();
     List<Long> kibibytes = new ArrayList<>();
     for (int run = 0; run < RUNS; run++) {

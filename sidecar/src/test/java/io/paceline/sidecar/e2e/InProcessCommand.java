@@ -28,10 +28,14 @@ final class InProcessCommand {
     System.setErr(new PrintStream(errBytes, true, UTF_8));
     try {
       int exitCode = PacelineCommand.run(all);
-      return new Result(exitCode, outBytes.toString(UTF_8), errBytes.toString(UTF_8));
+      return new Result(exitCode, text(outBytes), text(errBytes));
     } finally {
       System.setOut(out);
       System.setErr(err);
     }
+  }
+
+  private static String text(ByteArrayOutputStream output) {
+    return output.toString(UTF_8).replace("\r\n", "\n");
   }
 }

@@ -48,9 +48,6 @@ final class InitSystem implements AutoCloseable {
 
   private static InitSystem start(Path directory, List<Path> files) throws IOException {
     RealProgram.SYSTEMD_ANALYZE.path();
-    RealProgram.requireMachine(
-        PacelineJar.finish(new ProcessBuilder("unshare", "--mount", "true")).exitCode() == 0,
-        "no namespace can be made here: it takes root");
     Path script = directory.resolve("init-system");
     try (InputStream source =
         Objects.requireNonNull(InitSystem.class.getResourceAsStream("/init-system"))) {

@@ -3,8 +3,10 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import io.paceline.testing.Nsupdate;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
@@ -17,16 +19,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnJre;
-import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.JRE;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The launcher's Java runtime has only selected modules. These tests use the rarely needed ones.
  */
-@EnabledOnOs(OS.LINUX)
 @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "the launcher brings a Java of its own")
+@Interop
 class LauncherIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -99,7 +99,7 @@ class LauncherIT {
               "+short",
               "dot.node.consul");
       assertThat(PacelineJar.finish(kdig).exitCode()).as("with the old certificate").isNotZero();
-      ca.issue("dns.example", "rsa:2048"); // overwrites the files
+      ca.issue("dns.example", Algorithm.rsa2048); // overwrites the files
       await()
           .atMost(PATIENCE)
           .untilAsserted(

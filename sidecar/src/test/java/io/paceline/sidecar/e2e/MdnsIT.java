@@ -2,6 +2,7 @@ package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** The packaged agent publishes from the catalog that its DNS and HTTP servers use. */
+@Interop
 class MdnsIT {
   @Test
   void publishes_its_own_instance_and_proxies_another_as_consul_has_them() throws IOException {

@@ -1,11 +1,13 @@
 package io.paceline.sidecar.e2e;
 
+import static io.paceline.sidecar.e2e.DnsClient.UDP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Type;
 
 /**
  * Unused code is removed from the jar, but Netty loads some classes by name. It loads most of them
@@ -25,7 +27,7 @@ class NettySettingsIT {
             "-Dio.netty.leakDetection.level=paranoid");
     try (RunningAgent agent = RunningAgent.start(program, directory, "a")) {
       assertThat(agent.cli("register", "--name", "web", "--port", "80").exitCode()).isZero();
-      assertThat(new Dig().answer(agent.dns(), "web.service.consul", "SRV")).hasSize(1);
+      assertThat(UDP.answer(agent, "web.service.consul", Type.SRV)).hasSize(1);
     }
   }
 }

@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
+import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,7 +17,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -51,8 +52,7 @@ class OperatorIT {
   }
 
   private static Path secret(String name, String text) throws IOException {
-    Path file = Files.writeString(directory.resolve(name), text);
-    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    return Secrets.write(directory.resolve(name), text);
   }
 
   @Test
@@ -210,6 +210,7 @@ class OperatorIT {
   }
 
   @Test
+  @Interop
   void metrics_are_in_valid_prometheus_format() throws Exception {
     assertThat(get(a, "/healthz").statusCode()).isEqualTo(200);
     assertThat(get(b, "/readyz").body()).isEqualTo("ready\n");
@@ -249,6 +250,7 @@ class OperatorIT {
   }
 
   @Test
+  @Interop
   void consuls_own_tool_works() {
     String consul = RealProgram.CONSUL.path().toString();
     assertThat(tool(consul, "event", "-name=by-consul", "x")).contains("Event ID");

@@ -1,6 +1,5 @@
 package io.paceline.sidecar.e2e;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -78,8 +77,9 @@ final class PacelineJar {
   }
 
   private static Result finish(ProcessBuilder command, Path out, Path err) throws IOException {
-    Process process = command.redirectInput(new File("/dev/null")).start();
+    Process process = command.start();
     try {
+      process.getOutputStream().close(); // no input
       if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS)) {
         throw new AssertionError(command.command() + " did not end");
       }
@@ -92,7 +92,8 @@ final class PacelineJar {
     return new Result(process.exitValue(), text(out), text(err));
   }
 
+  /** The content of an output file, with the line endings of Unix. */
   static String text(Path file) throws IOException {
-    return Files.readString(file, StandardCharsets.UTF_8);
+    return Files.readString(file, StandardCharsets.UTF_8).replace("\r\n", "\n");
   }
 }

@@ -2,10 +2,10 @@ package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
+import io.paceline.testing.Secrets;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +17,7 @@ import org.openqa.selenium.Keys;
 
 /** The page at {@code /ui/} in a real browser, with the packaged jar behind it. */
 @Tag("stable-network")
+@Interop
 class PageIT {
   private static final String TOKEN = "correct-horse-battery-staple";
 
@@ -200,8 +201,7 @@ class PageIT {
 
   @Test
   void asks_for_the_token_of_an_agent_that_has_one() throws IOException {
-    Path file = Files.writeString(directory.resolve("token"), TOKEN);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    Path file = Secrets.write(directory.resolve("token"), TOKEN);
     try (RunningAgent guarded =
         RunningAgent.start(directory, "guarded", "--http-token-file", file.toString())) {
       browser.open("http://" + guarded.http());

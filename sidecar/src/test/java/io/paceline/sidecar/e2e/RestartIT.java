@@ -3,6 +3,7 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ class RestartIT {
   }
 
   @Test
+  @Interop // SIGHUP and POSIX permissions
   void services_follow_the_files_of_the_service_directory() throws IOException {
     String data = directory.resolve("data").toString();
     Path files = Files.createDirectory(directory.resolve("services"));

@@ -146,8 +146,9 @@ final class RunningAgent implements AutoCloseable {
     }
   }
 
+  /** Waits for the end, because Windows cannot delete the files of a running process. */
   @Override
   public void close() {
-    process.destroyForcibly();
+    kill();
   }
 }

@@ -3,12 +3,13 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two sidecars and a real Serf agent in one encrypted cluster. */
+@Interop
 class SerfIT {
   private static final String KEY = "cg8StVXbQJ0gPvMd9o7yrg==";
 
@@ -81,8 +83,7 @@ class SerfIT {
   }
 
   private Path keyFile() throws IOException {
-    Path file = Files.writeString(directory.resolve("keys"), "[\"" + KEY + "\"]");
-    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    return Secrets.write(directory.resolve("keys"), "[\"" + KEY + "\"]");
   }
 
   private static void eventually(Callable<Boolean> condition) {

@@ -3,6 +3,7 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The unit in {@code deploy/systemd} under a real systemd. */
+@Interop
 class SystemdIT {
   @TempDir Path directory;
 

@@ -19,6 +19,7 @@ import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulToken;
 import io.paceline.consul.RegistrationConfig;
 import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The library's calls against a real Consul with ACLs. One of the configured servers is down. */
 @Timeout(120)
+@Interop
 final class AgentlessConsulInteropTest {
   private static ConsulProcess server;
 

@@ -1,0 +1,43 @@
+package io.paceline.sidecar.e2e;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+
+/** Queries an agent with dnsjava. A query without a response throws. */
+enum DnsClient {
+  UDP,
+  TCP;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  Message query(RunningAgent agent, String name, int type) {
+    String[] server = agent.dns();
+    var resolver =
+        new SimpleResolver(new InetSocketAddress(server[0], Integer.parseInt(server[1])));
+    resolver.setTCP(this == TCP);
+    resolver.setTimeout(TIMEOUT);
+    try {
+      Record question = Record.newRecord(Name.fromString(name, Name.root), type, DClass.IN);
+      return resolver.send(Message.newQuery(question));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The data of the answer's records, sorted, as {@code dig +short} prints them. */
+  List<String> answer(RunningAgent agent, String name, int type) {
+    return query(agent, name, type).getSection(Section.ANSWER).stream()
+        .map(Record::rdataToString)
+        .sorted()
+        .toList();
+  }
+}
