@@ -3,6 +3,7 @@ package io.paceline.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.RealProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,9 @@ import java.util.Map;
 /** Runs commands as a user types them in the root of the repository, and ends them when closed. */
 final class Shell implements AutoCloseable {
   static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+  /** The Java of this test, whatever the PATH has. */
+  private static final Path JAVA_BIN = Path.of(System.getProperty("java.home"), "bin");
 
   private static final Duration TIME_MAX = Duration.ofMinutes(10);
 
@@ -51,13 +55,23 @@ final class Shell implements AutoCloseable {
     return start(command).awaitExit(0);
   }
 
+  /** Starts a command line of bash, which only the interop suite may need. */
   Job start(String command) throws IOException {
+    ProcessBuilder bash = new ProcessBuilder(RealProgram.BASH.path().toString(), "-c", command);
+    bash.environment().merge("PATH", JAVA_BIN.toString(), (path, java) -> java + ":" + path);
+    return start(bash);
+  }
+
+  /** Starts {@code java} without a shell. */
+  Job java(String... arguments) throws IOException {
+    ProcessBuilder java = new ProcessBuilder(JAVA_BIN.resolve("java").toString());
+    java.command().addAll(List.of(arguments));
+    return start(java);
+  }
+
+  private Job start(ProcessBuilder builder) throws IOException {
     Path out = Files.createTempFile(directory, "command", "");
-    ProcessBuilder builder = new ProcessBuilder("bash", "-c", command).directory(ROOT.toFile());
-    builder.environment().putAll(environment);
-    // The Java of this test, whatever the PATH has.
-    String bin = Path.of(System.getProperty("java.home"), "bin").toString();
-    builder.environment().merge("PATH", bin, (path, java) -> java + ":" + path);
+    builder.directory(ROOT.toFile()).environment().putAll(environment);
     Process process = builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
     processes.add(process);
     return new Job(process, out);

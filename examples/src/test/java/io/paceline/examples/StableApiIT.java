@@ -1,23 +1,20 @@
 package io.paceline.examples;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Exports;
 import java.lang.module.ModuleFinder;
 import java.lang.reflect.Modifier;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -31,13 +28,7 @@ class StableApiIT {
   private static final String LIBRARIES_AND_DEPENDENCIES = "(?!sidecar|jdk-resolver).*";
 
   /** Not the examples' jar, whose manifest would add the libraries to the class path. */
-  private static final String EXAMPLES = Path.of("target", "classes").toString();
-
-  private static final String DB_IN_CONSUL =
-      """
-      [{"Node": {"Node": "db-1", "Address": "192.0.2.1", "Datacenter": "dc1"},
-        "Service": {"ID": "db", "Service": "db", "Port": 5432}}]
-      """;
+  private static final String EXAMPLES = Path.of("target", "classes").toAbsolutePath().toString();
 
   @TempDir Path directory;
 
@@ -56,11 +47,13 @@ class StableApiIT {
   }
 
   @Test
+  @Interop
   void an_example_runs_on_the_class_path() throws Exception {
     assertExampleRuns("--class-path", EXAMPLES + File.pathSeparator + libraryPath());
   }
 
   @Test
+  @Interop
   void an_example_runs_on_the_module_path() throws Exception {
     assertExampleRuns(
         "--class-path=" + EXAMPLES,
@@ -68,43 +61,20 @@ class StableApiIT {
         "--add-modules=io.paceline.dns,io.paceline.consul");
   }
 
-  private void assertExampleRuns(String... options) throws Exception {
-    HttpServer consul =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    consul.createContext("/v1/health/service/db", StableApiIT::respondWithDb);
-    consul.start();
-    try {
+  private void assertExampleRuns(String... options) throws IOException {
+    try (ConsulProcess consul = ConsulProcess.startDev();
+        Shell shell = new Shell(directory, Map.of())) {
+      consul.put(
+          "/v1/catalog/register",
+          """
+          {"Node": "db-1", "Address": "192.0.2.1", "Service": {"Service": "db", "Port": 5432}}
+          """);
       List<String> arguments = new ArrayList<>(List.of(options));
-      arguments.add(ConsulDnsExample.class.getName());
-      arguments.add("127.0.0.1:" + consul.getAddress().getPort());
+      arguments.addAll(List.of(ConsulDnsExample.class.getName(), consul.http()));
 
-      assertThat(runJava(arguments))
+      assertThat(shell.java(arguments.toArray(String[]::new)).awaitExit(0))
           .contains("web.service.consul [8080]", "db.service.consul [5432]");
-    } finally {
-      consul.stop(0);
     }
-  }
-
-  private static void respondWithDb(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      exchange.getResponseHeaders().add("X-Consul-Index", "1");
-      exchange.sendResponseHeaders(200, 0);
-      exchange.getResponseBody().write(DB_IN_CONSUL.getBytes(UTF_8));
-    }
-  }
-
-  /** The output of a program that must succeed. */
-  private String runJava(List<String> arguments) throws Exception {
-    Path output = directory.resolve("output");
-    ProcessBuilder java =
-        new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    java.command().addAll(arguments);
-    Process process = java.redirectErrorStream(true).redirectOutput(output.toFile()).start();
-    if (!process.waitFor(2, TimeUnit.MINUTES)) {
-      process.destroyForcibly().waitFor();
-    }
-    assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-    return Files.readString(output);
   }
 
   private static List<Class<?>> exportedTypes() throws Exception {
@@ -152,7 +122,7 @@ class StableApiIT {
   }
 
   private static List<Path> jars(String pattern) throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("target", "lib"))) {
+    try (Stream<Path> files = Files.list(Path.of("target", "lib").toAbsolutePath())) {
       return files.filter(file -> file.getFileName().toString().matches(pattern)).toList();
     }
   }

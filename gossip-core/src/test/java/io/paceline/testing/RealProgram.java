@@ -47,6 +47,7 @@ public enum RealProgram {
    */
   PROMETHEUS("prometheus", "3.12.0", "PROMETHEUS_BIN"),
   OPENSSL("openssl", "any", "OPENSSL_BIN"),
+  BASH("bash", "any", "BASH_BIN"),
   CURL("curl", "any", "CURL_BIN"),
   CHROMIUM("chromium", "any", "CHROMIUM_BIN"),
   CHROMEDRIVER("chromedriver", "any", "CHROMEDRIVER_BIN"),
