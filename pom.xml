@@ -74,6 +74,9 @@
     <!-- The suite, and the JUnit tags of its tests (io.paceline.testing.Suite). The profile "interop" selects the other one. -->
     <paceline.suite>portable</paceline.suite>
     <test.tags>!interop</test.tags>
+    <!-- A test named with -Dtest or -Dit.test is in only one of the modules that -am builds. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Test classes that run concurrently. Most tests wait for timers and real programs, so four fit on two cores. -->
     <test.processes>4</test.processes>
     <!-- For JVMs that end before the optimizing compiler repays its CPU time. -->
@@ -651,6 +654,50 @@
             </filters>
           </configuration>
         </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <googleJavaFormat>
+                <version>${google-java-format.version}</version>
+              </googleJavaFormat>
+            </java>
+          </configuration>
+          <executions>
+            <execution>
+              <id>format</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>check</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <!-- Invalid Javadoc fails the build here; .ci/public-api.xml checks for missing Javadoc. -->
+            <doclint>all,-missing</doclint>
+            <failOnWarnings>${failOnWarnings}</failOnWarnings>
+            <quiet>true</quiet>
+            <additionalJOptions>
+              <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </additionalJOptions>
+          </configuration>
+          <executions>
+            <execution>
+              <id>javadoc</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>jar</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
 
@@ -689,105 +736,6 @@
           </execution>
         </executions>
       </plugin>
-
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <java>
-            <googleJavaFormat>
-              <version>${google-java-format.version}</version>
-            </googleJavaFormat>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <configuration>
-          <configLocation>${maven.multiModuleProjectDirectory}/.ci/public-api.xml</configLocation>
-          <!-- The public packages. -->
-          <includes>io/paceline/service/**,io/paceline/gossip/*,io/paceline/dns/**,io/paceline/consul/**,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**</includes>
-          <violationSeverity>error</violationSeverity>
-          <consoleOutput>true</consoleOutput>
-        </configuration>
-        <executions>
-          <execution>
-            <id>public-api</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
-        <executions>
-          <execution>
-            <id>sources</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar-no-fork</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.12.0</version>
-        <configuration>
-          <!-- Invalid Javadoc fails the build here; .ci/public-api.xml checks for missing Javadoc. -->
-          <doclint>all,-missing</doclint>
-          <failOnWarnings>${failOnWarnings}</failOnWarnings>
-          <quiet>true</quiet>
-          <additionalJOptions>
-            <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
-            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-          </additionalJOptions>
-        </configuration>
-        <executions>
-          <execution>
-            <id>javadoc</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>2.9.3</version>
-        <executions>
-          <execution>
-            <id>sbom</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>makeAggregateBom</goal>
-            </goals>
-          </execution>
-        </executions>
-        <configuration>
-          <outputFormat>json</outputFormat>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 
@@ -802,8 +750,8 @@
     </profile>
 
     <profile>
-      <!-- -DskipTests builds only what is needed to run, which takes seconds instead of minutes. -->
-      <id>no-checks</id>
+      <!-- -DskipTests does not compile the tests either, which halves the time of a first build. -->
+      <id>no-tests</id>
       <activation>
         <property>
           <name>skipTests</name>
@@ -811,26 +759,18 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <maven.source.skip>true</maven.source.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <cyclonedx.skip>true</cyclonedx.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
       </properties>
     </profile>
 
     <profile>
       <!--
-        In verify, javac reads all sources again with Error Prone, NullAway and lint, and writes no classes. A single test therefore
-        does not wait for the checks. Error Prone uses javac's internals (opened in .mvn/jvm.config), so it supports only a range of JDKs.
+        mvn verify -Plint: the static checks, without tests. javac reads all sources again with Error Prone, NullAway and lint, and
+        writes no classes. Error Prone and the formatter use javac's internals (opened in .mvn/jvm.config), and need JDK 17 to 25.
       -->
-      <id>code-checks</id>
-      <activation>
-        <jdk>[17,26)</jdk>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
+      <id>lint</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -875,6 +815,33 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <configuration>
+              <configLocation>${maven.multiModuleProjectDirectory}/.ci/public-api.xml</configLocation>
+              <!-- The public packages. -->
+              <includes>io/paceline/service/**,io/paceline/gossip/*,io/paceline/dns/**,io/paceline/consul/**,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**</includes>
+              <violationSeverity>error</violationSeverity>
+              <consoleOutput>true</consoleOutput>
+            </configuration>
+            <executions>
+              <execution>
+                <id>public-api</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
           </plugin>
         </plugins>
       </build>
@@ -959,17 +926,43 @@
     </profile>
 
     <profile>
-      <!-- For deploy/central/release: signs, and makes what is published even with -DskipTests. It must come after no-checks. -->
+      <!-- For deploy/central/release: adds sources, Javadoc and a bill of materials, and signs everything. -->
       <id>release</id>
-      <properties>
-        <maven.source.skip>false</maven.source.skip>
-        <maven.javadoc.skip>false</maven.javadoc.skip>
-        <cyclonedx.skip>false</cyclonedx.skip>
-        <!-- paceline.jar is not published there. -->
-        <proguard.skip>true</proguard.skip>
-      </properties>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>makeAggregateBom</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <outputFormat>json</outputFormat>
+            </configuration>
+          </plugin>
           <plugin>
             <artifactId>maven-gpg-plugin</artifactId>
             <version>3.2.8</version>

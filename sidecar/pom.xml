@@ -142,10 +142,6 @@
       <plugin>
         <!-- The *IT tests start the packaged jar. -->
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- A test named with -Dit.test belongs to only one of the two executions. -->
-          <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-        </configuration>
         <executions>
           <execution>
             <!-- Alone: Chromium aborts its requests when another test adds a network interface, and a framework may register its address. -->
@@ -174,48 +170,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- ProGuard needs the JDK's jmods. Some newer JDKs have none; the jar is then not shrunk. -->
-      <id>without-what-nothing-calls</id>
-      <activation>
-        <file>
-          <exists>${java.home}/jmods/java.base.jmod</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.github.wvengen</groupId>
-            <artifactId>proguard-maven-plugin</artifactId>
-            <version>2.7.0</version>
-            <dependencies>
-              <dependency>
-                <groupId>com.guardsquare</groupId>
-                <artifactId>proguard-base</artifactId>
-                <version>7.10.0</version>
-              </dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>proguard</goal>
-                </goals>
-                <configuration>
-                  <injar>paceline.jar</injar>
-                  <includeDependency>false</includeDependency>
-                  <addMavenDescriptor>false</addMavenDescriptor>
-                  <libs>
-                    <lib>${java.home}/jmods</lib>
-                  </libs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

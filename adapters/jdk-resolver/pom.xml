@@ -48,13 +48,17 @@
           </excludes>
         </configuration>
       </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <release>18</release>
-        </configuration>
-      </plugin>
     </plugins>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <release>18</release>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
   </build>
 
   <profiles>
@@ -78,16 +82,20 @@
               </compilerArgs>
             </configuration>
           </plugin>
-          <plugin>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <configuration>
-              <release>17</release>
-              <additionalOptions>
-                <additionalOption>--patch-module java.base=${project.basedir}/src/jdk18-api/java</additionalOption>
-              </additionalOptions>
-            </configuration>
-          </plugin>
         </plugins>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-javadoc-plugin</artifactId>
+              <configuration>
+                <release>17</release>
+                <additionalOptions>
+                  <additionalOption>--patch-module java.base=${project.basedir}/src/jdk18-api/java</additionalOption>
+                </additionalOptions>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
   </profiles>

@@ -1,4 +1,4 @@
-# From the root of the repository, after `mvn verify -pl sidecar -am -DskipTests`:
+# From the root of the repository, after `mvn package -DskipTests`:
 #   docker build -f deploy/docker/Dockerfile -t paceline .
 FROM eclipse-temurin:17-jdk AS build
 COPY deploy/launcher /build

@@ -9,10 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
-/**
- * Unused code is removed from the jar, but Netty loads some classes by name. It loads most of them
- * with its default settings, which the agent overrides.
- */
+/** The agent overrides some of Netty's settings, and an operator may set them back. */
 class NettySettingsIT {
   @TempDir Path directory;
 
