@@ -158,10 +158,7 @@ final class ResponseBlocks {
     return index[open];
   }
 
-  /**
-   * How many records the additional section has where there is room for all. A set that belongs to
-   * several answers appears once for each of them.
-   */
+  /** How many records the additional section has where there is room for all. */
   int additionalRecords() {
     int sum = 0;
     for (int[] phase : phases) {

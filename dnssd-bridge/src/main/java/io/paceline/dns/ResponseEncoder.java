@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
@@ -30,15 +31,15 @@ final class ResponseEncoder {
   /** Priority, weight and port precede the target (RFC 2782). */
   private static final int SRV_FIXED_BYTES = 6;
 
-  /** A possible owner of later records, and the answer records that refer to it. */
-  private record Target(Owner owner, List<Integer> roots) {}
+  /** A possible owner of later records, and the answer record that leads to it. */
+  private record Target(Owner owner, int root) {}
 
   private final byte[] question;
   private final boolean[] labelStarts;
 
   private final WireBuffer out = new WireBuffer(512);
   private final List<Block> blocks = new ArrayList<>();
-  private final Map<Name, Target> targets = new HashMap<>();
+  private final Map<Name, List<Target>> targets = new HashMap<>();
   private final Map<Integer, List<int[]>> phases = new LinkedHashMap<>();
   private final List<Integer> loose = new ArrayList<>();
   private int serialAt = -1;
@@ -101,10 +102,19 @@ final class ResponseEncoder {
     blocks.add(new Block(start, 1, Owner.SPELLED, List.of()));
   }
 
+  /** Each target gets its own block, because a subset may have any of them without the others. */
   private void set(List<Record> set, int answers) {
+    List<Target> owners = targets.get(set.get(0).getName());
+    if (owners == null) {
+      block(set, null, answers);
+    } else {
+      owners.forEach(target -> block(set, target, answers));
+    }
+  }
+
+  private void block(List<Record> set, @Nullable Target target, int answers) {
     int block = blocks.size();
     start = out.size();
-    Target target = targets.get(set.get(0).getName());
     List<Integer> open = new ArrayList<>(set.size());
     int ownerBytes = 0;
     for (int i = 0; i < set.size(); i++) {
@@ -115,16 +125,14 @@ final class ResponseEncoder {
         open.add(out.size() - start);
         out.u16(0);
       }
-      writeRest(set.get(i), target == null ? -1 : target.roots().get(0));
+      writeRest(set.get(i), target == null ? -1 : target.root());
     }
     if (target == null) {
       blocks.add(new Block(start, set.size(), new Owner(block, 0, ownerBytes), open));
       loose.add(block);
     } else {
       blocks.add(new Block(start, set.size(), target.owner(), open));
-      for (int root : target.roots()) {
-        root(block, set.get(0).getType(), root, answers);
-      }
+      root(block, set.get(0).getType(), target.root(), answers);
     }
   }
 
@@ -174,27 +182,22 @@ final class ResponseEncoder {
       out.write(whole, from, whole.length - from);
       if (each instanceof SRVRecord server) {
         target(server.getTarget(), at + SRV_FIXED_BYTES, root);
-        repeat(server.getTarget(), root);
       }
     }
   }
 
-  /** Remembers the name that has just been written. */
-  private void target(Name name, int at, int root) {
-    Owner owner = new Owner(blocks.size(), at - start, out.size() - at);
-    targets.putIfAbsent(name, new Target(owner, new ArrayList<>(List.of(root))));
-  }
-
   /**
-   * As Consul does, the addresses of a host are repeated for each SRV record that names it. RFC
+   * Remembers the name that has just been written.
+   *
+   * <p>As Consul does, the addresses of a host are repeated for each SRV answer that names it. RFC
    * 2181 section 5.2 calls that superfluous, but HAProxy gives each address record to one server,
    * and leaves a third instance at the same host without.
    */
-  private void repeat(Name name, int root) {
-    Target first = targets.get(name);
+  private void target(Name name, int at, int root) {
+    List<Target> known = targets.computeIfAbsent(name, n -> new ArrayList<>());
     boolean isAnswerRecord = root == blocks.size(); // answer n is block n
-    if (first != null && isAnswerRecord && !first.roots().contains(root)) {
-      first.roots().add(root);
+    if (known.isEmpty() || isAnswerRecord) {
+      known.add(new Target(new Owner(blocks.size(), at - start, out.size() - at), root));
     }
   }
 

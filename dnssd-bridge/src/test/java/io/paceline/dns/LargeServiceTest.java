@@ -146,6 +146,20 @@ class LargeServiceTest {
   }
 
   @Test
+  void subset_of_instances_on_one_host_has_that_hosts_address_for_each() {
+    for (int i = 0; i < INSTANCES; i++) {
+      catalog.instance(web(i).address("10.1.0.1"));
+    }
+    for (int client = 0; client < 20; client++) {
+      Message response = resolve(Exchange.query(WEB, Type.SRV), "10.0.0." + client, true);
+      assertThat(response.getSection(Section.ADDITIONAL))
+          .extracting(Record::getName)
+          .hasSize(100)
+          .containsOnly(Exchange.name("0a010001.addr.dc1.consul"));
+    }
+  }
+
+  @Test
   void each_type_has_its_own_limit() {
     var settings =
         ResponseConfig.builder()
