@@ -77,11 +77,13 @@ final class ConsulZone implements Zone {
     return found == null && aboveUnderscored ? NameRecords.NONE : found;
   }
 
-  /** {@code _web._tcp.consul}: has SRV records only, and then exists for every type (RFC 2308). */
+  /**
+   * {@code _web._tcp.consul}: has only SRV and TXT records, and exists for every type (RFC 2308).
+   */
   private @Nullable NameRecords impliedService(ConsulName name, Lookup lookup) {
     if (name.isUnderscored()) {
       NameRecords found = underscored(name, lookup);
-      return found == null ? null : new SrvOnly(found);
+      return found == null ? null : new WithoutAddresses(found);
     }
     boolean above = name.labels().size() == 1 && Labels.same(name.labels().get(0), "_tcp");
     return above ? NameRecords.NONE : null;
@@ -160,16 +162,21 @@ final class ConsulZone implements Zone {
         .anyMatch(each -> Labels.lowerCase(each).endsWith(suffix));
   }
 
-  /** The SRV records of a name, without its other records. */
-  private record SrvOnly(NameRecords all) implements NameRecords {
+  /** The SRV and TXT records of a name, without its other records. */
+  private record WithoutAddresses(NameRecords all) implements NameRecords {
     @Override
     public RecordSet of(int type) {
-      return type == Type.SRV ? all.of(type) : RecordSet.EMPTY;
+      return type == Type.SRV || type == Type.TXT ? all.of(type) : RecordSet.EMPTY;
     }
 
     @Override
     public List<Integer> types() {
-      return List.of(Type.SRV);
+      return List.of(Type.SRV, Type.TXT);
+    }
+
+    @Override
+    public int limit(int type, ResponseConfig config) {
+      return all.limit(type, config);
     }
 
     @Override

@@ -125,7 +125,7 @@ final class DnsResponder {
         List.of(),
         records,
         set.weights(),
-        settings.recordLimit(type),
+        found.limit(type, settings),
         beside,
         additional,
         targets.extendedError(),
@@ -138,7 +138,7 @@ final class DnsResponder {
     List<Record> records = new ArrayList<>();
     for (int type : found.types()) {
       List<Record> all = found.of(type).records();
-      List<Record> more = all.subList(0, Math.min(all.size(), settings.recordLimit(type)));
+      List<Record> more = all.subList(0, Math.min(all.size(), found.limit(type, settings)));
       records.addAll(more);
       if (!more.isEmpty() && !question.overTcp()) {
         break;

@@ -25,6 +25,11 @@ interface NameRecords {
   /** The types that may have records here, for ANY; the most useful one comes first. */
   List<Integer> types();
 
+  /** How many records of this type one response may have. */
+  default int limit(int type, ResponseConfig config) {
+    return config.recordLimit(type);
+  }
+
   /** The catalog data behind the records; null if they should not be cached. */
   default @Nullable CacheDependency dependency() {
     return null;

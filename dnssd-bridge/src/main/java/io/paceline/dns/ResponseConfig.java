@@ -25,7 +25,7 @@ public final class ResponseConfig {
       int udpAnswerLimit,
       boolean truncation,
       boolean nodeMetaTxt,
-      boolean serviceTxt,
+      boolean txtTagsAndMeta,
       int udpPayloadMax) {}
 
   private final Values values;
@@ -50,7 +50,7 @@ public final class ResponseConfig {
     builder.udpAnswerLimit = values.udpAnswerLimit();
     builder.truncation = values.truncation();
     builder.nodeMetaTxt = values.nodeMetaTxt();
-    builder.serviceTxt = values.serviceTxt();
+    builder.txtTagsAndMeta = values.txtTagsAndMeta();
     builder.udpPayloadMax = values.udpPayloadMax();
     return builder;
   }
@@ -65,7 +65,7 @@ public final class ResponseConfig {
     return values.aRecordLimit();
   }
 
-  /** The maximum number of SRV records in a response. */
+  /** The maximum number of SRV records in a response, and of TXT records at a service's name. */
   public int srvRecordLimit() {
     return values.srvRecordLimit();
   }
@@ -75,7 +75,7 @@ public final class ResponseConfig {
     return values.ptrRecordLimit();
   }
 
-  /** The maximum number of TXT records in a response. */
+  /** The maximum number of TXT records with a node's meta in a response. */
   public int txtRecordLimit() {
     return values.txtRecordLimit();
   }
@@ -95,9 +95,9 @@ public final class ResponseConfig {
     return values.nodeMetaTxt();
   }
 
-  /** Whether {@code web.service.consul} has the TXT records of its instances. */
-  public boolean serviceTxt() {
-    return values.serviceTxt();
+  /** Whether the TXT records at a service's name have the instances' tags and meta. */
+  public boolean txtTagsAndMeta() {
+    return values.txtTagsAndMeta();
   }
 
   /**
@@ -148,7 +148,7 @@ public final class ResponseConfig {
     private int udpAnswerLimit = Integer.MAX_VALUE;
     private boolean truncation = true;
     private boolean nodeMetaTxt = true;
-    private boolean serviceTxt;
+    private boolean txtTagsAndMeta;
     private int udpPayloadMax = 1_232;
 
     private Builder() {}
@@ -165,7 +165,7 @@ public final class ResponseConfig {
       return this;
     }
 
-    /** Limits SRV records. Default: 100. */
+    /** Limits SRV records, and the TXT records that describe the same instances. Default: 100. */
     public Builder srvRecordLimit(int value) {
       srvRecordLimit = Arguments.positive("SRV record limit", value);
       return this;
@@ -177,7 +177,7 @@ public final class ResponseConfig {
       return this;
     }
 
-    /** Limits TXT records. Default: 100. */
+    /** Limits the TXT records with a node's meta. Default: 100. */
     public Builder txtRecordLimit(int value) {
       txtRecordLimit = Arguments.positive("TXT record limit", value);
       return this;
@@ -207,9 +207,13 @@ public final class ResponseConfig {
       return this;
     }
 
-    /** Serves the instances' TXT records at the service's name. Default: false, as in Consul. */
-    public Builder serviceTxt(boolean value) {
-      serviceTxt = value;
+    /**
+     * Adds each instance's tags and meta to its TXT record at the service's name, as {@code
+     * tag.0=v2} and {@code meta.owner=shop}. DNS has no token, so every client that reaches the
+     * server can then read them. Default: false.
+     */
+    public Builder txtTagsAndMeta(boolean value) {
+      txtTagsAndMeta = value;
       return this;
     }
 
@@ -235,7 +239,7 @@ public final class ResponseConfig {
               udpAnswerLimit,
               truncation,
               nodeMetaTxt,
-              serviceTxt,
+              txtTagsAndMeta,
               udpPayloadMax));
     }
   }

@@ -1,8 +1,8 @@
 package io.paceline.dns;
 
 import io.paceline.dns.internal.IpAddress;
-import io.paceline.dns.internal.TxtRecords;
 import io.paceline.service.ServiceEntry;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,8 +16,8 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /**
- * The records of a service under Consul's domain: the addresses of its instances and where each of
- * them listens. Used by one query.
+ * The records of a service under Consul's domain: the addresses of its instances, where each of
+ * them listens, and their attributes. Used by one query.
  */
 final class ServiceRecords implements NameRecords {
 
@@ -54,7 +54,7 @@ final class ServiceRecords implements NameRecords {
       case Type.A, Type.AAAA -> addressesOrAlias(type);
       case Type.CNAME -> RecordSet.of(alias());
       case Type.SRV -> srvRecords();
-      case Type.TXT -> settings.serviceTxt() ? RecordSet.of(txtRecords()) : RecordSet.EMPTY;
+      case Type.TXT -> txtRecords();
       default -> RecordSet.EMPTY;
     };
   }
@@ -65,6 +65,12 @@ final class ServiceRecords implements NameRecords {
     return alias
         ? List.of(Type.CNAME, Type.SRV, Type.TXT)
         : List.of(Type.A, Type.AAAA, Type.SRV, Type.TXT);
+  }
+
+  /** TXT has the limit of SRV, so that both describe the same instances. */
+  @Override
+  public int limit(int type, ResponseConfig config) {
+    return config.recordLimit(type == Type.TXT ? Type.SRV : type);
   }
 
   /** Instances that share an address share a record, which comes first as often as they all. */
@@ -110,40 +116,66 @@ final class ServiceRecords implements NameRecords {
         : List.of(new CNAMERecord(lookup.name(), DClass.IN, ttl, target));
   }
 
-  /** Instances of a node with the same target and port share one record, to avoid duplicates. */
   private RecordSet srvRecords() {
-    Map<Record, Integer> srvRecords = new LinkedHashMap<>();
+    Map<Record, Integer> records = new LinkedHashMap<>();
     Set<Record> addresses = new LinkedHashSet<>();
+    for (Server server : onePerEndpoint(servers())) {
+      records.put(server.srv(), server.srv().getWeight());
+      addresses.addAll(hosts.addresses(server.srv().getTarget(), server.entry()));
+    }
+    return weighted(records, List.copyOf(addresses));
+  }
+
+  /**
+   * A client's subset of a large service is chosen by position and weight. So where a limit
+   * applies, the TXT records must match the SRV records one to one, and instances that share an SRV
+   * record cannot each have their own.
+   */
+  private RecordSet txtRecords() {
+    List<Server> all = servers();
+    boolean limited = all.size() > Math.min(settings.srvRecordLimit(), settings.udpAnswerLimit());
+    Map<Record, Integer> records = new LinkedHashMap<>();
+    for (Server server : limited ? onePerEndpoint(all) : all) {
+      Record txt =
+          ServiceTxt.of(server.srv(), server.entry().instance(), settings.txtTagsAndMeta());
+      records.putIfAbsent(txt, server.srv().getWeight());
+    }
+    return weighted(records, List.of());
+  }
+
+  /** The instances that a legal name leads to. */
+  private List<Server> servers() {
+    List<Server> servers = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
       ServiceEntry entry = entries.get(i);
       Name target = hosts.target(entry, lookup.origin(), false);
       if (target != null) {
-        Record server =
-            new SRVRecord(
-                lookup.name(),
-                DClass.IN,
-                ttl,
-                priority,
-                weights.get(i),
-                entry.instance().port(),
-                target);
-        if (srvRecords.putIfAbsent(server, weights.get(i)) == null) {
-          addresses.addAll(hosts.addresses(target, entry));
-        }
+        int port = entry.instance().port();
+        var srv =
+            new SRVRecord(lookup.name(), DClass.IN, ttl, priority, weights.get(i), port, target);
+        servers.add(new Server(entry, srv));
       }
     }
-    return weighted(srvRecords, List.copyOf(addresses));
+    return servers;
+  }
+
+  /** Instances with the same target and port share the SRV record of the first. */
+  private static List<Server> onePerEndpoint(List<Server> servers) {
+    Map<Endpoint, Server> first = new LinkedHashMap<>();
+    servers.forEach(server -> first.putIfAbsent(server.endpoint(), server));
+    return List.copyOf(first.values());
   }
 
   private static RecordSet weighted(Map<Record, Integer> weights, List<Record> additional) {
     return new RecordSet(List.copyOf(weights.keySet()), List.copyOf(weights.values()), additional);
   }
 
-  private List<Record> txtRecords() {
-    Set<Record> distinct = new LinkedHashSet<>();
-    for (ServiceEntry entry : entries) {
-      distinct.add(TxtRecords.of(lookup.name(), ttl, entry.instance().attributes()));
+  /** An instance with its SRV record. */
+  private record Server(ServiceEntry entry, SRVRecord srv) {
+    Endpoint endpoint() {
+      return new Endpoint(srv.getTarget(), srv.getPort());
     }
-    return List.copyOf(distinct);
   }
+
+  private record Endpoint(Name target, int port) {}
 }

@@ -61,8 +61,14 @@ record ConsulDifference(String query, String field, String reason, Consumer<Obje
 
   static List<ConsulDifference> all() {
     return List.of(
-        is("web.service.consul TXT", "answer", RECORD_TYPE, List.of()),
-        noData("web.service.consul TXT", NODATA),
+        new ConsulDifference(
+            "web.service.consul TXT",
+            "answer",
+            RECORD_TYPE,
+            answers ->
+                assertThat((List<?>) answers)
+                    .hasSize(3)
+                    .allMatch(each -> each.toString().contains(" TXT "))),
         noData("n1.node.consul AAAA", NODATA),
         noData("n1.node.consul SRV", NODATA),
         noData("n6.node.consul A", NODATA),

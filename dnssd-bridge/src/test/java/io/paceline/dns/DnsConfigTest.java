@@ -28,7 +28,7 @@ class DnsConfigTest {
             .udpAnswerLimit(5)
             .truncation(false)
             .nodeMetaTxt(false)
-            .serviceTxt(true)
+            .txtTagsAndMeta(true)
             .udpPayloadMax(512)
             .build();
     var selection = SelectionConfig.builder().zone("a").build();

@@ -167,10 +167,9 @@ class LargeServiceTest {
             .srvRecordLimit(Integer.MAX_VALUE)
             .ptrRecordLimit(3)
             .txtRecordLimit(2)
-            .serviceTxt(true)
             .build();
     var limited = new Exchange(DnsConfig.builder().responses(settings).build(), catalog);
-    Map<Integer, Integer> expected = Map.of(Type.A, 7, Type.SRV, INSTANCES, Type.TXT, 1);
+    Map<Integer, Integer> expected = Map.of(Type.A, 7, Type.SRV, INSTANCES, Type.TXT, INSTANCES);
     expected.forEach(
         (type, count) ->
             assertThat(limited.tcp(Exchange.query(WEB, type)).getSection(Section.ANSWER))
@@ -178,6 +177,9 @@ class LargeServiceTest {
                 .hasSize(count));
     Message listed = limited.tcp(Exchange.query("_web._tcp.dnssd.consul", Type.PTR));
     assertThat(listed.getSection(Section.ANSWER)).hasSize(3);
+    catalog.node("n2", "10.0.0.2", Map.of("a", "1", "b", "2", "c", "3"));
+    Message meta = limited.tcp(Exchange.query("n2.node.consul", Type.TXT));
+    assertThat(meta.getSection(Section.ANSWER)).hasSize(2);
   }
 
   @Test

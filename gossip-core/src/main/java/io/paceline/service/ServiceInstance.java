@@ -85,7 +85,7 @@ public final class ServiceInstance {
     return fields.attributes();
   }
 
-  /** Consul's service meta: key-value metadata, not shown by DNS. */
+  /** Consul's service meta: key-value metadata, which DNS does not show by default. */
   public Map<String, String> meta() {
     return fields.meta();
   }

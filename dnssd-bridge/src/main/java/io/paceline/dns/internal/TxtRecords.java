@@ -17,7 +17,8 @@ import org.xbill.DNS.Type;
 
 /** Makes TXT records from bytes: dnsjava's own constructor reads its strings as escaped text. */
 public final class TxtRecords {
-  private static final int STRING_BYTES_MAX = 255;
+  /** The longest string of a TXT record (RFC 1035 section 3.3). */
+  public static final int STRING_BYTES_MAX = 255;
 
   /** Consul shows the value alone of a key with this prefix. */
   private static final String VERBATIM_PREFIX = "rfc1035-";
@@ -26,13 +27,13 @@ public final class TxtRecords {
 
   /** The one TXT record of a service instance (RFC 6763 section 6). */
   public static Record of(Name owner, long ttl, TxtAttributes attributes) {
-    return record(owner, ttl, attributes.strings());
+    return of(owner, ttl, attributes.strings());
   }
 
   /** One TXT record for each key of a node's meta (RFC 1464). */
   public static List<Record> of(Name owner, long ttl, Map<String, String> meta) {
     List<Record> records = new ArrayList<>(meta.size());
-    meta.forEach((key, value) -> records.add(record(owner, ttl, strings(key, value))));
+    meta.forEach((key, value) -> records.add(of(owner, ttl, strings(key, value))));
     return records;
   }
 
@@ -54,7 +55,7 @@ public final class TxtRecords {
   }
 
   /** A TXT record has at least one string, if an empty one (RFC 6763 section 6.1). */
-  private static Record record(Name owner, long ttl, List<Bytes> strings) {
+  public static Record of(Name owner, long ttl, List<Bytes> strings) {
     ByteArrayOutputStream data = new ByteArrayOutputStream();
     for (Bytes string : strings.isEmpty() ? List.of(Bytes.EMPTY) : strings) {
       data.write(string.size());
