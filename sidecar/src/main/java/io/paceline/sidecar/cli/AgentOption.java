@@ -76,11 +76,19 @@ enum AgentOption {
       "--dns-a-record-limit COUNT",
       "A or AAAA records in a response, 0 for all (default: 100, as many as BIND accepts)"),
   DNS_SRV_RECORD_LIMIT(
-      Section.DNS, "--dns-srv-record-limit COUNT", "SRV records in a response (default: 100)"),
+      Section.DNS,
+      "--dns-srv-record-limit COUNT",
+      "SRV records in a response, and TXT records of a service (default: 100)"),
   DNS_PTR_RECORD_LIMIT(
       Section.DNS, "--dns-ptr-record-limit COUNT", "PTR records in a response (default: 100)"),
   DNS_TXT_RECORD_LIMIT(
-      Section.DNS, "--dns-txt-record-limit COUNT", "TXT records in a response (default: 100)"),
+      Section.DNS,
+      "--dns-txt-record-limit COUNT",
+      "TXT records of a node in a response (default: 100)"),
+  DNS_TXT_TAGS_AND_META(
+      Section.DNS,
+      "--dns-txt-tags-and-meta",
+      "add tags and meta to a service's TXT records, which need no token"),
   DNS_NEAR(Section.DNS, "--dns-near", "prefer instances with a short round trip to the client"),
   DNS_RATE_LIMIT(
       Section.DNS,

@@ -99,7 +99,9 @@ final class DnsArguments {
 
   private ResponseConfig responses() {
     ResponseConfig.Builder config =
-        ResponseConfig.builder().onlyPassing(arguments.has(AgentOption.DNS_ONLY_PASSING));
+        ResponseConfig.builder()
+            .onlyPassing(arguments.has(AgentOption.DNS_ONLY_PASSING))
+            .txtTagsAndMeta(arguments.has(AgentOption.DNS_TXT_TAGS_AND_META));
     limit(AgentOption.DNS_UDP_ANSWER_LIMIT).ifPresent(config::udpAnswerLimit);
     limit(AgentOption.DNS_A_RECORD_LIMIT).ifPresent(config::aRecordLimit);
     limit(AgentOption.DNS_SRV_RECORD_LIMIT).ifPresent(config::srvRecordLimit);

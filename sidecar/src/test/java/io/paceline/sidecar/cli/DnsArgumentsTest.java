@@ -54,7 +54,7 @@ class DnsArgumentsTest {
                 + " --dns-recursor [::1] --dns-recursor [::1]:54"
                 + " --dns-udp-answer-limit 3 --dns-a-record-limit 2 --dns-srv-record-limit 0"
                 + " --dns-ptr-record-limit 4 --dns-txt-record-limit 5 --dns-negative-ttl 3s"
-                + " --dns-rate-limit 50");
+                + " --dns-rate-limit 50 --dns-txt-tags-and-meta");
     assertThat(settings.domain()).isEqualTo("corp");
     assertThat(settings.alternativeDomain()).contains("consul");
     assertThat(settings.ttls().node()).isEqualTo(Duration.ofMinutes(1));
@@ -80,6 +80,7 @@ class DnsArgumentsTest {
     assertThat(settings.responses().srvRecordLimit()).isEqualTo(Integer.MAX_VALUE);
     assertThat(settings.responses().ptrRecordLimit()).isEqualTo(4);
     assertThat(settings.responses().txtRecordLimit()).isEqualTo(5);
+    assertThat(settings.responses().txtTagsAndMeta()).isTrue();
     assertThat(settings.ttls().negative()).isEqualTo(Duration.ofSeconds(3));
   }
 
