@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.xbill.DNS.Type;
 
 /**
  * Three datacenters on one machine, each an agent with an instance of the service {@code web}. The
@@ -55,7 +56,7 @@ public final class DatacenterLab {
     start("dc2", NEAR);
     start("dc3", FAR);
     SrvQuery query = new SrvQuery(first.dns(), "web.service.consul");
-    System.out.println("\nTo look at dc1 from elsewhere:\n  " + query.digLine());
+    System.out.println("\nTo look at dc1 from elsewhere:\n  " + query.digLine(Type.SRV));
     System.out.println(
         "  java -jar sidecar/target/paceline.jar datacenters --http-addr " + first.http());
     System.out.println("  http://" + first.http() + "/ui/#/datacenters\n\nType here:\n" + HELP);

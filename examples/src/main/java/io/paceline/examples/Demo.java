@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.xbill.DNS.Type;
 import picocli.CommandLine.Help.Ansi;
 
 /**
  * The README's first command. It starts three peers, each in a process of its own, registers a
- * service at two of them and queries the third by DNS. Then it kills the owner of one instance and
- * shows the response without it. The other two peers keep running until Ctrl-C; with {@code --exit}
- * the program ends instead.
+ * service at two of them and queries the third for its SRV and TXT records. Then it kills the owner
+ * of one instance and shows the response without it. The other two peers keep running until Ctrl-C;
+ * with {@code --exit} the program ends instead.
  */
 public final class Demo {
   private static final int FIRST_PORT = 8081;
@@ -40,8 +41,8 @@ public final class Demo {
 
   private static void run(Peer first, Peer second, Peer third)
       throws IOException, InterruptedException, TimeoutException {
-    second.register("web", FIRST_PORT);
-    third.register("web", SECOND_PORT);
+    second.register("web", FIRST_PORT, "/cart");
+    third.register("web", SECOND_PORT, "/cart/v2");
     SrvQuery question = new SrvQuery(first.dns(), "_web._tcp.service.consul");
     await(question, List.of(FIRST_PORT, SECOND_PORT));
     step("\npeer-2 and peer-3 registered \"web\"; peer-1 answers for it:");
@@ -82,8 +83,10 @@ public final class Demo {
   }
 
   private static void show(SrvQuery question) {
-    System.out.println("  $ " + question.digLine());
-    question.answerLines().forEach(line -> System.out.println("  " + line));
+    for (int type : List.of(Type.SRV, Type.TXT)) {
+      System.out.println("  $ " + question.digLine(type));
+      question.answerLines(type).forEach(line -> System.out.println("  " + line));
+    }
   }
 
   /** Queries until the response has these ports, and returns how many milliseconds that took. */

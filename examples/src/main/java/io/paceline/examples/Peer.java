@@ -89,6 +89,12 @@ final class Peer implements AutoCloseable {
     put("register", "{\"Name\":\"" + service + "\",\"Port\":" + port + "}");
   }
 
+  /** The same with {@code --attr path=…}. */
+  void register(String service, int port, String path) throws IOException {
+    String json = "{\"Name\":\"%s\",\"Port\":%s,\"Attributes\":{\"path\":\"%s\"}}";
+    put("register", json.formatted(service, port, path));
+  }
+
   void deregister(String service) throws IOException {
     put("deregister/" + service, "");
   }

@@ -17,36 +17,39 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** The demo's DNS query. Uses {@code dig} if it is installed, and dnsjava otherwise. */
+/**
+ * The demo's DNS queries for a service: SRV, and the TXT records that go with it. Uses {@code dig}
+ * if it is installed, and dnsjava otherwise.
+ */
 record SrvQuery(InetSocketAddress server, String name) {
   /** The first query loads classes on both sides: more than 2 s on a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The same query as a command. */
-  String digLine() {
-    return String.join(" ", dig());
+  /** The query for this record type as a command. */
+  String digLine(int type) {
+    return String.join(" ", dig(type));
   }
 
-  private List<String> dig() {
+  private List<String> dig(int type) {
     return List.of(
         "dig",
         "@" + server.getAddress().getHostAddress(),
         "-p",
         "" + server.getPort(),
         name,
-        "SRV");
+        Type.string(type));
   }
 
   /** The lines of the answer and additional sections, by dig. */
-  List<String> answerLines() {
-    List<String> command = new ArrayList<>(dig());
+  List<String> answerLines(int type) {
+    List<String> command = new ArrayList<>(dig(type));
     command.addAll(List.of("+noall", "+answer", "+additional"));
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       return out.lines().filter(line -> !line.isBlank()).toList();
     } catch (IOException e) {
-      return lines(ask()); // dig is not installed
+      return lines(ask(type)); // dig is not installed
     }
   }
 
@@ -64,7 +67,7 @@ record SrvQuery(InetSocketAddress server, String name) {
 
   /** The ports of the instances in the response. A failed query throws. */
   List<Integer> ports() {
-    return ask().getSection(Section.ANSWER).stream()
+    return ask(Type.SRV).getSection(Section.ANSWER).stream()
         .filter(SRVRecord.class::isInstance)
         .map(record -> ((SRVRecord) record).getPort())
         .sorted()
@@ -73,7 +76,7 @@ record SrvQuery(InetSocketAddress server, String name) {
 
   /** The targets and priorities in one line, and whether the response is marked stale. */
   String summary() {
-    Message response = ask();
+    Message response = ask(Type.SRV);
     List<String> targets =
         response.getSection(Section.ANSWER).stream()
             .map(SRVRecord.class::cast)
@@ -86,12 +89,12 @@ record SrvQuery(InetSocketAddress server, String name) {
         : String.join("; ", targets) + (stale ? " (stale)" : "");
   }
 
-  private Message ask() {
+  private Message ask(int type) {
     try {
       SimpleResolver resolver = new SimpleResolver(server);
       resolver.setTimeout(TIMEOUT);
       Name question = Name.fromString(name + ".");
-      return resolver.send(Message.newQuery(Record.newRecord(question, Type.SRV, DClass.IN)));
+      return resolver.send(Message.newQuery(Record.newRecord(question, type, DClass.IN)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
