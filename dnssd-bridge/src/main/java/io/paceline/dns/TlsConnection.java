@@ -10,9 +10,6 @@ import javax.net.ssl.SSLParameters;
 final class TlsConnection extends SslHandler {
   private static final long HANDSHAKE_MILLIS_MAX = 5_000;
 
-  /** More than {@link TcpConnection} writes before it stops reading. */
-  private static final int UNSENT_BYTES_MAX = 256 << 10;
-
   TlsConnection(SSLEngine engine) {
     super(engine);
     SSLParameters parameters = engine.getSSLParameters();
@@ -29,14 +26,5 @@ final class TlsConnection extends SslHandler {
     // close_notify is the half-close of TLS.
     sslCloseFuture()
         .addListener(closed -> ctx.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE));
-  }
-
-  /** TLS replies to key updates by itself, regardless of backpressure (RFC 8446 section 4.6.3). */
-  @Override
-  public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
-    super.channelRead(ctx, message);
-    if (ctx.channel().bytesBeforeWritable() > UNSENT_BYTES_MAX) {
-      ctx.close();
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -61,20 +62,24 @@ class TlsConnectionTest {
     assertThat(server.isOpen()).isFalse();
   }
 
+  /** TLS replies to key updates regardless of backpressure (RFC 8446 section 4.6.3). */
   @Test
-  void client_that_requests_key_updates_without_reading_is_closed() throws IOException {
+  void client_that_requests_key_updates_without_reading_is_closed() {
     for (int flight = 0; flight < 2; flight++) {
       deliver(client, server);
       deliver(server, client);
     }
     clientReads = false;
-    int updates = 0;
-    for (; updates < 5_000 && server.isOpen(); updates++) {
+    assertThatThrownBy(() -> requestKeyUpdates(3_000)).hasMessageContaining("does not consume");
+    assertThat(server.isOpen()).isFalse();
+  }
+
+  private void requestKeyUpdates(int count) throws IOException {
+    for (int i = 0; i < count; i++) {
       clientTls.engine().beginHandshake();
       client.writeOutbound(Unpooled.wrappedBuffer(new byte[1]));
       deliver(client, server);
     }
-    assertThat(updates).isBetween(1_000, 3_000);
   }
 
   private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
