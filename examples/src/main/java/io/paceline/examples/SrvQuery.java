@@ -3,7 +3,6 @@ package io.paceline.examples;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,43 +16,20 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/**
- * The demo's DNS queries for a service: SRV, and the TXT records that go with it. Uses {@code dig}
- * if it is installed, and dnsjava otherwise.
- */
+/** The demo's DNS queries for a service: SRV, and the TXT records that go with it. */
 record SrvQuery(InetSocketAddress server, String name) {
   /** The first query loads classes on both sides: more than 2 s on a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The query for this record type as a command. */
   String digLine(int type) {
-    return String.join(" ", dig(type));
+    return "dig @%s -p %s %s %s"
+        .formatted(server.getAddress().getHostAddress(), server.getPort(), name, Type.string(type));
   }
 
-  private List<String> dig(int type) {
-    return List.of(
-        "dig",
-        "@" + server.getAddress().getHostAddress(),
-        "-p",
-        "" + server.getPort(),
-        name,
-        Type.string(type));
-  }
-
-  /** The lines of the answer and additional sections, by dig. */
+  /** The records of the answer and additional sections, in the format that dig prints. */
   List<String> answerLines(int type) {
-    List<String> command = new ArrayList<>(dig(type));
-    command.addAll(List.of("+noall", "+answer", "+additional"));
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return out.lines().filter(line -> !line.isBlank()).toList();
-    } catch (IOException e) {
-      return lines(ask(type)); // dig is not installed
-    }
-  }
-
-  private static List<String> lines(Message answer) {
+    Message answer = ask(type);
     List<String> lines = new ArrayList<>();
     for (int section : new int[] {Section.ANSWER, Section.ADDITIONAL}) {
       for (Record record : answer.getSection(section)) {

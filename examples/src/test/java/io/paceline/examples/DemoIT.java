@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The demo as the README starts it, from the root of the repository. */
 class DemoIT {
-  private static final String DEMO = "java -jar examples/target/paceline-demo.jar";
+  private static final String DEMO = "examples/target/paceline-demo.jar";
 
   @TempDir Path directory;
 
@@ -22,7 +22,7 @@ class DemoIT {
   void demo_shows_a_response_with_two_instances_and_then_one_with_the_survivor()
       throws IOException {
     try (Shell shell = new Shell(directory, Map.of())) {
-      String[] halves = shell.run(DEMO + " --exit").split("was killed");
+      String[] halves = shell.java("-jar", DEMO, "--exit").awaitExit(0).split("was killed");
       assertThat(halves).hasSize(2);
       assertThat(halves[0]).contains("$ dig @127.0.0.1").contains(" 8081 ").contains(" 8082 ");
       assertThat(halves[1]).contains("the answer is").contains(" 8081 ").doesNotContain(" 8082 ");
@@ -37,7 +37,7 @@ class DemoIT {
     RealProgram.CURL.path();
     RealProgram.DIG.path();
     try (Shell shell = new Shell(directory, Map.of())) {
-      String out = shell.start(DEMO).awaitOutput("--node peer-4");
+      String out = shell.java("-jar", DEMO).awaitOutput("--node peer-4");
       assertThat(shell.run(command(out, "a service by DNS"))).contains(" 8081 ");
       assertThat(shell.run(command(out, "by HTTP"))).contains("\"Port\":8081");
       assertThat(shell.run(command(out, "why peer-3 failed"))).contains("declared dead");

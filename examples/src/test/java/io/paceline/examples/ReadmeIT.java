@@ -45,6 +45,8 @@ class ReadmeIT {
       await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> second.type("-p 8600").awaitExit(0).contains("8080 first.node.dc1.consul."));
+      assertThat(second.type("+short _web._tcp.service.consul TXT").awaitExit(0))
+          .contains("\"srv-target=first.node.dc1.consul.\" \"srv-port=8080\" \"path=/cart\"");
       assertThat(second.type("curl ").awaitExit(0)).contains("\"Port\":8080");
     }
   }
