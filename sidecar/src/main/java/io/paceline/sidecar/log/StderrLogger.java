@@ -62,7 +62,7 @@ final class StderrLogger extends LegacyAbstractLogger {
   private static String trace(Throwable failure) {
     StringWriter text = new StringWriter();
     failure.printStackTrace(new PrintWriter(text));
-    return text.toString();
+    return text.toString().replace(System.lineSeparator(), "\n");
   }
 
   /** In one call, so that lines of several threads do not mix. */
