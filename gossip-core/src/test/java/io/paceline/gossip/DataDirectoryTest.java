@@ -217,6 +217,7 @@ final class DataDirectoryTest {
 
   /** A sparse 10 GB file must fill neither the memory nor the disk. */
   @Test
+  @Interop // sparse files
   void a_huge_file_does_not_prevent_a_start_and_its_intact_part_is_used() throws IOException {
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeEpoch(3);

@@ -156,7 +156,7 @@ class ClusterIT {
           .singleElement()
           .asString()
           .startsWith("0 1 80 "); // no weights between instances of one name: there is one
-      assertThat(UDP.answer(a, instance, Type.TXT)).containsExactly("\"path=/x\"");
+      assertThat(UDP.answer(a, instance, Type.TXT)).containsExactly("path=/x");
     }
   }
 

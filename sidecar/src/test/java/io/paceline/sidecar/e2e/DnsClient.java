@@ -33,7 +33,7 @@ enum DnsClient {
     }
   }
 
-  /** The data of the answer's records, sorted, as {@code dig +short} prints them. */
+  /** The data of the answer's records as text, sorted. */
   List<String> answer(RunningAgent agent, String name, int type) {
     return query(agent, name, type).getSection(Section.ANSWER).stream()
         .map(Record::rdataToString)

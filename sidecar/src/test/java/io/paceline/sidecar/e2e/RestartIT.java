@@ -21,6 +21,7 @@ class RestartIT {
   @TempDir Path directory;
 
   @Test
+  @Interop // Windows cannot replace the file of peers while the test reads it
   void registrations_and_peers_survive_a_crash_with_a_data_directory() {
     String data = directory.resolve("data").toString();
     try (RunningAgent peer = RunningAgent.start(directory, "peer")) {

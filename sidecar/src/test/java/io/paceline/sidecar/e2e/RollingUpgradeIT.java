@@ -3,6 +3,7 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.testing.Interop;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Processes are restarted one by one, as in an upgrade. {@code -Dpaceline.members=10} sets their
  * number.
  */
+@Interop // SIGTERM
 final class RollingUpgradeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int MEMBERS = Integer.getInteger("paceline.members", 3);

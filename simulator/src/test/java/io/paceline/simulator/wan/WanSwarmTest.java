@@ -3,12 +3,14 @@ package io.paceline.simulator.wan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.simulator.swarm.SwarmReport;
+import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** More fresh seeds are run with {@code -Dpaceline.simulator.seeds=N}. */
+@Interop // too slow for the portable suite
 final class WanSwarmTest {
   private static final int FRESH = Integer.getInteger("paceline.simulator.seeds", 10);
 
