@@ -15,6 +15,8 @@ final class PacelineJar {
   static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
   private static final long COMMAND_SECONDS_MAX = 180;
+  private static final List<String> JVM_OPTION_VARIABLES =
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
   /** What a command did. */
   record Result(int exitCode, String out, String err) {}
@@ -33,7 +35,10 @@ final class PacelineJar {
   static ProcessBuilder command(List<String> words) {
     List<String> command = new ArrayList<>(program());
     command.addAll(words);
-    return new ProcessBuilder(command);
+    ProcessBuilder process = new ProcessBuilder(command);
+    // A JVM announces these variables on standard error, which tests compare.
+    process.environment().keySet().removeAll(JVM_OPTION_VARIABLES);
+    return process;
   }
 
   /**
