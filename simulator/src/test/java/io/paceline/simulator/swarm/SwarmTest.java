@@ -2,6 +2,7 @@ package io.paceline.simulator.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * Fresh seeds, in clusters of several sizes. More are run with {@code
  * -Dpaceline.simulator.seeds=N}.
  */
+@Interop // too slow for the portable suite
 class SwarmTest {
   private static final int FRESH = Integer.getInteger("paceline.simulator.seeds", 150);
   private static final Duration DURATION = Duration.ofMinutes(2);
