@@ -41,7 +41,7 @@ import org.junit.jupiter.api.TestInstance;
 class ConsulInteropTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /** Started by the first test, so that each one is counted as skipped where Consul is missing. */
+  /** Started by the first test, so that each one is counted as failed where Consul is missing. */
   private @Nullable ConsulServer running;
 
   private ConsulServer consul;
@@ -104,6 +104,18 @@ class ConsulInteropTest {
         .untilAsserted(() -> assertThat(consul.status(node(), liveness())).isEqualTo(status));
   }
 
+  /**
+   * For a test that counts Raft writes. The timer of an earlier test's session writes an entry when
+   * it expires, even if that session was deleted with its node.
+   */
+  private void replaceServer() throws IOException {
+    servers.close();
+    consul.close();
+    consul = startServer();
+    running = consul;
+    servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
+  }
+
   @Test
   void registered_service_is_passing_and_reads_back_as_it_was_written() throws Exception {
     Check check = Check.builder("c", HealthStatus.WARNING).name("a check").notes("note").build();
@@ -135,6 +147,7 @@ class ConsulInteropTest {
 
   @Test
   void idle_registration_costs_no_raft_entry() throws Exception {
+    replaceServer();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
       get(registration.register(service("a")));
       get(registration.register(service("a")));
@@ -216,6 +229,7 @@ class ConsulInteropTest {
 
   @Test
   void leaving_takes_the_node_and_its_session_away_with_one_entry() throws Exception {
+    replaceServer();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
       get(registration.register(service("a")));
       long before = consul.raftWrites();
@@ -228,6 +242,7 @@ class ConsulInteropTest {
 
   @Test
   void interrupt_leaves_all_as_it_is_where_leaving_is_skipped() throws Exception {
+    replaceServer();
     RegistrationConfig skipping = config().toBuilder().skipLeaveOnInterrupt(true).build();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, skipping)) {
       get(registration.register(service("a")));
