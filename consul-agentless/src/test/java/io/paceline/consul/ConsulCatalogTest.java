@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.service.ServiceView;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -54,6 +55,7 @@ final class ConsulCatalogTest {
   }
 
   @Test
+  @Interop // too slow for the portable suite
   void whatever_a_server_answers_the_last_good_view_stays() throws Exception {
     assertThat(fetch().entries()).hasSize(1);
     List<ScriptedServer.Script> faults =
