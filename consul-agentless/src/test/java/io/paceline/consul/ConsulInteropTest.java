@@ -114,6 +114,8 @@ class ConsulInteropTest {
     consul = startServer();
     running = consul;
     servers = ConsulServers.of(ConsulConfig.of(consul.address().toString()));
+    // The last write of the server's own start, which may come after it is ready.
+    await().atMost(PATIENCE).until(() -> consul.log().contains("anti-entropy synced"));
   }
 
   @Test
