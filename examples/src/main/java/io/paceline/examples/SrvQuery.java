@@ -14,6 +14,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
 /** The demo's DNS queries for a service: SRV, and the TXT records that go with it. */
@@ -34,11 +35,20 @@ record SrvQuery(InetSocketAddress server, String name) {
     for (int section : new int[] {Section.ANSWER, Section.ADDITIONAL}) {
       for (Record record : answer.getSection(section)) {
         if (record.getType() != Type.OPT) {
-          lines.add(record.toString());
+          lines.add(line(record));
         }
       }
     }
     return lines;
+  }
+
+  /** dnsjava omits the quotes that dig puts around the strings of a TXT record. */
+  private static String line(Record record) {
+    if (record instanceof TXTRecord txt) {
+      String quoted = "\"" + String.join("\" \"", txt.getStrings()) + "\"";
+      return txt.toString().replace(txt.rdataToString(), quoted);
+    }
+    return record.toString();
   }
 
   /** The ports of the instances in the response. A failed query throws. */
