@@ -117,7 +117,7 @@
               <outputFile>${project.build.directory}/paceline.jar</outputFile>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.paceline.sidecar.Paceline</mainClass>
+                  <mainClass>io.paceline.sidecar.Main</mainClass>
                   <manifestEntries>
                     <!-- Netty loads its epoll library. JDK 24 and later warn about that unless native access is enabled. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>

@@ -28,7 +28,7 @@ public final class ScaleCubeTrial implements SystemUnderTest {
       start("victim-" + args[1], args[2], event -> {});
       Thread.currentThread().join();
     } else {
-      Trial.run(new ScaleCubeTrial(), args);
+      SpreadTrial.run(new ScaleCubeTrial(), args);
     }
   }
 

@@ -93,8 +93,8 @@ final class AllServices implements CatalogPart {
           ConsulRequest.get(servers.requestDeadline(), "catalog", "datacenters");
       ConsulResponse response = servers.at(server, request, cancellation);
       defaultDeny = response.headers().defaultDeny();
-      JsonArray all = Json.array(response.json());
-      datacenter = all.isEmpty() ? "" : Json.text(all.get(0));
+      JsonArray all = LenientJson.array(response.json());
+      datacenter = all.isEmpty() ? "" : LenientJson.text(all.get(0));
     }
     return datacenter;
   }

@@ -48,7 +48,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   static final int SINGLE_QUERIES_MAX = 32;
 
   private final ConsulServers servers;
-  private final CatalogConfig config;
+  private final ConsulCatalogConfig config;
   private final ConsulNames names;
   private final SnapshotPublisher publisher = new SnapshotPublisher();
 
@@ -70,7 +70,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   /** A follower and the number of its users. */
   private record Pinned(QueryFollower follower, int wanted) {}
 
-  private ConsulCatalog(ConsulServers servers, CatalogConfig config, ServiceNameStore store) {
+  private ConsulCatalog(ConsulServers servers, ConsulCatalogConfig config, ServiceNameStore store) {
     this.servers = servers;
     this.config = config;
     this.names = new ConsulNames(store);
@@ -88,7 +88,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   /** Starts following services. The caller closes the servers, after the catalog. */
-  public static ConsulCatalog start(ConsulServers servers, CatalogConfig config) {
+  public static ConsulCatalog start(ConsulServers servers, ConsulCatalogConfig config) {
     return start(servers, config, ServiceNameStore.NONE);
   }
 
@@ -98,7 +98,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
    * @param store stores the service names if all services are followed
    */
   public static ConsulCatalog start(
-      ConsulServers servers, CatalogConfig config, ServiceNameStore store) {
+      ConsulServers servers, ConsulCatalogConfig config, ServiceNameStore store) {
     ConsulCatalog catalog = new ConsulCatalog(servers, config, store);
     if (config.followAll()) {
       catalog.followAll();

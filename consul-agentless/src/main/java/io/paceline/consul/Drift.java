@@ -2,7 +2,7 @@ package io.paceline.consul;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,18 +49,18 @@ record Drift(
       Collection<ServiceInstance> wanted,
       JsonElement catalogNode,
       JsonElement healthNode) {
-    JsonObject services = Json.object(Json.object(catalogNode), "Services");
+    JsonObject services = LenientJson.object(LenientJson.object(catalogNode), "Services");
     Map<String, JsonObject> checks = checks(healthNode);
     JsonObject liveness = checks.remove(own.livenessId());
     List<String> differing = new ArrayList<>();
     for (ServiceInstance instance : wanted) {
-      boolean same = same(own.service(instance), Json.object(services, instance.id()));
+      boolean same = same(own.service(instance), LenientJson.object(services, instance.id()));
       if (!(sameChecks(instance, checks) && same)) {
         differing.add(instance.id());
       }
     }
     return new Drift(
-        !sameNode(own, incarnation, Json.object(Json.object(catalogNode), "Node")),
+        !sameNode(own, incarnation, LenientJson.object(LenientJson.object(catalogNode), "Node")),
         !own.isServers() && !isPassing(liveness),
         differing,
         foreign(services, wanted),
@@ -68,39 +68,39 @@ record Drift(
   }
 
   private static boolean isPassing(@Nullable JsonObject liveness) {
-    return liveness != null && Json.text(liveness, "Status").equals("passing");
+    return liveness != null && LenientJson.text(liveness, "Status").equals("passing");
   }
 
   private static boolean sameNode(OwnNode own, long incarnation, JsonObject node) {
     if (own.isServers()) {
-      return Json.text(node, "ID").equals(own.id());
+      return LenientJson.text(node, "ID").equals(own.id());
     }
-    return Json.text(node, "ID").equals(own.id())
-        && Json.text(node, "Address").equals(own.address())
-        && Json.texts(node, "Meta").equals(own.meta(incarnation));
+    return LenientJson.text(node, "ID").equals(own.id())
+        && LenientJson.text(node, "Address").equals(own.address())
+        && LenientJson.texts(node, "Meta").equals(own.meta(incarnation));
   }
 
   private static boolean same(JsonObject ours, JsonObject theirs) {
-    JsonObject weights = Json.object(ours, "Weights");
-    return Json.text(theirs, "Service").equals(Json.text(ours, "Service"))
-        && Json.text(theirs, "Address").equals(Json.text(ours, "Address"))
-        && Json.number(theirs, "Port", 0) == Json.number(ours, "Port", 0)
-        && Json.list(theirs, "Tags").equals(Json.list(ours, "Tags"))
-        && Json.texts(theirs, "Meta").equals(Json.texts(ours, "Meta"))
-        && (weights.size() == 0 || sameWeights(weights, Json.object(theirs, "Weights")));
+    JsonObject weights = LenientJson.object(ours, "Weights");
+    return LenientJson.text(theirs, "Service").equals(LenientJson.text(ours, "Service"))
+        && LenientJson.text(theirs, "Address").equals(LenientJson.text(ours, "Address"))
+        && LenientJson.number(theirs, "Port", 0) == LenientJson.number(ours, "Port", 0)
+        && LenientJson.list(theirs, "Tags").equals(LenientJson.list(ours, "Tags"))
+        && LenientJson.texts(theirs, "Meta").equals(LenientJson.texts(ours, "Meta"))
+        && (weights.size() == 0 || sameWeights(weights, LenientJson.object(theirs, "Weights")));
   }
 
   private static boolean sameWeights(JsonObject ours, JsonObject theirs) {
-    return Json.number(ours, "Passing", 1) == Json.number(theirs, "Passing", 1)
-        && Json.number(ours, "Warning", 1) == Json.number(theirs, "Warning", 1);
+    return LenientJson.number(ours, "Passing", 1) == LenientJson.number(theirs, "Passing", 1)
+        && LenientJson.number(ours, "Warning", 1) == LenientJson.number(theirs, "Warning", 1);
   }
 
   /** Removes the checks that it finds, so that in the end the foreign ones are left. */
   private static boolean sameChecks(ServiceInstance instance, Map<String, JsonObject> checks) {
     boolean same = true;
-    for (Check check : instance.checks()) {
+    for (CheckReport check : instance.checks()) {
       JsonObject found = checks.remove(OwnNode.checkId(instance, check));
-      same &= found != null && Json.text(found, "Status").equals(check.status().text());
+      same &= found != null && LenientJson.text(found, "Status").equals(check.status().text());
     }
     return same;
   }
@@ -113,9 +113,9 @@ record Drift(
 
   private static Map<String, JsonObject> checks(JsonElement healthNode) {
     Map<String, JsonObject> checks = new LinkedHashMap<>();
-    for (JsonElement element : Json.array(healthNode)) {
-      JsonObject check = Json.object(element);
-      checks.put(Json.text(check, "CheckID"), check);
+    for (JsonElement element : LenientJson.array(healthNode)) {
+      JsonObject check = LenientJson.object(element);
+      checks.put(LenientJson.text(check, "CheckID"), check);
     }
     return checks;
   }

@@ -3,7 +3,7 @@ package io.paceline.consul;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
@@ -38,7 +38,7 @@ final class HealthAnswer {
     List<ServiceEntry> entries = new ArrayList<>();
     for (JsonElement element : answer.getAsJsonArray()) {
       try {
-        entries.add(entry(Json.object(element)));
+        entries.add(entry(LenientJson.object(element)));
       } catch (IllegalArgumentException e) {
         // Consul validates little. One invalid instance must not hide the others.
         log.debug("ignoring an instance in Consul's catalog: {}", e.getMessage());
@@ -48,42 +48,46 @@ final class HealthAnswer {
   }
 
   private static ServiceEntry entry(JsonObject element) {
-    NodeEntry node = node(Json.object(element, "Node"));
-    ServiceInstance.Builder instance = instance(Json.object(element, "Service"));
+    NodeEntry node = node(LenientJson.object(element, "Node"));
+    ServiceInstance.Builder instance = instance(LenientJson.object(element, "Service"));
     return ServiceEntry.of(instance.node(node.name()).checks(checks(element)).build(), node);
   }
 
   /** Without its node and checks. */
   static ServiceInstance.Builder instance(JsonObject service) {
     ServiceInstance.Builder instance =
-        ServiceInstance.builder(Json.text(service, "Service"))
-            .id(Json.text(service, "ID"))
-            .address(Json.text(service, "Address"))
-            .port(Math.toIntExact(Math.min(Json.number(service, "Port", 0), Integer.MAX_VALUE)))
-            .tags(Json.list(service, "Tags"))
-            .taggedAddresses(taggedAddresses(Json.object(service, "TaggedAddresses")))
+        ServiceInstance.builder(LenientJson.text(service, "Service"))
+            .id(LenientJson.text(service, "ID"))
+            .address(LenientJson.text(service, "Address"))
+            .port(
+                Math.toIntExact(
+                    Math.min(LenientJson.number(service, "Port", 0), Integer.MAX_VALUE)))
+            .tags(LenientJson.list(service, "Tags"))
+            .taggedAddresses(taggedAddresses(LenientJson.object(service, "TaggedAddresses")))
             .enableTagOverride(String.valueOf(service.get("EnableTagOverride")).equals("true"))
-            .weights(weights(Json.object(service, "Weights")));
-    ServiceMeta.read(Json.texts(service, "Meta"), instance);
+            .weights(weights(LenientJson.object(service, "Weights")));
+    ServiceMeta.read(LenientJson.texts(service, "Meta"), instance);
     return instance;
   }
 
   static NodeEntry node(JsonObject node) {
     return NodeEntry.builder(
-            Json.text(node, "Node"), Json.text(node, "Address"), Json.text(node, "Datacenter"))
-        .id(Json.text(node, "ID"))
-        .meta(Json.texts(node, "Meta"))
-        .taggedAddresses(Json.texts(node, "TaggedAddresses"))
+            LenientJson.text(node, "Node"),
+            LenientJson.text(node, "Address"),
+            LenientJson.text(node, "Datacenter"))
+        .id(LenientJson.text(node, "ID"))
+        .meta(LenientJson.texts(node, "Meta"))
+        .taggedAddresses(LenientJson.texts(node, "TaggedAddresses"))
         .build();
   }
 
   private static Map<String, TaggedAddress> taggedAddresses(JsonObject json) {
     Map<String, TaggedAddress> addresses = new LinkedHashMap<>();
     for (String tag : json.keySet()) {
-      JsonObject at = Json.object(json, tag);
-      long port = Json.number(at, "Port", 0);
+      JsonObject at = LenientJson.object(json, tag);
+      long port = LenientJson.number(at, "Port", 0);
       if (port >= 0 && port <= 65_535) {
-        addresses.put(tag, TaggedAddress.of(Json.text(at, "Address"), (int) port));
+        addresses.put(tag, TaggedAddress.of(LenientJson.text(at, "Address"), (int) port));
       }
     }
     return addresses;
@@ -95,25 +99,26 @@ final class HealthAnswer {
   }
 
   private static int weight(JsonObject weights, String key) {
-    return (int) Math.max(0, Math.min(65_535, Json.number(weights, key, 1)));
+    return (int) Math.max(0, Math.min(65_535, LenientJson.number(weights, key, 1)));
   }
 
-  private static List<Check> checks(JsonObject element) {
-    List<Check> checks = new ArrayList<>();
-    for (JsonElement check : Json.array(element, "Checks")) {
-      checks.add(check(Json.object(check)));
+  private static List<CheckReport> checks(JsonObject element) {
+    List<CheckReport> checks = new ArrayList<>();
+    for (JsonElement check : LenientJson.array(element, "Checks")) {
+      checks.add(check(LenientJson.object(check)));
     }
     return checks;
   }
 
-  static Check check(JsonObject check) {
-    Check read =
-        Check.builder(Json.text(check, "CheckID"), status(Json.text(check, "Status")))
-            .name(Json.text(check, "Name"))
-            .type(Json.text(check, "Type"))
-            .notes(Json.text(check, "Notes"))
+  static CheckReport check(JsonObject check) {
+    CheckReport read =
+        CheckReport.builder(
+                LenientJson.text(check, "CheckID"), status(LenientJson.text(check, "Status")))
+            .name(LenientJson.text(check, "Name"))
+            .type(LenientJson.text(check, "Type"))
+            .notes(LenientJson.text(check, "Notes"))
             .build();
-    return Json.text(check, "ServiceID").isEmpty() ? NodeChecks.mark(read) : read;
+    return LenientJson.text(check, "ServiceID").isEmpty() ? NodeChecks.mark(read) : read;
   }
 
   /** An unknown status counts as critical. */

@@ -9,7 +9,7 @@ import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -82,7 +82,7 @@ final class NodeDump {
     }
     in.beginArray();
     while (in.hasNext()) {
-      action.accept(Json.object(JSON.read(in)));
+      action.accept(LenientJson.object(JSON.read(in)));
     }
     in.endArray();
   }
@@ -103,7 +103,7 @@ final class NodeDump {
     private final Map<String, ServiceInstance.Builder> instances = new LinkedHashMap<>();
 
     /** By service ID; the node's own checks have the empty one. */
-    private final Map<String, List<Check>> checks = new HashMap<>();
+    private final Map<String, List<CheckReport>> checks = new HashMap<>();
 
     private final Set<String> withInvalidCheck = new HashSet<>();
 
@@ -122,7 +122,7 @@ final class NodeDump {
     }
 
     private void onService(JsonObject service) {
-      names.add(Json.text(service, "Service").toLowerCase(Locale.ROOT));
+      names.add(LenientJson.text(service, "Service").toLowerCase(Locale.ROOT));
       skipIfInvalid(() -> instances.put(id(service, "ID"), HealthAnswer.instance(service)));
     }
 
@@ -137,11 +137,11 @@ final class NodeDump {
 
     /** Consul matches IDs in any letter case. */
     private static String id(JsonObject json, String field) {
-      return Json.text(json, field).toLowerCase(Locale.ROOT);
+      return LenientJson.text(json, field).toLowerCase(Locale.ROOT);
     }
 
     void addEntries() {
-      if (!Json.text(fields, "PeerName").isEmpty()) {
+      if (!LenientJson.text(fields, "PeerName").isEmpty()) {
         return; // imported from another cluster
       }
       services.addAll(names);
@@ -156,7 +156,7 @@ final class NodeDump {
       if (withInvalidCheck.contains(id) || withInvalidCheck.contains("")) {
         throw new IllegalArgumentException("a check is invalid");
       }
-      List<Check> all = new ArrayList<>(checks.getOrDefault("", List.of()));
+      List<CheckReport> all = new ArrayList<>(checks.getOrDefault("", List.of()));
       all.addAll(checks.getOrDefault(id, List.of()));
       ServiceEntry entry = ServiceEntry.of(instance.node(node.name()).checks(all).build(), node);
       entries.add(known.getOrDefault(entry, entry));

@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.consul.Cluster.Member;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.internal.MirroredInstances;
@@ -82,7 +82,7 @@ record Origin(Optional<String> member, String identity) {
   /** An instance of Consul's, as a member registers it in gossip. */
   static ServiceInstance imported(ServiceEntry entry) {
     // The registry would drop node checks as copies of the mirroring member's own.
-    List<Check> checks = entry.instance().checks().stream().map(NodeChecks::unmark).toList();
+    List<CheckReport> checks = entry.instance().checks().stream().map(NodeChecks::unmark).toList();
     return marked(entry, CONSUL).id(importedId(entry)).checks(checks).node("").build();
   }
 

@@ -1,6 +1,6 @@
 package io.paceline.consul;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -26,17 +26,17 @@ record OwnInstances(OwnNode node, Map<String, ServiceInstance> wanted) {
     if (local == null || !local.service().equalsIgnoreCase(copy.instance().service())) {
       return Optional.empty();
     }
-    List<Check> checks = new ArrayList<>();
+    List<CheckReport> checks = new ArrayList<>();
     copy.instance().checks().stream()
-        .filter(Check::isNodeCheck)
+        .filter(CheckReport::isNodeCheck)
         .map(this::alive)
         .forEach(checks::add);
-    node.checks(local).forEach(check -> checks.add(HealthAnswer.check(Json.object(check))));
+    node.checks(local).forEach(check -> checks.add(HealthAnswer.check(LenientJson.object(check))));
     return Optional.of(ServiceEntry.of(describe(local, copy).checks(checks).build(), copy.node()));
   }
 
   /** In Consul the liveness is critical before the session exists, and after a false failure. */
-  private Check alive(Check check) {
+  private CheckReport alive(CheckReport check) {
     return check.id().equals(node.livenessId())
         ? check.toBuilder().status(HealthStatus.PASSING).build()
         : check;

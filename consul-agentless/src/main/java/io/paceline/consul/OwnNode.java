@@ -3,7 +3,7 @@ package io.paceline.consul;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceInstance;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,8 +73,8 @@ final class OwnNode {
   /** Whether a node of this name in the catalog belongs to this process, or to an earlier run. */
   boolean isOurs(JsonObject found) {
     return isServers()
-        ? id().equals(Json.text(found, "ID"))
-        : config.member().equals(Json.texts(found, "Meta").get("member"));
+        ? id().equals(LenientJson.text(found, "ID"))
+        : config.member().equals(LenientJson.texts(found, "Meta").get("member"));
   }
 
   /** A liveness that is passing stays so: a critical one would end the sessions of applications. */
@@ -98,9 +98,9 @@ final class OwnNode {
     body.addProperty("Node", name());
     body.addProperty("Address", address());
     if (knowsField.test("TaggedAddresses")) {
-      body.add("TaggedAddresses", Json.of(Map.of("lan", address())));
+      body.add("TaggedAddresses", LenientJson.of(Map.of("lan", address())));
     }
-    body.add("NodeMeta", Json.of(meta(incarnation)));
+    body.add("NodeMeta", LenientJson.of(meta(incarnation)));
     JsonArray checks = new JsonArray();
     checks.add(liveness());
     atMostOne.forEach(
@@ -150,7 +150,8 @@ final class OwnNode {
     session.addProperty("TTL", config.sessionTtl().toMillis() + "ms");
     session.addProperty("Behavior", "delete");
     session.addProperty("LockDelay", "0s");
-    session.add("NodeChecks", isSessionBacked() ? Json.of(List.of(livenessId())) : new JsonArray());
+    session.add(
+        "NodeChecks", isSessionBacked() ? LenientJson.of(List.of(livenessId())) : new JsonArray());
     session.add("Checks", new JsonArray()); // else: serfHealth, which this node does not have
     return session;
   }
@@ -161,8 +162,8 @@ final class OwnNode {
     service.addProperty("ID", instance.id());
     service.addProperty("Address", instance.address().orElse(""));
     service.addProperty("Port", instance.port());
-    service.add("Tags", Json.of(instance.tags()));
-    service.add("Meta", Json.of(ServiceMeta.write(instance)));
+    service.add("Tags", LenientJson.of(instance.tags()));
+    service.add("Meta", LenientJson.of(ServiceMeta.write(instance)));
     if (instance.enableTagOverride()) {
       service.addProperty("EnableTagOverride", true);
     }
@@ -184,7 +185,7 @@ final class OwnNode {
         .taggedAddresses()
         .forEach(
             (tag, at) -> {
-              JsonObject one = Json.of(Map.of("Address", at.address()));
+              JsonObject one = LenientJson.of(Map.of("Address", at.address()));
               one.addProperty("Port", at.port());
               all.add(tag, one);
             });
@@ -194,7 +195,7 @@ final class OwnNode {
   /** Without output: one that changes at each run would wake every watcher of the service. */
   JsonArray checks(ServiceInstance instance) {
     JsonArray checks = new JsonArray();
-    for (Check check : instance.checks()) {
+    for (CheckReport check : instance.checks()) {
       JsonObject json = new JsonObject();
       json.addProperty("Node", name());
       json.addProperty("CheckID", checkId(instance, check));
@@ -209,7 +210,7 @@ final class OwnNode {
   }
 
   /** Unique on the node, as Consul wants it. */
-  static String checkId(ServiceInstance instance, Check check) {
+  static String checkId(ServiceInstance instance, CheckReport check) {
     return instance.id() + ":" + check.id();
   }
 

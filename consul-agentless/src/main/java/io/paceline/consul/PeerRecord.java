@@ -34,8 +34,9 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
       ConsulServers servers, ReaperConfig config, String member, ReadConsistency consistency)
       throws ConsulException {
     String name = NodeIdentity.of(config.prefix(), member).name();
-    JsonObject node = Json.object(Json.object(get(servers, consistency, "catalog", name)), "Node");
-    Map<String, String> meta = Json.texts(node, "Meta");
+    JsonObject node =
+        LenientJson.object(LenientJson.object(get(servers, consistency, "catalog", name)), "Node");
+    Map<String, String> meta = LenientJson.texts(node, "Meta");
     if (!member.equals(meta.get("member")) || !config.cluster().equals(meta.get("gossip"))) {
       return null;
     }
@@ -51,9 +52,9 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
   }
 
   private static Optional<JsonObject> liveness(String member, JsonElement checks) {
-    for (JsonElement element : Json.array(checks)) {
-      JsonObject check = Json.object(element);
-      if (Json.text(check, "CheckID").equals(OwnNode.livenessId(member))) {
+    for (JsonElement element : LenientJson.array(checks)) {
+      JsonObject check = LenientJson.object(element);
+      if (LenientJson.text(check, "CheckID").equals(OwnNode.livenessId(member))) {
         return Optional.of(check);
       }
     }
@@ -61,11 +62,11 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
   }
 
   long incarnation() {
-    return OwnNode.incarnation(Json.texts(node, "Meta"));
+    return OwnNode.incarnation(LenientJson.texts(node, "Meta"));
   }
 
   boolean isCritical() {
-    return liveness.map(check -> Json.text(check, "Status").equals("critical")).orElse(true);
+    return liveness.map(check -> LenientJson.text(check, "Status").equals("critical")).orElse(true);
   }
 
   /** Turns the liveness critical unless it was written since it was read. */

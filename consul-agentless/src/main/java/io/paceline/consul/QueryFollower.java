@@ -31,7 +31,7 @@ final class QueryFollower implements Runnable {
   private long movedAt;
 
   QueryFollower(
-      ConsulServers servers, CatalogConfig config, CatalogPart part, ReconnectJitter jitter) {
+      ConsulServers servers, ConsulCatalogConfig config, CatalogPart part, ReconnectJitter jitter) {
     this.servers = servers;
     this.part = part;
     this.jitter = jitter;

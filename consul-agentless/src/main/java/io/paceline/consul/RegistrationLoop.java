@@ -216,8 +216,8 @@ final class RegistrationLoop {
    */
   private void claim(NodeWriter reader) throws ConsulException {
     JsonObject found =
-        Json.object(Json.object(reader.readNode(ReadConsistency.CONSISTENT)), "Node");
-    Map<String, String> meta = Json.texts(found, "Meta");
+        LenientJson.object(LenientJson.object(reader.readNode(ReadConsistency.CONSISTENT)), "Node");
+    Map<String, String> meta = LenientJson.texts(found, "Meta");
     if (node.isServers() && found.size() == 0) {
       throw new ConsulException(
           Kind.NOT_FOUND, "the servers have no node " + node.name() + " in their pool yet");

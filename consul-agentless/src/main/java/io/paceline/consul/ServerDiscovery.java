@@ -79,9 +79,9 @@ public final class ServerDiscovery implements AutoCloseable {
     ConsulRequest request =
         ConsulRequest.get(servers.requestDeadline(), "catalog", "service", "consul")
             .with(ReadConsistency.STALE);
-    for (JsonElement element : Json.array(servers.call(request, cancellation).json())) {
-      JsonObject server = Json.object(element);
-      hosts.add(Json.text(server, "Address"));
+    for (JsonElement element : LenientJson.array(servers.call(request, cancellation).json())) {
+      JsonObject server = LenientJson.object(element);
+      hosts.add(LenientJson.text(server, "Address"));
     }
     return hosts;
   }

@@ -74,10 +74,10 @@ final class Session {
     ConsulRequest request =
         ConsulRequest.get(servers.requestDeadline(), "session", "node", node.name())
             .with(ReadConsistency.CONSISTENT);
-    for (JsonElement element : Json.array(servers.call(request, cancellation).json())) {
-      JsonObject session = Json.object(element);
-      if (Json.text(session, "Name").equals(node.sessionName())) {
-        return Json.text(session, "ID");
+    for (JsonElement element : LenientJson.array(servers.call(request, cancellation).json())) {
+      JsonObject session = LenientJson.object(element);
+      if (LenientJson.text(session, "Name").equals(node.sessionName())) {
+        return LenientJson.text(session, "ID");
       }
     }
     return null;
@@ -85,8 +85,8 @@ final class Session {
 
   private String create() throws ConsulException {
     ConsulRequest create = put(node.session().toString(), "session", "create");
-    JsonObject answer = Json.object(servers.call(create, cancellation).json());
-    String created = Json.text(answer, "ID");
+    JsonObject answer = LenientJson.object(servers.call(create, cancellation).json());
+    String created = LenientJson.text(answer, "ID");
     if (created.isEmpty()) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response has no session ID");
     }

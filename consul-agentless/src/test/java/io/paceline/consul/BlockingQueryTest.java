@@ -24,7 +24,7 @@ final class BlockingQueryTest {
     return new ConsulException(Kind.UNREACHABLE, "EOF");
   }
 
-  private final VirtualClock clock = new VirtualClock();
+  private final ManualClock clock = new ManualClock();
   private final BlockingQuery web = followed(ReadConsistency.STALE);
 
   private BlockingQuery followed(ReadConsistency consistency) {

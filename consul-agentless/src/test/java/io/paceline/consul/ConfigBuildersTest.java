@@ -20,7 +20,7 @@ final class ConfigBuildersTest {
     rejects(
         "blockingQueryWait (PT1H)",
         () -> ConsulConfig.builder("a").blockingQueryWait(Duration.ofHours(1)));
-    rejects("idle (PT0S)", () -> CatalogConfig.builder().idle(Duration.ZERO));
+    rejects("idle (PT0S)", () -> ConsulCatalogConfig.builder().idle(Duration.ZERO));
     rejects("reapAfter (PT0S)", () -> ReaperConfig.builder("dc1").reapAfter(Duration.ZERO));
     rejects("datacenter", () -> MirrorConfig.builder(""));
     rejects("/v1/", () -> ForwardedRequest.builder("GET", "/ui"));

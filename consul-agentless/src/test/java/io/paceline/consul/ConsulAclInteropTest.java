@@ -104,7 +104,7 @@ final class ConsulAclInteropTest {
     try (ConsulServers servers = servers("own-a");
         AgentlessRegistration registration = start(servers, "a");
         ConsulCatalog catalog =
-            ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build())) {
+            ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build())) {
       register(registration, "a1");
       register(registration, "a2");
       eventually(() -> catalog.lookup("shop-a").entries().size() == 2);
@@ -155,7 +155,8 @@ final class ConsulAclInteropTest {
     try (ConsulServers servers = servers("own-b");
         AgentlessRegistration registration = start(servers, "b");
         ConsulCatalog catalog =
-            ConsulCatalog.start(servers, CatalogConfig.builder().services("shop-b").build())) {
+            ConsulCatalog.start(
+                servers, ConsulCatalogConfig.builder().services("shop-b").build())) {
       register(registration, "b1");
       eventually(() -> !catalog.lookup("shop-b").isEmpty());
 

@@ -35,7 +35,7 @@ final class ConsulCatalogTest {
                 .blockingQueryWait(SHORT)
                 .bodyBytesMax(64 * 1024)
                 .build());
-    catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT);
+    catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
   }
 
   @AfterEach
@@ -112,7 +112,7 @@ final class ConsulCatalogTest {
   @Test
   void closed_watch_leaves_no_thread_and_no_connection() throws Exception {
     server.script((request, out) -> true); // never answers
-    ConsulCatalog other = ConsulCatalog.start(servers, CatalogConfig.DEFAULT);
+    ConsulCatalog other = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
     var watch = other.watch("other", event -> {}, Runnable::run);
     await().until(() -> server.received().size() == 1);
     watch.close();
@@ -139,7 +139,7 @@ final class ConsulCatalogTest {
             ScriptedServer.write(
                 out, 200, request.path().contains("datacenters") ? "[\"dc1\"]" : dump));
     try (ConsulCatalog all =
-        ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build())) {
+        ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build())) {
       ServiceView web = all.fetch("web").get(30, TimeUnit.SECONDS);
       assertThat(web.entries()).as("neither the invalid nor the imported instance").hasSize(1);
       for (String invalid : List.of("[]", "{}", dump.substring(0, 60))) {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.service.CatalogEvent;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -120,7 +120,8 @@ class ConsulInteropTest {
 
   @Test
   void registered_service_is_passing_and_reads_back_as_it_was_written() throws Exception {
-    Check check = Check.builder("c", HealthStatus.WARNING).name("a check").notes("note").build();
+    CheckReport check =
+        CheckReport.builder("c", HealthStatus.WARNING).name("a check").notes("note").build();
     ServiceInstance written =
         service("a").toBuilder()
             .address("127.0.0.7")
@@ -134,7 +135,7 @@ class ConsulInteropTest {
             .checks(List.of(check))
             .build();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
-        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {
+        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       get(registration.register(written));
       assertThat(consul.status(node(), liveness())).isEqualTo("passing");
 
@@ -169,7 +170,10 @@ class ConsulInteropTest {
         all[i] = registration.register(service("i" + i));
       }
       get(CompletableFuture.allOf(all));
-      assertThat(Json.object(Json.object(consul.get("catalog", "node", node())), "Services").size())
+      assertThat(
+              LenientJson.object(
+                      LenientJson.object(consul.get("catalog", "node", node())), "Services")
+                  .size())
           .isEqualTo(100);
     }
   }
@@ -226,7 +230,7 @@ class ConsulInteropTest {
         registration.shutdown();
       }
     }
-    assertThat(Json.array(consul.get("session", "node", node())).size()).isEqualTo(1);
+    assertThat(LenientJson.array(consul.get("session", "node", node())).size()).isEqualTo(1);
   }
 
   @Test
@@ -239,7 +243,7 @@ class ConsulInteropTest {
       assertThat(consul.raftWrites()).isEqualTo(before + 1);
     }
     assertThat(consul.get("catalog", "node", node()).isJsonNull()).isTrue();
-    assertThat(Json.array(consul.get("session", "node", node()))).isEmpty();
+    assertThat(LenientJson.array(consul.get("session", "node", node()))).isEmpty();
   }
 
   @Test
@@ -271,7 +275,7 @@ class ConsulInteropTest {
   void watcher_is_told_of_instances_that_come_change_and_go() throws Exception {
     List<CatalogEvent> events = new CopyOnWriteArrayList<>();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
-        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {
+        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       catalog.watch("s-" + member, events::add, ForkJoinPool.commonPool());
       get(registration.register(service("a")));
       awaitEvent(events, CatalogEvent.Registered.class, CatalogEvent.Registered::entry, 8080);
@@ -296,7 +300,7 @@ class ConsulInteropTest {
 
   @Test
   void catalog_that_follows_all_shows_the_servers_own_service() throws Exception {
-    CatalogConfig all = CatalogConfig.builder().followAll(true).build();
+    ConsulCatalogConfig all = ConsulCatalogConfig.builder().followAll(true).build();
     try (ConsulCatalog catalog = ConsulCatalog.start(servers, all)) {
       await().atMost(PATIENCE).until(() -> catalog.snapshot().services().size() > 0);
       ServiceView view = get(catalog.fetch("consul"));
@@ -310,7 +314,7 @@ class ConsulInteropTest {
   @Test
   void each_consistency_is_answered() throws Exception {
     for (ReadConsistency consistency : ReadConsistency.values()) {
-      CatalogConfig config = CatalogConfig.builder().consistency(consistency).build();
+      ConsulCatalogConfig config = ConsulCatalogConfig.builder().consistency(consistency).build();
       try (ConsulCatalog catalog = ConsulCatalog.start(servers, config)) {
         assertThat(get(catalog.fetch("consul")).entries()).as("%s", consistency).hasSize(1);
       }
@@ -339,7 +343,7 @@ class ConsulInteropTest {
   void what_a_restored_snapshot_does_not_have_is_there_again_soon() throws Exception {
     byte[] before = consul.snapshot();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config());
-        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {
+        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       get(registration.register(service("a")));
       await().atMost(PATIENCE).until(() -> !catalog.lookup("s-" + member).isEmpty());
       consul.restore(before);
@@ -359,7 +363,8 @@ class ConsulInteropTest {
             .requestTimeout(Duration.ofSeconds(1))
             .blockingQueryWait(Duration.ofSeconds(1))
             .build();
-    CatalogConfig config = CatalogConfig.builder().maxStale(Duration.ofSeconds(2)).build();
+    ConsulCatalogConfig config =
+        ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(2)).build();
     try (ConsulServers own = ConsulServers.of(impatient);
         ConsulCatalog catalog = ConsulCatalog.start(own, config)) {
       get(catalog.fetch("consul"));

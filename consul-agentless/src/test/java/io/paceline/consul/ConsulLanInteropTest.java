@@ -82,9 +82,11 @@ final class ConsulLanInteropTest {
     String address = "127.0.0.1:" + node.address().getPort();
     // Node, Address, Status, Type, Build, Protocol, DC, Partition, Segment
     assertThat(row).startsWith("lan-1", address, "alive", "client", "1.14.11", "2", "dc1");
-    JsonObject known = Json.object(Json.object(consul.get("catalog", "node", "lan-1")), "Node");
-    assertThat(Json.text(known, "ID")).isEqualTo(node.localMember().tags().getOrDefault("id", ""));
-    assertThat(Json.text(known, "Address")).isEqualTo("127.0.0.1");
+    JsonObject known =
+        LenientJson.object(LenientJson.object(consul.get("catalog", "node", "lan-1")), "Node");
+    assertThat(LenientJson.text(known, "ID"))
+        .isEqualTo(node.localMember().tags().getOrDefault("id", ""));
+    assertThat(LenientJson.text(known, "Address")).isEqualTo("127.0.0.1");
     assertThat(node.member("srv1").orElseThrow().tags()).containsEntry("role", "consul");
     assertThat(node.localMember().tags()).containsEntry("team", "blue");
   }
@@ -131,7 +133,7 @@ final class ConsulLanInteropTest {
           .register(ServiceInstance.builder("pooled").id("p1").port(80).build())
           .get(30, TimeUnit.SECONDS);
       assertThat(passing("pooled")).isEqualTo(1);
-      assertThat(Json.array(consul.get("session", "node", "lan-7"))).isEmpty();
+      assertThat(LenientJson.array(consul.get("session", "node", "lan-7"))).isEmpty();
 
       node.shutdown();
       eventually(() -> passing("pooled") == 0);
@@ -145,10 +147,10 @@ final class ConsulLanInteropTest {
   /** Instances without a critical check, the servers included. */
   private int passing(String service) throws ConsulException {
     int passing = 0;
-    for (JsonElement entry : Json.array(consul.get("health", "service", service))) {
+    for (JsonElement entry : LenientJson.array(consul.get("health", "service", service))) {
       boolean critical = false;
-      for (JsonElement check : Json.array(Json.object(entry), "Checks")) {
-        critical |= Json.text(Json.object(check), "Status").equals("critical");
+      for (JsonElement check : LenientJson.array(LenientJson.object(entry), "Checks")) {
+        critical |= LenientJson.text(LenientJson.object(check), "Status").equals("critical");
       }
       passing += critical ? 0 : 1;
     }

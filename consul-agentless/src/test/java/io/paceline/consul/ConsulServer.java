@@ -90,9 +90,9 @@ final class ConsulServer implements AutoCloseable {
 
   /** The status of a check; "none" if there is no such check. */
   String status(String node, String check) throws ConsulException {
-    for (JsonElement element : Json.array(get("health", "node", node))) {
-      if (Json.text(Json.object(element), "CheckID").equals(check)) {
-        return Json.text(Json.object(element), "Status");
+    for (JsonElement element : LenientJson.array(get("health", "node", node))) {
+      if (LenientJson.text(LenientJson.object(element), "CheckID").equals(check)) {
+        return LenientJson.text(LenientJson.object(element), "Status");
       }
     }
     return "none";

@@ -19,7 +19,7 @@ final class ConsulServersTest {
   private static final ConsulRequest READ =
       ConsulRequest.get(Duration.ofSeconds(1), "status", "leader");
 
-  private final VirtualClock clock = new VirtualClock();
+  private final ManualClock clock = new ManualClock();
   private final Map<String, Integer> statuses = new LinkedHashMap<>();
   private final List<String> asked = new ArrayList<>();
 

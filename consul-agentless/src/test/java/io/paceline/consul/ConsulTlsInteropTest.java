@@ -156,7 +156,7 @@ final class ConsulTlsInteropTest {
         RegistrationConfig.builder("tls-1", "127.0.0.1").expectedProcesses(1).build();
     try (ConsulServers servers = servers("localhost", withCertificate());
         AgentlessRegistration registration = AgentlessRegistration.start(servers, config);
-        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {
+        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       registration
           .register(io.paceline.service.ServiceInstance.builder("tls-web").port(1).build())
           .get();

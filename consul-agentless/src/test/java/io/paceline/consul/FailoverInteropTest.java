@@ -93,9 +93,9 @@ final class FailoverInteropTest {
     RegistrationConfig own =
         RegistrationConfig.builder("failover", "127.0.0.1").expectedProcesses(1).build();
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, own);
-        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT);
+        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
         ConsulCatalog single =
-            ConsulCatalog.start(servers, CatalogConfig.builder().services("s0").build())) {
+            ConsulCatalog.start(servers, ConsulCatalogConfig.builder().services("s0").build())) {
       registerAll(registration, 1);
       awaitTrue(() -> shown(catalog, 1) == WATCHES);
 

@@ -44,7 +44,7 @@ final class FakeConsul implements BufferedTransport {
   UnaryOperator<ConsulResponse> answer = response -> response;
   private long index = 10;
   private int sessionsMade;
-  private long expiredAt = VirtualClock.START;
+  private long expiredAt = ManualClock.START;
 
   FakeConsul(LongSupplier clock) {
     this.clock = clock;
@@ -112,7 +112,7 @@ final class FakeConsul implements BufferedTransport {
       return error(400, "Request decode failed: json: unknown field \"SessionName\"");
     }
     raftEntries++;
-    String node = Json.text(body, "Node");
+    String node = LenientJson.text(body, "Node");
     if (!body.get("SkipNodeUpdate").getAsBoolean()) {
       JsonObject stored = new JsonObject();
       stored.addProperty("Node", node);
@@ -125,33 +125,37 @@ final class FakeConsul implements BufferedTransport {
     if (body.has("Service")) {
       putService(node, body.getAsJsonObject("Service"));
     }
-    Json.array(body, "Checks").forEach(check -> putCheck(node, check.getAsJsonObject()));
+    LenientJson.array(body, "Checks").forEach(check -> putCheck(node, check.getAsJsonObject()));
     return ok(GSON.toJsonTree(true));
   }
 
   private void putService(String node, JsonObject service) {
-    services.computeIfAbsent(node, n -> new TreeMap<>()).put(Json.text(service, "ID"), service);
+    services
+        .computeIfAbsent(node, n -> new TreeMap<>())
+        .put(LenientJson.text(service, "ID"), service);
   }
 
   private void putCheck(String node, JsonObject check) {
     JsonObject stored = check.deepCopy();
     stored.addProperty("ModifyIndex", ++index);
-    checks.computeIfAbsent(node, n -> new TreeMap<>()).put(Json.text(check, "CheckID"), stored);
+    checks
+        .computeIfAbsent(node, n -> new TreeMap<>())
+        .put(LenientJson.text(check, "CheckID"), stored);
     // the real one keeps the session, even one that lists the check
   }
 
   private ConsulResponse deregister(JsonObject body) {
     raftEntries++;
-    String node = Json.text(body, "Node");
+    String node = LenientJson.text(body, "Node");
     if (body.has("ServiceID")) {
-      String id = Json.text(body, "ServiceID");
+      String id = LenientJson.text(body, "ServiceID");
       services.getOrDefault(node, new TreeMap<>()).remove(id);
       checks
           .getOrDefault(node, new TreeMap<>())
           .values()
-          .removeIf(check -> Json.text(check, "ServiceID").equals(id));
+          .removeIf(check -> LenientJson.text(check, "ServiceID").equals(id));
     } else if (body.has("CheckID")) {
-      checks.getOrDefault(node, new TreeMap<>()).remove(Json.text(body, "CheckID"));
+      checks.getOrDefault(node, new TreeMap<>()).remove(LenientJson.text(body, "CheckID"));
     } else {
       removeNode(node);
     }
@@ -162,7 +166,7 @@ final class FakeConsul implements BufferedTransport {
     nodes.remove(node);
     services.remove(node);
     checks.remove(node);
-    sessions.values().removeIf(held -> Json.text(held.session(), "Node").equals(node));
+    sessions.values().removeIf(held -> LenientJson.text(held.session(), "Node").equals(node));
   }
 
   private JsonElement catalogNode(String name) {
@@ -187,7 +191,7 @@ final class FakeConsul implements BufferedTransport {
   }
 
   private ConsulResponse createSession(JsonObject body) {
-    if (!nodes.containsKey(Json.text(body, "Node"))) {
+    if (!nodes.containsKey(LenientJson.text(body, "Node"))) {
       return error(500, "Missing node registration");
     }
     raftEntries++;
@@ -202,9 +206,10 @@ final class FakeConsul implements BufferedTransport {
   }
 
   private void setStatus(JsonObject session, String status) {
-    for (JsonObject check : checks.getOrDefault(Json.text(session, "Node"), Map.of()).values()) {
-      JsonObject definition = Json.object(check, "Definition");
-      if (Json.text(definition, "SessionName").equals(Json.text(session, "Name"))) {
+    for (JsonObject check :
+        checks.getOrDefault(LenientJson.text(session, "Node"), Map.of()).values()) {
+      JsonObject definition = LenientJson.object(check, "Definition");
+      if (LenientJson.text(definition, "SessionName").equals(LenientJson.text(session, "Name"))) {
         check.addProperty("Status", status); // and its ModifyIndex stays, as on the real one
       }
     }
@@ -222,7 +227,7 @@ final class FakeConsul implements BufferedTransport {
   private JsonArray sessionsOf(String node) {
     JsonArray array = new JsonArray();
     for (Held held : sessions.values()) {
-      if (Json.text(held.session(), "Node").equals(node)) {
+      if (LenientJson.text(held.session(), "Node").equals(node)) {
         array.add(held.session());
       }
     }
@@ -239,7 +244,8 @@ final class FakeConsul implements BufferedTransport {
   }
 
   private static long ttlNanos(JsonObject session) {
-    return Duration.ofMillis(Long.parseLong(Json.text(session, "TTL").replace("ms", ""))).toNanos();
+    return Duration.ofMillis(Long.parseLong(LenientJson.text(session, "TTL").replace("ms", "")))
+        .toNanos();
   }
 
   private void expireSessions() {
@@ -280,43 +286,48 @@ final class FakeConsul implements BufferedTransport {
   }
 
   private String check(JsonObject operation) {
-    JsonObject checkOp = Json.object(operation, "Check");
-    JsonObject nodeOp = Json.object(operation, "Node");
-    if (Json.text(checkOp, "Verb").equals("cas")) {
-      JsonObject check = Json.object(checkOp, "Check");
+    JsonObject checkOp = LenientJson.object(operation, "Check");
+    JsonObject nodeOp = LenientJson.object(operation, "Node");
+    if (LenientJson.text(checkOp, "Verb").equals("cas")) {
+      JsonObject check = LenientJson.object(checkOp, "Check");
       JsonObject stored =
-          checks.getOrDefault(Json.text(check, "Node"), Map.of()).get(Json.text(check, "CheckID"));
+          checks
+              .getOrDefault(LenientJson.text(check, "Node"), Map.of())
+              .get(LenientJson.text(check, "CheckID"));
       return sameIndex(check, stored) ? "" : "failed to set check, index is stale";
     }
-    if (Json.text(nodeOp, "Verb").equals("delete-cas")) {
-      JsonObject node = Json.object(nodeOp, "Node");
-      return sameIndex(node, nodes.get(Json.text(node, "Node"))) ? "" : "index is stale";
+    if (LenientJson.text(nodeOp, "Verb").equals("delete-cas")) {
+      JsonObject node = LenientJson.object(nodeOp, "Node");
+      return sameIndex(node, nodes.get(LenientJson.text(node, "Node"))) ? "" : "index is stale";
     }
     return "";
   }
 
   private static boolean sameIndex(JsonObject given, @Nullable JsonObject stored) {
     return stored != null
-        && Json.number(given, "ModifyIndex", -1) == Json.number(stored, "ModifyIndex", -2);
+        && LenientJson.number(given, "ModifyIndex", -1)
+            == LenientJson.number(stored, "ModifyIndex", -2);
   }
 
   private void apply(JsonObject operation) {
-    JsonObject service = Json.object(operation, "Service");
+    JsonObject service = LenientJson.object(operation, "Service");
     if (service.size() > 0) {
-      putService(Json.text(service, "Node"), service.getAsJsonObject("Service"));
+      putService(LenientJson.text(service, "Node"), service.getAsJsonObject("Service"));
     }
-    JsonObject check = Json.object(Json.object(operation, "Check"), "Check");
+    JsonObject check = LenientJson.object(LenientJson.object(operation, "Check"), "Check");
     if (check.size() > 0) {
-      putCheck(Json.text(check, "Node"), check);
+      putCheck(LenientJson.text(check, "Node"), check);
     }
-    if (Json.text(Json.object(operation, "Node"), "Verb").equals("delete-cas")) {
-      removeNode(Json.text(Json.object(Json.object(operation, "Node"), "Node"), "Node"));
+    if (LenientJson.text(LenientJson.object(operation, "Node"), "Verb").equals("delete-cas")) {
+      removeNode(
+          LenientJson.text(
+              LenientJson.object(LenientJson.object(operation, "Node"), "Node"), "Node"));
     }
   }
 
   String status(String node, String check) {
     JsonObject found = checks.getOrDefault(node, Map.of()).get(check);
-    return found == null ? "none" : Json.text(found, "Status");
+    return found == null ? "none" : LenientJson.text(found, "Status");
   }
 
   List<String> services(String node) {
@@ -332,7 +343,7 @@ final class FakeConsul implements BufferedTransport {
   }
 
   Map<String, String> meta(String node) {
-    return Json.texts(nodes.getOrDefault(node, new JsonObject()), "Meta");
+    return LenientJson.texts(nodes.getOrDefault(node, new JsonObject()), "Meta");
   }
 
   /** Another client writes. */

@@ -88,7 +88,7 @@ final class LargeCatalogInteropTest {
   void one_query_follows_every_kind_of_change() throws Exception {
     try (ConsulServers servers = servers();
         ConsulCatalog catalog =
-            ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build())) {
+            ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build())) {
       ServiceView untouched = catalog.fetch("s0").get(60, TimeUnit.SECONDS);
       assertThat(catalog.snapshot().services()).as("with the service consul").hasSize(SERVICES + 1);
 
@@ -108,7 +108,7 @@ final class LargeCatalogInteropTest {
   @Test
   void many_lookups_switch_to_one_query() throws Exception {
     try (ConsulServers servers = servers();
-        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {
+        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       var watch = catalog.watch("s1", event -> {}, Runnable::run);
       for (var view : IntStream.range(0, 300).mapToObj(i -> catalog.fetch("s" + i)).toList()) {
         assertThat(view.get(60, TimeUnit.SECONDS).entries()).hasSize(1);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The load that many registering processes put on the servers, in virtual time. */
 final class MassRegistrationTest {
-  private final VirtualClock clock = new VirtualClock();
+  private final ManualClock clock = new ManualClock();
   private final FakeConsul consul = new FakeConsul(clock);
 
   @Test
@@ -58,7 +58,7 @@ final class MassRegistrationTest {
   private long busiestSecond() {
     Map<Long, Long> perSecond = new HashMap<>();
     consul.putTimes.forEach(
-        at -> perSecond.merge((at - VirtualClock.START) / 1_000_000_000L, 1L, Long::sum));
+        at -> perSecond.merge((at - ManualClock.START) / 1_000_000_000L, 1L, Long::sum));
     return perSecond.values().stream().mapToLong(Long::longValue).max().orElse(0);
   }
 }

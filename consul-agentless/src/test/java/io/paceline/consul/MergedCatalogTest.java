@@ -114,7 +114,7 @@ final class MergedCatalogTest {
           public void write(Set<String> names) {}
         };
     ConsulCatalog catalog =
-        ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build(), store);
+        ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build(), store);
     consul = catalog;
     merged =
         MergedCatalog.start(

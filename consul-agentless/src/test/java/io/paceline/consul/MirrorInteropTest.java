@@ -54,7 +54,7 @@ final class MirrorInteropTest {
               .expectedProcesses(1)
               .build();
       registration = AgentlessRegistration.start(servers, own);
-      catalog = ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build());
+      catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build());
       mirror =
           CatalogMirror.start(
               GossipCluster.of(node),
@@ -114,13 +114,15 @@ final class MirrorInteropTest {
 
   private List<String> inConsul(String service) throws ConsulException {
     List<String> instances = new ArrayList<>();
-    for (JsonElement element : Json.array(consul.get("health", "service", service))) {
-      var entry = Json.object(element);
+    for (JsonElement element : LenientJson.array(consul.get("health", "service", service))) {
+      var entry = LenientJson.object(element);
       boolean passing =
-          Json.array(entry, "Checks").asList().stream()
-              .allMatch(check -> Json.text(Json.object(check), "Status").equals("passing"));
-      var found = Json.object(entry, "Service");
-      String where = Json.text(found, "Address") + ":" + Json.number(found, "Port", 0);
+          LenientJson.array(entry, "Checks").asList().stream()
+              .allMatch(
+                  check -> LenientJson.text(LenientJson.object(check), "Status").equals("passing"));
+      var found = LenientJson.object(entry, "Service");
+      String where =
+          LenientJson.text(found, "Address") + ":" + LenientJson.number(found, "Port", 0);
       instances.add((passing ? "" : "not passing: ") + where);
     }
     return instances;

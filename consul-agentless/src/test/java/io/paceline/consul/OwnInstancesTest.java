@@ -4,7 +4,7 @@ import static io.paceline.service.HealthStatus.CRITICAL;
 import static io.paceline.service.HealthStatus.PASSING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -26,7 +26,9 @@ final class OwnInstancesTest {
   }
 
   private static ServiceInstance withCriticalNodeCheck(String id) {
-    return WEB.toBuilder().putCheck(NodeChecks.mark(Check.builder(id, CRITICAL).build())).build();
+    return WEB.toBuilder()
+        .putCheck(NodeChecks.mark(CheckReport.builder(id, CRITICAL).build()))
+        .build();
   }
 
   @Test
@@ -40,7 +42,7 @@ final class OwnInstancesTest {
     ServiceInstance local =
         WEB.toBuilder()
             .meta(Map.of("no spaces", ""))
-            .putCheck(Check.builder("ttl", CRITICAL).build())
+            .putCheck(CheckReport.builder("ttl", CRITICAL).build())
             .build();
     assertThat(shown(local, WEB).health()).isEqualTo(CRITICAL);
   }

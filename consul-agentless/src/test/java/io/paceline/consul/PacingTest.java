@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The small clocks and counters that keep this module from being a nuisance. */
 final class PacingTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
-  private static final long T0 = VirtualClock.START;
+  private static final long T0 = ManualClock.START;
 
   @Test
   void backoff_draws_from_nothing_to_a_ceiling_that_doubles_up_to_its_longest() {

@@ -19,7 +19,7 @@ final class ReaperLoopTest {
   private static final int MEMBERS = 10;
   private static final ReaperConfig CONFIG = ReaperConfig.of("dc1");
 
-  private final VirtualClock clock = new VirtualClock();
+  private final ManualClock clock = new ManualClock();
   private final FakeConsul consul = new FakeConsul(clock);
   private final Map<String, RegistrationLoop> registrations = new LinkedHashMap<>();
   private final Map<String, ReaperLoop> reapers = new LinkedHashMap<>();

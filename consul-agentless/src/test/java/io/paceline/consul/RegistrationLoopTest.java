@@ -3,7 +3,7 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class RegistrationLoopTest {
   private static final String NODE = "paceline-web-1";
   private static final String LIVENESS = "web-1:liveness";
 
-  private final VirtualClock clock = new VirtualClock();
+  private final ManualClock clock = new ManualClock();
   private final FakeConsul consul = new FakeConsul(clock);
   private RegistrationLoop loop = newLoop(1);
 
@@ -125,7 +125,8 @@ final class RegistrationLoopTest {
 
   @Test
   void service_check_is_written_without_its_output() {
-    Check check = Check.builder("c", HealthStatus.WARNING).name("n").output("at 12:01").build();
+    CheckReport check =
+        CheckReport.builder("c", HealthStatus.WARNING).name("n").output("at 12:01").build();
     want(service("a").toBuilder().checks(List.of(check)).build());
     run(Duration.ofMinutes(2));
     assertThat(consul.status(NODE, "a:c")).isEqualTo("warning");

@@ -71,7 +71,7 @@ class BatchedUdpHandlerTest {
   }
 
   private static void resolve(DatagramSocket client, int times) throws IOException {
-    byte[] query = Exchange.query("_web._tcp.service.consul", Type.SRV, 1_232);
+    byte[] query = WireExchange.query("_web._tcp.service.consul", Type.SRV, 1_232);
     var response = new DatagramPacket(new byte[1_500], 1_500);
     for (int i = 0; i < times; i++) {
       client.send(new DatagramPacket(query, query.length));

@@ -15,8 +15,8 @@ import org.xbill.DNS.Section;
 
 /** The recorded responses of a Consul server against Paceline's, with the same catalog. */
 class ConsulParityTest {
-  private final Exchange paceline =
-      new Exchange(DnsConfig.builder().node("srv1").build(), ConsulVectorCatalog.load());
+  private final WireExchange paceline =
+      new WireExchange(DnsConfig.builder().node("srv1").build(), ConsulVectorCatalog.load());
 
   @TestFactory
   Stream<DynamicTest> every_recorded_query_is_answered_as_by_consul_but_for_the_listed_fields() {
@@ -26,8 +26,9 @@ class ConsulParityTest {
   }
 
   private void compare(ConsulVector vector, List<ConsulDifference> differences) {
-    Map<String, Object> consul = ConsulResponse.of(vector);
-    Map<String, Object> ours = ConsulResponse.of(ConsulResponse.resolve(paceline, vector.query()));
+    Map<String, Object> consul = RecordedResponse.of(vector);
+    Map<String, Object> ours =
+        RecordedResponse.of(RecordedResponse.resolve(paceline, vector.query()));
     for (ConsulDifference listed : differences) {
       if (listed.query().equals(vector.query())) {
         consul.remove(listed.field());
@@ -53,10 +54,10 @@ class ConsulParityTest {
     assertThat(vectors).as("a difference that no recorded query shows").containsKey(listed.query());
     ConsulVector vector = java.util.Objects.requireNonNull(vectors.get(listed.query()));
     Object ours =
-        ConsulResponse.of(ConsulResponse.resolve(paceline, listed.query())).get(listed.field());
+        RecordedResponse.of(RecordedResponse.resolve(paceline, listed.query())).get(listed.field());
     assertThat(ours)
         .as("not different")
-        .isNotEqualTo(ConsulResponse.of(vector).get(listed.field()));
+        .isNotEqualTo(RecordedResponse.of(vector).get(listed.field()));
     listed.check().accept(java.util.Objects.requireNonNull(ours));
   }
 
@@ -75,8 +76,9 @@ class ConsulParityTest {
   void consuls_own_limits_give_consuls_three_answers_without_tc() {
     var likeConsul = ResponseConfig.builder().udpAnswerLimit(3).truncation(false).build();
     var exchange =
-        new Exchange(DnsConfig.builder().responses(likeConsul).build(), ConsulVectorCatalog.load());
-    Message response = ConsulResponse.resolve(exchange, "many.service.consul SRV");
+        new WireExchange(
+            DnsConfig.builder().responses(likeConsul).build(), ConsulVectorCatalog.load());
+    Message response = RecordedResponse.resolve(exchange, "many.service.consul SRV");
     assertThat(response.getSection(Section.ANSWER)).hasSize(3);
     assertThat(response.getSection(Section.ADDITIONAL)).hasSize(3);
     assertThat(response.getHeader().getFlag(Flags.TC)).isFalse();
@@ -84,12 +86,12 @@ class ConsulParityTest {
 
   @Test
   void any_over_tcp_gives_every_record_that_consul_gives() {
-    Message response = ConsulResponse.resolve(paceline, "n1.node.consul ANY tcp");
+    Message response = RecordedResponse.resolve(paceline, "n1.node.consul ANY tcp");
     ConsulVector consul =
         ConsulVector.all().stream()
             .filter(v -> v.query().equals("n1.node.consul ANY"))
             .findFirst()
             .orElseThrow();
-    assertThat(ConsulResponse.of(response).get("answer")).isEqualTo(consul.answer());
+    assertThat(RecordedResponse.of(response).get("answer")).isEqualTo(consul.answer());
   }
 }

@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Weights;
@@ -69,7 +69,7 @@ final class ConsulVectorCatalog {
     return ServiceInstance.builder(service).node(node);
   }
 
-  static Check check(HealthStatus status) {
-    return Check.builder("c", status).name("check").type("ttl").build();
+  static CheckReport check(HealthStatus status) {
+    return CheckReport.builder("c", status).name("check").type("ttl").build();
   }
 }

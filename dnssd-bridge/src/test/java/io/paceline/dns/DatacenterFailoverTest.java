@@ -30,10 +30,10 @@ import org.xbill.DNS.Type;
  */
 class DatacenterFailoverTest {
   private final FakeDatacenters world = new FakeDatacenters();
-  private final Exchange server = new Exchange(DnsConfig.builder().build(), world.catalog);
+  private final WireExchange server = new WireExchange(DnsConfig.builder().build(), world.catalog);
 
   private Message resolve(String name, int type) {
-    return server.udp(Exchange.query(name + ".consul", type, 1_232));
+    return server.udp(WireExchange.query(name + ".consul", type, 1_232));
   }
 
   private static List<String> data(Message response) {
@@ -113,18 +113,21 @@ class DatacenterFailoverTest {
     CompletableFuture<Void> imported =
         world.put("dc1", ServiceInstance.builder("db")).linkSlowly("dc2");
     DnsConfig config =
-        DnsConfig.builder().bind(new InetSocketAddress(Exchange.CLIENT, 0)).eventLoops(1).build();
+        DnsConfig.builder()
+            .bind(new InetSocketAddress(WireExchange.CLIENT, 0))
+            .eventLoops(1)
+            .build();
     try (DnsServer real = DnsServer.start(config, world.catalog)) {
       SimpleResolver client = new SimpleResolver(real.address());
       client.setTCP(tcp);
-      Message query = Exchange.message("web.service.consul", Type.A, DClass.IN);
+      Message query = WireExchange.message("web.service.consul", Type.A, DClass.IN);
       query.getHeader().unsetFlag(Flags.RD);
       CompletableFuture<Message> first = client.sendAsync(query).toCompletableFuture();
       await().until(() -> world.imported.contains("web"));
 
       Message local =
           new SimpleResolver(real.address())
-              .send(Exchange.message("db.service.consul", Type.A, DClass.IN));
+              .send(WireExchange.message("db.service.consul", Type.A, DClass.IN));
       assertThat(data(local)).containsExactly("10.0.0.1");
       world.put("dc2", web(PASSING));
       imported.complete(null);

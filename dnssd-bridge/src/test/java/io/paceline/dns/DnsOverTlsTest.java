@@ -34,7 +34,7 @@ class DnsOverTlsTest {
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final Duration PATIENCE = Duration.ofSeconds(25);
-  private static final byte[] WEB = Exchange.query("web.service.consul", Type.A, 1_232);
+  private static final byte[] WEB = WireExchange.query("web.service.consul", Type.A, 1_232);
   private static final int PADDING = 12;
 
   @TempDir Path directory;

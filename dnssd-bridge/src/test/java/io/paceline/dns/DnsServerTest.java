@@ -55,7 +55,7 @@ class DnsServerTest {
       throws IOException {
     DnsConfig config = config(address).build();
     try (DnsServer server = DnsServer.start(config, ConsulVectorCatalog.load(), transport)) {
-      byte[] query = Exchange.query("_web._tcp.service.consul", Type.SRV);
+      byte[] query = WireExchange.query("_web._tcp.service.consul", Type.SRV);
       assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(3);
       assertThat(udp(server, query).getSection(Section.ADDITIONAL)).hasSize(3);
       try (Socket socket = connect(server)) {
@@ -77,7 +77,7 @@ class DnsServerTest {
     }
     for (String address : List.of("127.0.0.1", "::1")) {
       try (DnsServer server = DnsServer.start(config(address).build(), catalog, transport)) {
-        Message whole = udp(server, Exchange.query("web.service.consul", Type.SRV, 65_535));
+        Message whole = udp(server, WireExchange.query("web.service.consul", Type.SRV, 65_535));
         assertThat(whole.getSection(Section.ANSWER)).hasSize(90);
         assertThat(whole.getSection(Section.ADDITIONAL)).hasSize(91);
       }
@@ -137,7 +137,7 @@ class DnsServerTest {
     DnsServer server = start(transport, ClientLimits.builder().build());
     InetSocketAddress address = server.address();
     try (Socket open = connect(server)) {
-      udp(server, Exchange.query("web.service.consul", Type.A));
+      udp(server, WireExchange.query("web.service.consul", Type.A));
       server.close();
       server.close();
       assertThat(Thread.getAllStackTraces().keySet())
@@ -150,7 +150,7 @@ class DnsServerTest {
 
   @EachTransport
   void two_servers_of_one_process_share_nothing(NettyTransport transport) throws IOException {
-    byte[] query = Exchange.query("web.service.consul", Type.A);
+    byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (DnsServer full = start(transport, ClientLimits.builder().build())) {
       try (DnsServer empty = DnsServer.start(config("127.0.0.1").build(), new FixedCatalog())) {
         assertThat(udp(empty, query).getRcode()).isEqualTo(Rcode.NXDOMAIN);
@@ -171,7 +171,7 @@ class DnsServerTest {
       destinations.add(InetAddress.getByName("127.1.2.3"));
     }
     destinations.add(InetAddress.getLoopbackAddress());
-    byte[] query = Exchange.query("web.service.consul", Type.A);
+    byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (DnsServer server =
         DnsServer.start(config("0.0.0.0").build(), ConsulVectorCatalog.load(), transport)) {
       for (InetAddress each : destinations) {

@@ -27,7 +27,7 @@ class DnsTcpServerTest {
     try (DnsServer server = start(transport, ClientLimits.builder().build());
         Socket socket = connect(server)) {
       socket.setTcpNoDelay(true);
-      byte[] query = Exchange.query("web.service.consul", Type.A);
+      byte[] query = WireExchange.query("web.service.consul", Type.A);
       byte[] framed = framed(query, query);
       for (byte each : framed) {
         socket.getOutputStream().write(each);
@@ -65,7 +65,7 @@ class DnsTcpServerTest {
       throws IOException {
     try (DnsServer server = start(transport, ClientLimits.builder().build());
         Socket socket = connect(server)) {
-      byte[] query = Exchange.query("web.service.consul", Type.A);
+      byte[] query = WireExchange.query("web.service.consul", Type.A);
       socket.getOutputStream().write(framed(query));
       socket.getOutputStream().write(new byte[] {(byte) 0xff, (byte) 0xff, 0});
       assertThat(receive(socket).getSection(Section.ANSWER)).hasSize(3);
@@ -78,7 +78,7 @@ class DnsTcpServerTest {
       throws IOException {
     try (DnsServer server = start(transport, ClientLimits.builder().build());
         Socket socket = connect(server)) {
-      byte[] query = Exchange.query("many.service.consul", Type.SRV);
+      byte[] query = WireExchange.query("many.service.consul", Type.SRV);
       byte[][] pipelined = new byte[500][];
       java.util.Arrays.fill(pipelined, query);
       socket.getOutputStream().write(framed(pipelined));
@@ -105,7 +105,7 @@ class DnsTcpServerTest {
   void connection_beyond_the_limit_of_an_address_is_closed_until_a_slot_is_free(
       NettyTransport transport) throws IOException {
     var narrow = ClientLimits.builder().connectionsMax(8).connectionsPerAddressMax(2).build();
-    byte[] query = Exchange.query("web.service.consul", Type.A);
+    byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (DnsServer server = start(transport, narrow);
         Socket first = connect(server);
         Socket second = connect(server)) {
@@ -137,7 +137,7 @@ class DnsTcpServerTest {
   void client_that_does_not_read_stops_being_answered_and_gets_the_rest_later(
       NettyTransport transport) throws IOException {
     int queries = 20_000;
-    byte[] query = Exchange.query("many.service.consul", Type.SRV);
+    byte[] query = WireExchange.query("many.service.consul", Type.SRV);
     try (DnsServer server = start(transport, ClientLimits.builder().build());
         Socket greedy = new Socket()) {
       greedy.setReceiveBufferSize(8 * 1024);
@@ -173,7 +173,7 @@ class DnsTcpServerTest {
   @EachTransport
   void three_hundred_idle_connections_delay_no_client(NettyTransport transport) throws IOException {
     List<Socket> idle = new java.util.ArrayList<>();
-    byte[] query = Exchange.query("web.service.consul", Type.A);
+    byte[] query = WireExchange.query("web.service.consul", Type.A);
     try (DnsServer server = start(transport, ClientLimits.builder().build())) {
       for (int i = 0; i < 300; i++) {
         idle.add(connect(server));

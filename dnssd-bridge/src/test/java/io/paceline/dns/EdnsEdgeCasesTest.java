@@ -21,8 +21,8 @@ class EdnsEdgeCasesTest {
   private static final String WEB = "web.service.consul";
   private static final int[] CLIENT_COOKIE = {1, 2, 3, 4, 5, 6, 7, 8};
 
-  private final Exchange server =
-      new Exchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
+  private final WireExchange server =
+      new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
 
   private Message udp(RawQuery query) {
     return server.udp(query.build());
@@ -72,8 +72,8 @@ class EdnsEdgeCasesTest {
   void edns_size_below_512_counts_as_512(int size) {
     byte[] response = bytes(RawQuery.of("many.service.consul", Type.SRV).opt(size));
     assertThat(response).hasSizeBetween(400, 512);
-    assertThat(Exchange.parse(response).getHeader().getFlag(Flags.TC)).isTrue();
-    assertThat(Exchange.parse(response).getOPT()).isNotNull();
+    assertThat(WireExchange.parse(response).getHeader().getFlag(Flags.TC)).isTrue();
+    assertThat(WireExchange.parse(response).getOPT()).isNotNull();
   }
 
   @Test
@@ -147,14 +147,14 @@ class EdnsEdgeCasesTest {
 
   @Test
   void large_response_loses_its_additional_records_first_and_is_then_truncated() {
-    byte[] query = Exchange.query("many.service.consul", Type.SRV, 1_000);
+    byte[] query = WireExchange.query("many.service.consul", Type.SRV, 1_000);
     byte[] response = server.send(query, false);
     assertThat(response).hasSizeLessThanOrEqualTo(1_000);
-    Message parsed = Exchange.parse(response);
+    Message parsed = WireExchange.parse(response);
     assertThat(parsed.getSection(Section.ANSWER)).hasSize(20);
     assertThat(parsed.getSection(Section.ADDITIONAL)).hasSizeBetween(2, 15);
     assertThat(parsed.getHeader().getFlag(Flags.TC)).isFalse();
-    Message cut = server.udp(Exchange.query("many.service.consul", Type.SRV, 700));
+    Message cut = server.udp(WireExchange.query("many.service.consul", Type.SRV, 700));
     assertThat(cut.getHeader().getFlag(Flags.TC)).isTrue();
     assertThat(cut.getOPT()).isNotNull();
     assertThat(cut.getSection(Section.ADDITIONAL)).hasSize(1);

@@ -44,7 +44,7 @@ class GossipCatalogDnsTest {
       Awaitility.await()
           .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
           .until(() -> queried.members().size() == 2 && owner.members().size() == 2);
-      var server = new Exchange(DnsConfig.builder().node("queried").build(), queried.catalog());
+      var server = new WireExchange(DnsConfig.builder().node("queried").build(), queried.catalog());
       BlockingQueue<Message> responses = new ArrayBlockingQueue<>(16);
       queried.catalog().watch("web", event -> responses.add(resolve(server, event)), Runnable::run);
       assertThat(next(responses).getRcode()).as("before").isEqualTo(Rcode.NXDOMAIN);
@@ -57,9 +57,9 @@ class GossipCatalogDnsTest {
     }
   }
 
-  private static Message resolve(Exchange server, CatalogEvent event) {
+  private static Message resolve(WireExchange server, CatalogEvent event) {
     assertThat(event).isNotNull();
-    return server.tcp(Exchange.query("web.service.consul", Type.SRV));
+    return server.tcp(WireExchange.query("web.service.consul", Type.SRV));
   }
 
   private static Message next(BlockingQueue<Message> responses) throws InterruptedException {

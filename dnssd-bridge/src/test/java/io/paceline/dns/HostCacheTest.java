@@ -18,8 +18,8 @@ import org.xbill.DNS.Type;
 /** Upstream records are cached for their TTL. */
 class HostCacheTest {
   private static final long NOW = 1_000_000;
-  private static final Name ALIAS = Exchange.name("a.example");
-  private static final Name HOST = Exchange.name("db.example");
+  private static final Name ALIAS = WireExchange.name("a.example");
+  private static final Name HOST = WireExchange.name("db.example");
   private static final HostQuery QUESTION = new HostQuery(ALIAS, Type.A);
 
   private final HostCache cache = new HostCache();

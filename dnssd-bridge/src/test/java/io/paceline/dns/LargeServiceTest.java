@@ -29,7 +29,8 @@ class LargeServiceTest {
   private static final String WEB = "_web._tcp.service.consul";
 
   private final FixedCatalog catalog = new FixedCatalog();
-  private final Exchange server = new Exchange(DnsConfig.builder().node("n1").build(), catalog);
+  private final WireExchange server =
+      new WireExchange(DnsConfig.builder().node("n1").build(), catalog);
 
   @BeforeEach
   void register() {
@@ -51,10 +52,10 @@ class LargeServiceTest {
     return resolve(server, query, client, tcp);
   }
 
-  private static Message resolve(Exchange server, byte[] query, String client, boolean tcp) {
+  private static Message resolve(WireExchange server, byte[] query, String client, boolean tcp) {
     try {
       InetAddress from = InetAddress.getByName(client);
-      return Exchange.parse(server.send(query, from, tcp, Exchange.NOW_SECONDS));
+      return WireExchange.parse(server.send(query, from, tcp, WireExchange.NOW_SECONDS));
     } catch (UnknownHostException e) {
       throw new IllegalArgumentException(client, e);
     }
@@ -67,7 +68,7 @@ class LargeServiceTest {
   @ParameterizedTest
   @ValueSource(ints = {Type.A, Type.SRV})
   void client_gets_the_same_instances_each_time_in_another_order(int type) {
-    byte[] query = Exchange.query(WEB, type, 1_232);
+    byte[] query = WireExchange.query(WEB, type, 1_232);
     Message first = resolve(query, "192.0.2.7", false);
     assertThat(first.getHeader().getFlag(Flags.TC)).isTrue();
     Set<Record> leading = new HashSet<>();
@@ -85,7 +86,7 @@ class LargeServiceTest {
     Map<Record, Integer> given = new HashMap<>();
     int most = 0;
     for (int i = 0; i < clients; i++) {
-      Message response = resolve(Exchange.query(WEB, Type.SRV, 1_232), "10.0.0." + i, false);
+      Message response = resolve(WireExchange.query(WEB, Type.SRV, 1_232), "10.0.0." + i, false);
       Set<Record> answers = answers(response);
       answers.forEach(each -> given.merge(each, 1, Integer::sum));
       most = Math.max(most, answers.size());
@@ -97,9 +98,9 @@ class LargeServiceTest {
 
   @Test
   void clients_on_different_hosts_that_query_over_loopback_get_different_instances() {
-    byte[] query = Exchange.query(WEB, Type.SRV, 512);
+    byte[] query = WireExchange.query(WEB, Type.SRV, 512);
     catalog.node("n2", "10.0.0.2", Map.of());
-    var other = new Exchange(DnsConfig.builder().node("n2").build(), catalog);
+    var other = new WireExchange(DnsConfig.builder().node("n2").build(), catalog);
     Set<Record> here = answers(resolve(query, "127.0.0.1", false));
     assertThat(answers(resolve(query, "::1", false))).isEqualTo(here);
     assertThat(answers(resolve(query, "10.0.0.1", false))).isEqualTo(here);
@@ -110,7 +111,7 @@ class LargeServiceTest {
 
   @Test
   void added_or_removed_instance_barely_changes_a_clients_subset() {
-    byte[] query = Exchange.query(WEB, Type.SRV, 1_232);
+    byte[] query = WireExchange.query(WEB, Type.SRV, 1_232);
     Set<Record> before = answers(resolve(query, "192.0.2.7", false));
     for (int i = 0; i < 20; i++) {
       catalog.remove(web(i).build());
@@ -125,19 +126,20 @@ class LargeServiceTest {
   @Test
   void response_by_tcp_has_as_many_records_of_a_type_as_bind_accepts() {
     for (int type : new int[] {Type.A, Type.SRV}) {
-      byte[] query = Exchange.query(WEB, type);
+      byte[] query = WireExchange.query(WEB, type);
       Message response = resolve(query, "192.0.2.7", true);
       assertThat(response.getSection(Section.ANSWER)).hasSize(100);
       assertThat(response.getHeader().getFlag(Flags.TC)).isFalse();
       assertThat(answers(resolve(query, "192.0.2.7", true))).isEqualTo(answers(response));
     }
-    Message listed = resolve(Exchange.query("_web._tcp.dnssd.consul", Type.PTR), "192.0.2.7", true);
+    Message listed =
+        resolve(WireExchange.query("_web._tcp.dnssd.consul", Type.PTR), "192.0.2.7", true);
     assertThat(listed.getSection(Section.ANSWER)).hasSize(100);
   }
 
   @Test
   void limited_response_has_the_addresses_of_its_own_targets_and_no_others() {
-    Message response = resolve(Exchange.query(WEB, Type.SRV), "192.0.2.7", true);
+    Message response = resolve(WireExchange.query(WEB, Type.SRV), "192.0.2.7", true);
     assertThat(response.getSection(Section.ADDITIONAL).stream().map(Record::getName))
         .containsExactlyInAnyOrderElementsOf(
             response.getSection(Section.ANSWER).stream()
@@ -151,11 +153,11 @@ class LargeServiceTest {
       catalog.instance(web(i).address("10.1.0.1"));
     }
     for (int client = 0; client < 20; client++) {
-      Message response = resolve(Exchange.query(WEB, Type.SRV), "10.0.0." + client, true);
+      Message response = resolve(WireExchange.query(WEB, Type.SRV), "10.0.0." + client, true);
       assertThat(response.getSection(Section.ADDITIONAL))
           .extracting(Record::getName)
           .hasSize(100)
-          .containsOnly(Exchange.name("0a010001.addr.dc1.consul"));
+          .containsOnly(WireExchange.name("0a010001.addr.dc1.consul"));
     }
   }
 
@@ -168,17 +170,17 @@ class LargeServiceTest {
             .ptrRecordLimit(3)
             .txtRecordLimit(2)
             .build();
-    var limited = new Exchange(DnsConfig.builder().responses(settings).build(), catalog);
+    var limited = new WireExchange(DnsConfig.builder().responses(settings).build(), catalog);
     Map<Integer, Integer> expected = Map.of(Type.A, 7, Type.SRV, INSTANCES, Type.TXT, INSTANCES);
     expected.forEach(
         (type, count) ->
-            assertThat(limited.tcp(Exchange.query(WEB, type)).getSection(Section.ANSWER))
+            assertThat(limited.tcp(WireExchange.query(WEB, type)).getSection(Section.ANSWER))
                 .as(Type.string(type))
                 .hasSize(count));
-    Message listed = limited.tcp(Exchange.query("_web._tcp.dnssd.consul", Type.PTR));
+    Message listed = limited.tcp(WireExchange.query("_web._tcp.dnssd.consul", Type.PTR));
     assertThat(listed.getSection(Section.ANSWER)).hasSize(3);
     catalog.node("n2", "10.0.0.2", Map.of("a", "1", "b", "2", "c", "3"));
-    Message meta = limited.tcp(Exchange.query("n2.node.consul", Type.TXT));
+    Message meta = limited.tcp(WireExchange.query("n2.node.consul", Type.TXT));
     assertThat(meta.getSection(Section.ANSWER)).hasSize(2);
   }
 
@@ -188,7 +190,7 @@ class LargeServiceTest {
       catalog.instance(web(i).weights(Weights.of(0, 0)));
     }
     for (int client = 0; client < 20; client++) {
-      Message response = resolve(Exchange.query(WEB, Type.SRV), "10.0.0." + client, true);
+      Message response = resolve(WireExchange.query(WEB, Type.SRV), "10.0.0." + client, true);
       List<Integer> weights =
           response.getSection(Section.ANSWER).stream()
               .map(each -> ((SRVRecord) each).getWeight())
@@ -201,7 +203,7 @@ class LargeServiceTest {
 
   @Test
   void response_by_udp_is_as_large_as_the_client_accepts_where_one_packet_carries_it() {
-    byte[] query = Exchange.query(WEB, Type.SRV, 8_192);
+    byte[] query = WireExchange.query(WEB, Type.SRV, 8_192);
     Message near = resolve(query, "127.0.0.1", false);
     assertThat(near.getHeader().getFlag(Flags.TC)).isFalse();
     assertThat(near.getSection(Section.ANSWER)).hasSize(100);

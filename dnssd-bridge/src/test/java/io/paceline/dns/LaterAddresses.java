@@ -61,7 +61,7 @@ final class LaterAddresses {
       try (var socket = new DatagramSocket(0, InetAddress.getByName(client))) {
         socket.setSoTimeout(first ? TIMEOUT_MILLIS : TIMEOUT_MILLIS / QUERIES_MAX);
         socket.connect(InetAddress.getByName(address), port); // takes datagrams from there only
-        byte[] query = Exchange.query("web.service.consul", Type.A);
+        byte[] query = WireExchange.query("web.service.consul", Type.A);
         socket.send(new DatagramPacket(query, query.length));
         socket.receive(new DatagramPacket(new byte[512], 512));
         System.out.println((transport.isEpoll() ? "epoll " : "nio ") + address + " " + sent);

@@ -2,7 +2,7 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -74,7 +74,7 @@ final class LiveConsul implements AutoCloseable {
         "\"Checks\":" + checks);
   }
 
-  private static String check(Check check, ServiceInstance instance) {
+  private static String check(CheckReport check, ServiceInstance instance) {
     return object(
         field("Node", instance.node().orElseThrow()),
         field("CheckID", instance.id() + ":" + check.id()),

@@ -31,12 +31,12 @@ class LiveConsulInteropTest {
       consul.register(catalog);
       ServiceInstance.Builder itself = ServiceInstance.builder("consul").node("srv1");
       catalog.instance(itself.port(consul.serverPort));
-      var paceline = new Exchange(DnsConfig.builder().node("srv1").build(), catalog);
+      var paceline = new WireExchange(DnsConfig.builder().node("srv1").build(), catalog);
       Map<String, Object> different = new LinkedHashMap<>();
       for (ConsulVector vector : ConsulVector.all()) {
         String query = vector.query();
-        Map<String, Object> theirs = withoutDoubles(ConsulResponse.resolve(consul.dns, query));
-        Map<String, Object> ours = withoutDoubles(ConsulResponse.resolve(paceline, query));
+        Map<String, Object> theirs = withoutDoubles(RecordedResponse.resolve(consul.dns, query));
+        Map<String, Object> ours = withoutDoubles(RecordedResponse.resolve(paceline, query));
         for (String field : OF_1_14.getOrDefault(query, Set.of())) {
           assertThat(theirs.remove(field))
               .as("%s of %s", field, query)
@@ -54,7 +54,7 @@ class LiveConsulInteropTest {
 
   /** Both repeat addresses in the additional section, and Consul the TXT records there, too. */
   private static Map<String, Object> withoutDoubles(Message response) {
-    Map<String, Object> fields = ConsulResponse.of(response);
+    Map<String, Object> fields = RecordedResponse.of(response);
     fields.replaceAll((name, value) -> value instanceof List<?> all ? distinct(all) : value);
     return fields;
   }

@@ -17,8 +17,8 @@ import org.xbill.DNS.Type;
 class QueryEdgeCasesTest {
   private static final String WEB = "web.service.consul";
 
-  private final Exchange server =
-      new Exchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
+  private final WireExchange server =
+      new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
 
   private Message udp(RawQuery query) {
     return server.udp(query.build());
@@ -31,8 +31,8 @@ class QueryEdgeCasesTest {
   private void assertHeaderOnly(RawQuery query, int rcode) {
     byte[] response = bytes(query);
     assertThat(response).hasSize(12);
-    assertThat(Exchange.parse(response).getRcode()).isEqualTo(rcode);
-    assertThat(Exchange.parse(response).getHeader().getID()).isEqualTo(0x1234);
+    assertThat(WireExchange.parse(response).getRcode()).isEqualTo(rcode);
+    assertThat(WireExchange.parse(response).getHeader().getID()).isEqualTo(0x1234);
   }
 
   private void assertFormatError(RawQuery query) {
@@ -115,7 +115,7 @@ class QueryEdgeCasesTest {
     for (int length = 12; length < whole.length; length++) {
       byte[] response = server.send(Arrays.copyOf(whole, length), false);
       assertThat(response).hasSize(12);
-      assertThat(Exchange.parse(response).getRcode()).isEqualTo(Rcode.FORMERR);
+      assertThat(WireExchange.parse(response).getRcode()).isEqualTo(Rcode.FORMERR);
     }
   }
 
@@ -228,7 +228,8 @@ class QueryEdgeCasesTest {
   @Test
   void missing_name_is_nxdomain_with_the_negative_ttl_of_the_soa() {
     var ttls = TtlConfig.builder().negative(java.time.Duration.ofSeconds(7)).build();
-    var patient = new Exchange(DnsConfig.builder().ttls(ttls).build(), ConsulVectorCatalog.load());
+    var patient =
+        new WireExchange(DnsConfig.builder().ttls(ttls).build(), ConsulVectorCatalog.load());
     Message response = patient.udp(RawQuery.of("x.service.consul", Type.A).build());
     assertThat(response.getRcode()).isEqualTo(Rcode.NXDOMAIN);
     assertThat(response.getHeader().getFlag(Flags.AA)).isTrue();
@@ -292,7 +293,7 @@ class QueryEdgeCasesTest {
     // the owner of the first answer points at the question
     assertThat(response[wire.length]).isEqualTo((byte) 0xc0);
     assertThat(response[wire.length + 1]).isEqualTo((byte) 12);
-    Message parsed = Exchange.parse(response);
+    Message parsed = WireExchange.parse(response);
     assertThat(parsed.getSection(Section.ANSWER).get(0).getName())
         .hasToString("_wEb._TcP.sErViCe.CoNsUl.");
     assertThat(parsed.getSection(Section.ANSWER).get(0).rdataToString()).endsWith(".CoNsUl.");
@@ -302,7 +303,7 @@ class QueryEdgeCasesTest {
   void only_ascii_letters_are_compared_without_case() {
     FixedCatalog catalog = new FixedCatalog().node("n", "10.0.0.1", java.util.Map.of());
     catalog.instance(io.paceline.service.ServiceInstance.builder("caf\u00e9").node("n"));
-    Exchange exchange = new Exchange(DnsConfig.builder().build(), catalog);
+    WireExchange exchange = new WireExchange(DnsConfig.builder().build(), catalog);
     assertThat(exchange.udp(RawQuery.of("CAF\u00e9.service.consul", Type.A).build()).getRcode())
         .isEqualTo(Rcode.NOERROR);
     assertThat(exchange.udp(RawQuery.of("CAF\u00c9.service.consul", Type.A).build()).getRcode())

@@ -20,8 +20,8 @@ class RandomPacketTest {
 
   private final long seed = Long.getLong("paceline.seed", System.nanoTime());
   private final SplittableRandom random = new SplittableRandom(seed);
-  private final Exchange server =
-      new Exchange(
+  private final WireExchange server =
+      new WireExchange(
           DnsConfig.builder().reverseZones(List.of("10.in-addr.arpa")).build(),
           ConsulVectorCatalog.load());
 

@@ -18,13 +18,13 @@ import org.xbill.DNS.Type;
 class RateLimitTest {
   private static final byte[] CLIENT_COOKIE = {1, 2, 3, 4, 5, 6, 7, 8};
 
-  private final Exchange server =
-      new Exchange(
+  private final WireExchange server =
+      new WireExchange(
           DnsConfig.builder()
               .clientLimits(ClientLimits.builder().responsesPerSecond(10).slip(3).build())
               .build(),
           ConsulVectorCatalog.load());
-  private final byte[] query = Exchange.query("web.service.consul", Type.SRV);
+  private final byte[] query = WireExchange.query("web.service.consul", Type.SRV);
 
   private static InetAddress address(String text) {
     try {
@@ -42,7 +42,7 @@ class RateLimitTest {
       if (response == null) {
         full[2]++;
       } else {
-        Message message = Exchange.parse(response);
+        Message message = WireExchange.parse(response);
         boolean empty = message.getSection(Section.ANSWER).isEmpty();
         assertThat(message.getHeader().getFlag(Flags.TC)).isEqualTo(empty);
         full[empty ? 1 : 0]++;
@@ -70,7 +70,7 @@ class RateLimitTest {
 
   @Test
   void errors_count_as_responses() {
-    byte[] external = Exchange.query("example.com", Type.A);
+    byte[] external = WireExchange.query("example.com", Type.A);
     for (int i = 0; i < 10; i++) {
       assertThat(server.send(external, address("192.0.2.1"), false, 1)).isNotNull();
     }
@@ -122,13 +122,14 @@ class RateLimitTest {
     byte[] first =
         RawQuery.of("web.service.consul", Type.A).opt(1_232, cookie(CLIENT_COOKIE)).build();
     byte[] response =
-        java.util.Objects.requireNonNull(server.send(first, client, false, Exchange.NOW_SECONDS));
+        java.util.Objects.requireNonNull(
+            server.send(first, client, false, WireExchange.NOW_SECONDS));
     byte[] given = Arrays.copyOfRange(response, response.length - 24, response.length);
     byte[] second = RawQuery.of("web.service.consul", Type.A).opt(1_232, cookie(given)).build();
-    assertThat(resolve("192.0.2.1", second, Exchange.NOW_SECONDS)).containsExactly(40, 0, 0);
+    assertThat(resolve("192.0.2.1", second, WireExchange.NOW_SECONDS)).containsExactly(40, 0, 0);
     given[23] ^= 1;
     byte[] forged = RawQuery.of("web.service.consul", Type.A).opt(1_232, cookie(given)).build();
-    assertThat(resolve("192.0.2.1", forged, Exchange.NOW_SECONDS)[0]).isLessThan(10);
+    assertThat(resolve("192.0.2.1", forged, WireExchange.NOW_SECONDS)[0]).isLessThan(10);
   }
 
   private static byte[] cookie(byte[] data) {
@@ -141,7 +142,7 @@ class RateLimitTest {
 
   @Test
   void by_default_no_query_is_dropped() {
-    var standard = new Exchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
+    var standard = new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
     for (int i = 0; i < 5_000; i++) {
       assertThat(standard.send(query, address("192.0.2.1"), false, 1)).isNotNull();
     }

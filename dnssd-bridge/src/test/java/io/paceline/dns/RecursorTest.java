@@ -72,7 +72,7 @@ class RecursorTest {
   void external_name_gets_the_recursors_response_and_our_own_names_are_not_forwarded()
       throws IOException {
     try (DnsServer server = start(resolver.address())) {
-      Message response = udp(server, Exchange.query("N1.node.ExAmple", Type.A));
+      Message response = udp(server, WireExchange.query("N1.node.ExAmple", Type.A));
       assertThat(response.getHeader().getID()).isEqualTo(4711);
       assertThat(response.getRcode()).isEqualTo(Rcode.NOERROR);
       assertThat(response.getQuestion().getName()).hasToString("N1.node.ExAmple.");
@@ -82,7 +82,7 @@ class RecursorTest {
       assertThat(response.getHeader().getFlag(Flags.RA)).isTrue();
       assertThat(response.getHeader().getFlag(Flags.AA)).isFalse();
       assertThat(response.getOPT()).as("the client has no EDNS").isNull();
-      Message own = udp(server, Exchange.query("web.service.consul", Type.A));
+      Message own = udp(server, WireExchange.query("web.service.consul", Type.A));
       assertThat(own.getSection(Section.ANSWER)).hasSize(3);
       assertThat(own.getHeader().getFlag(Flags.RA)).isTrue();
       assertThat(own.getHeader().getFlag(Flags.AA)).isTrue();
@@ -94,7 +94,7 @@ class RecursorTest {
   @Test
   void name_that_the_recursor_does_not_know_does_not_exist() throws IOException {
     try (DnsServer server = start(resolver.address())) {
-      Message response = udp(server, Exchange.query("x.node.example", Type.A, 1_232));
+      Message response = udp(server, WireExchange.query("x.node.example", Type.A, 1_232));
       assertThat(response.getRcode()).isEqualTo(Rcode.NXDOMAIN);
       assertThat(response.getSection(Section.AUTHORITY)).hasSize(1);
       assertThat(response.getOPT()).isNotNull();
@@ -104,7 +104,7 @@ class RecursorTest {
   @Test
   void response_is_truncated_to_the_clients_size_and_complete_over_tcp() throws IOException {
     try (DnsServer server = start(resolver.address())) {
-      byte[] query = Exchange.query("many.service.example", Type.A);
+      byte[] query = WireExchange.query("many.service.example", Type.A);
       Message cut = udp(server, query);
       assertThat(cut.getHeader().getFlag(Flags.TC)).isTrue();
       assertThat(cut.toWire().length).isLessThanOrEqualTo(512);
@@ -119,7 +119,7 @@ class RecursorTest {
     try (Socket held = new Socket(); // bound to reserve the port, but not listening
         DnsServer refuses = DnsServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
         DnsServer server = start(closed(held), refuses.address(), resolver.address())) {
-      byte[] query = Exchange.query("n1.node.example", Type.A);
+      byte[] query = WireExchange.query("n1.node.example", Type.A);
       assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(1);
       assertThat(tcp(server, query).getSection(Section.ANSWER)).hasSize(1);
       assertThat(refuses.statistics().refused()).isEqualTo(2);
@@ -139,7 +139,7 @@ class RecursorTest {
   void servfail_reports_that_no_recursor_was_reachable() throws IOException {
     try (DnsServer refuses = DnsServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
         DnsServer server = start(refuses.address())) {
-      Message response = udp(server, Exchange.query("n1.node.example", Type.A, 1_232));
+      Message response = udp(server, WireExchange.query("n1.node.example", Type.A, 1_232));
       assertThat(response.getRcode()).isEqualTo(Rcode.SERVFAIL);
       assertThat(response.getHeader().getFlag(Flags.RA)).isTrue();
       var reasons = response.getOPT().getOptions(EDNSOption.Code.EDNS_EXTENDED_ERROR);
@@ -157,7 +157,7 @@ class RecursorTest {
               .build();
       DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
       try (DnsServer server = DnsServer.start(config, empty())) {
-        byte[] query = Exchange.query("n1.node.example", Type.A);
+        byte[] query = WireExchange.query("n1.node.example", Type.A);
         assertThat(udp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
         assertThat(tcp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
         assertThat(server.statistics().forwarded()).isEqualTo(2);
@@ -177,7 +177,7 @@ class RecursorTest {
       DnsConfig config =
           DnsConfig.builder().bind(ANY_PORT).recursors(settings).clientLimits(impatient).build();
       try (DnsServer server = DnsServer.start(config, empty())) {
-        Message response = tcp(server, Exchange.query("n1.node.example", Type.A));
+        Message response = tcp(server, WireExchange.query("n1.node.example", Type.A));
         assertThat(response.getRcode()).isEqualTo(Rcode.SERVFAIL);
       }
     }
@@ -200,7 +200,7 @@ class RecursorTest {
       socket.connect(server.address());
       DataOutputStream out = new DataOutputStream(socket.getOutputStream());
       for (String name : List.of("n1.node.example", "web.service.consul", "x.node.example")) {
-        byte[] query = Exchange.query(name, Type.A);
+        byte[] query = WireExchange.query(name, Type.A);
         out.writeShort(query.length);
         out.write(query);
       }
@@ -210,7 +210,7 @@ class RecursorTest {
       for (int i = 0; i < 3; i++) {
         byte[] response = new byte[in.readUnsignedShort()];
         in.readFully(response);
-        records += Exchange.parse(response).getSection(Section.ANSWER).size();
+        records += WireExchange.parse(response).getSection(Section.ANSWER).size();
       }
       assertThat(records).isEqualTo(1 + 3);
       assertThat(in.read()).isEqualTo(-1);

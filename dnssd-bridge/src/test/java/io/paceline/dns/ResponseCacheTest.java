@@ -24,7 +24,7 @@ import org.xbill.DNS.Type;
 /** Cached responses. */
 class ResponseCacheTest {
   private final FixedCatalog catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
-  private final Exchange server = new Exchange(DnsConfig.builder().build(), catalog);
+  private final WireExchange server = new WireExchange(DnsConfig.builder().build(), catalog);
 
   private static ServiceInstance.Builder at(String service, int number) {
     return ServiceInstance.builder(service)
@@ -35,7 +35,7 @@ class ResponseCacheTest {
   }
 
   private Message resolve(String name, int type) {
-    return server.tcp(Exchange.query(name, type));
+    return server.tcp(WireExchange.query(name, type));
   }
 
   private long cacheHits() {
@@ -141,14 +141,15 @@ class ResponseCacheTest {
 
   @Test
   void every_recorded_query_gets_the_same_response_when_repeated() {
-    Exchange consul = new Exchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
+    WireExchange consul = new WireExchange(DnsConfig.builder().build(), ConsulVectorCatalog.load());
     for (ConsulVector vector : ConsulVector.all()) {
       if (vector.query().startsWith("many.")) {
         continue; // truncated, so the records may differ
       }
-      Map<String, Object> made = ConsulResponse.of(ConsulResponse.resolve(consul, vector.query()));
+      Map<String, Object> made =
+          RecordedResponse.of(RecordedResponse.resolve(consul, vector.query()));
       for (int i = 0; i < 4; i++) {
-        assertThat(ConsulResponse.of(ConsulResponse.resolve(consul, vector.query())))
+        assertThat(RecordedResponse.of(RecordedResponse.resolve(consul, vector.query())))
             .as(vector.query())
             .isEqualTo(made);
       }
@@ -163,14 +164,14 @@ class ResponseCacheTest {
             .srvRecordLimit(Integer.MAX_VALUE)
             .ptrRecordLimit(Integer.MAX_VALUE)
             .build();
-    var unlimited = new Exchange(DnsConfig.builder().responses(all).build(), catalog);
+    var unlimited = new WireExchange(DnsConfig.builder().responses(all).build(), catalog);
     int instances = 600; // the last answer records are beyond 16,383 bytes
     for (int i = 0; i < instances; i++) {
       catalog.instance(at("web", i));
     }
-    Message response = unlimited.tcp(Exchange.query("_web._tcp.dnssd.consul", Type.PTR));
+    Message response = unlimited.tcp(WireExchange.query("_web._tcp.dnssd.consul", Type.PTR));
     assertThat(response.getSection(Section.ANSWER)).hasSize(instances);
-    Message servers = unlimited.tcp(Exchange.query("web.service.consul", Type.SRV));
+    Message servers = unlimited.tcp(WireExchange.query("web.service.consul", Type.SRV));
     List<Record> answers = servers.getSection(Section.ANSWER);
     assertThat(answers).hasSize(instances);
     List<Record> additional = servers.getSection(Section.ADDITIONAL);
@@ -232,8 +233,8 @@ class ResponseCacheTest {
 
   private static DnsQuery parsed(String name, int type) {
     DnsQuery query = new DnsQuery();
-    byte[] bytes = Exchange.message(name, type, DClass.IN).toWire();
-    query.read(Unpooled.wrappedBuffer(bytes), Exchange.CLIENT, false);
+    byte[] bytes = WireExchange.message(name, type, DClass.IN).toWire();
+    query.read(Unpooled.wrappedBuffer(bytes), WireExchange.CLIENT, false);
     QueryParser.parse(query);
     return query;
   }
@@ -248,7 +249,7 @@ class ResponseCacheTest {
     for (String name : List.of("_web._tcp.service.consul", "WEB.service.consul")) {
       for (int type : new int[] {Type.SRV, Type.A, Type.AAAA}) {
         for (int payload : new int[] {512, 1_232}) {
-          questions.add(Unpooled.wrappedBuffer(Exchange.query(name, type, payload)));
+          questions.add(Unpooled.wrappedBuffer(WireExchange.query(name, type, payload)));
         }
       }
     }

@@ -36,17 +36,17 @@ import org.xbill.DNS.Type;
 class SelectionTest {
   private static final String CONSUL = "web.service.consul";
   private static final String BROWSED = "_web._tcp.dnssd.consul";
-  private static final long NOW = Exchange.NOW_SECONDS;
+  private static final long NOW = WireExchange.NOW_SECONDS;
 
   private final FixedCatalog catalog = new FixedCatalog();
-  private Exchange server = server(UnaryOperator.identity());
+  private WireExchange server = server(UnaryOperator.identity());
   private long nowSeconds = NOW;
 
-  private Exchange server(UnaryOperator<DnsConfig.Builder> settings) {
+  private WireExchange server(UnaryOperator<DnsConfig.Builder> settings) {
     for (int i = 1; i <= 9; i++) {
       catalog.node("n" + i, "10.0.0." + i, Map.of());
     }
-    return new Exchange(settings.apply(DnsConfig.builder().node("n9")).build(), catalog);
+    return new WireExchange(settings.apply(DnsConfig.builder().node("n9")).build(), catalog);
   }
 
   private void select(
@@ -69,13 +69,13 @@ class SelectionTest {
   }
 
   private static Message query(String name, int type) {
-    return Exchange.message(name, type, DClass.IN);
+    return WireExchange.message(name, type, DClass.IN);
   }
 
   private Message resolve(Message query, String client) {
     try {
       byte[] wire = query.toWire();
-      return Exchange.parse(server.send(wire, InetAddress.getByName(client), true, nowSeconds));
+      return WireExchange.parse(server.send(wire, InetAddress.getByName(client), true, nowSeconds));
     } catch (UnknownHostException e) {
       throw new IllegalArgumentException(client, e);
     }

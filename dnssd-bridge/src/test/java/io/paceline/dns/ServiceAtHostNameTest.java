@@ -58,8 +58,8 @@ class ServiceAtHostNameTest {
   }
 
   private Message resolve(String name, int type) throws IOException {
-    Message byUdp = new RemoteServer(server.address()).udp(Exchange.query(name, type));
-    Message byTcp = new RemoteServer(server.address()).tcp(Exchange.query(name, type));
+    Message byUdp = new RemoteServer(server.address()).udp(WireExchange.query(name, type));
+    Message byTcp = new RemoteServer(server.address()).tcp(WireExchange.query(name, type));
     assertThat(records(byTcp, Section.ANSWER)).isEqualTo(records(byUdp, Section.ANSWER));
     return byUdp;
   }

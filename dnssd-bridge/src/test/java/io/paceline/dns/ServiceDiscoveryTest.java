@@ -32,8 +32,8 @@ class ServiceDiscoveryTest {
           .node("n1", "10.0.0.1", Map.of())
           .node("al:web", "10.0.0.8", Map.of())
           .node("n6", "2001:db8::6", Map.of());
-  private final Exchange server =
-      new Exchange(
+  private final WireExchange server =
+      new WireExchange(
           DnsConfig.builder()
               .browsingDomains(List.of("svc.example", "other.example"))
               .reverseZones(List.of("10.in-addr.arpa"))
@@ -139,7 +139,7 @@ class ServiceDiscoveryTest {
       })
   void instance_name_may_be_any_text(String name) {
     catalog.instance(web("a").attributes(Map.of(InstanceName.ATTRIBUTE, name)));
-    Name type = Exchange.name("_web._tcp.svc.example");
+    Name type = WireExchange.name("_web._tcp.svc.example");
     PTRRecord pointer = (PTRRecord) only(resolve("_web._tcp.svc.example", Type.PTR));
     assertThat(Labels.before(pointer.getTarget(), type)).containsExactly(name);
     byte[] wire = pointer.getTarget().toWire();
@@ -166,7 +166,7 @@ class ServiceDiscoveryTest {
     String common = "\u00e9".repeat(40);
     catalog.instance(web("a").attributes(Map.of(InstanceName.ATTRIBUTE, common + "1")));
     catalog.instance(web("b").attributes(Map.of(InstanceName.ATTRIBUTE, common + "2")));
-    Name type = Exchange.name("_web._tcp.svc.example");
+    Name type = WireExchange.name("_web._tcp.svc.example");
     List<String> names =
         resolve("_web._tcp.svc.example", Type.PTR).getSection(Section.ANSWER).stream()
             .map(r -> Labels.before(((PTRRecord) r).getTarget(), type).get(0))
@@ -248,7 +248,7 @@ class ServiceDiscoveryTest {
 
   @Test
   void longest_zone_wins_where_one_lies_below_the_other() {
-    Exchange nested = new Exchange(DnsConfig.builder().build(), catalog.instance(web("a")));
+    WireExchange nested = new WireExchange(DnsConfig.builder().build(), catalog.instance(web("a")));
     Message response = nested.udp(RawQuery.of("_web._tcp.dnssd.consul", Type.PTR).build());
     assertThat(response.getSection(Section.ANSWER)).hasSize(1);
     Message soa = nested.udp(RawQuery.of("x.dnssd.consul", Type.A).build());

@@ -34,8 +34,8 @@ class ServiceTxtTest {
   private static final String TARGET = "srv-target=n1.node.dc1.consul.";
 
   private final FixedCatalog catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
-  private final Exchange server = server(ResponseConfig.builder());
-  private final Exchange revealing = server(ResponseConfig.builder().txtTagsAndMeta(true));
+  private final WireExchange server = server(ResponseConfig.builder());
+  private final WireExchange revealing = server(ResponseConfig.builder().txtTagsAndMeta(true));
 
   @ParameterizedTest
   @ValueSource(
@@ -70,7 +70,7 @@ class ServiceTxtTest {
   @Test
   void records_follow_a_failover_to_another_datacenter() {
     var world = new FakeDatacenters();
-    var linked = new Exchange(DnsConfig.builder().build(), world.catalog);
+    var linked = new WireExchange(DnsConfig.builder().build(), world.catalog);
     world.put("dc1", FakeDatacenters.web(PASSING).attributes(path("/near")));
     world.put("dc2", FakeDatacenters.web(PASSING).attributes(path("/far")));
     List<String> far = List.of("srv-target=n.node.dc2.consul.", "srv-port=80", "path=/far");
@@ -97,13 +97,13 @@ class ServiceTxtTest {
     catalog.instance(web(80).address("x".repeat(64) + ".example")); // no legal name
 
     for (int type : new int[] {Type.SRV, Type.TXT}) {
-      Message noData = server.udp(Exchange.query(WEB, type));
+      Message noData = server.udp(WireExchange.query(WEB, type));
       assertThat(noData.getRcode()).isEqualTo(Rcode.NOERROR);
       assertThat(noData.getSection(Section.ANSWER)).isEmpty();
       assertThat(noData.getSection(Section.AUTHORITY))
           .extracting(Record::getType)
           .containsExactly(Type.SOA);
-      assertThat(server.udp(Exchange.query("db.service.consul", type)).getRcode())
+      assertThat(server.udp(WireExchange.query("db.service.consul", type)).getRcode())
           .isEqualTo(Rcode.NXDOMAIN);
     }
   }
@@ -153,7 +153,7 @@ class ServiceTxtTest {
         .instance(web(80).id("b").attributes(path("/cart")))
         .instance(web(80).id("c").attributes(path("/admin")).weights(Weights.of(5, 1)));
 
-    assertThat(server.tcp(Exchange.query(WEB, Type.SRV)).getSection(Section.ANSWER)).hasSize(1);
+    assertThat(server.tcp(WireExchange.query(WEB, Type.SRV)).getSection(Section.ANSWER)).hasSize(1);
     assertThat(txt(server, WEB))
         .containsExactlyInAnyOrder(
             List.of(TARGET, "srv-port=80", "path=/cart"),
@@ -197,7 +197,7 @@ class ServiceTxtTest {
     }
     catalog.instance(web(80).meta(meta));
 
-    Record txt = revealing.tcp(Exchange.query(WEB, Type.TXT)).getSection(Section.ANSWER).get(0);
+    Record txt = revealing.tcp(WireExchange.query(WEB, Type.TXT)).getSection(Section.ANSWER).get(0);
     assertThat(txt.rdataToWireCanonical().length).isBetween(8_600, TxtAttributes.BYTES_MAX);
   }
 
@@ -216,14 +216,17 @@ class ServiceTxtTest {
         server(ResponseConfig.builder().srvRecordLimit(500).udpAnswerLimit(3)), false, 3);
   }
 
-  private static void assertSameSubsets(Exchange server, boolean tcp, int size) throws IOException {
+  private static void assertSameSubsets(WireExchange server, boolean tcp, int size)
+      throws IOException {
     for (int i = 0; i < 20; i++) {
       InetAddress client = InetAddress.getByName("10.9.0." + i);
-      byte[] srv = server.send(Exchange.query(WEB, Type.SRV), client, tcp, Exchange.NOW_SECONDS);
-      byte[] txt = server.send(Exchange.query(WEB, Type.TXT), client, tcp, Exchange.NOW_SECONDS);
-      assertThat(portsInTxt(Exchange.parse(txt)))
+      byte[] srv =
+          server.send(WireExchange.query(WEB, Type.SRV), client, tcp, WireExchange.NOW_SECONDS);
+      byte[] txt =
+          server.send(WireExchange.query(WEB, Type.TXT), client, tcp, WireExchange.NOW_SECONDS);
+      assertThat(portsInTxt(WireExchange.parse(txt)))
           .hasSize(size)
-          .isEqualTo(portsInSrv(Exchange.parse(srv)));
+          .isEqualTo(portsInSrv(WireExchange.parse(srv)));
     }
   }
 
@@ -232,11 +235,13 @@ class ServiceTxtTest {
     for (int i = 0; i < 5; i++) {
       catalog.instance(web(i).attributes(path("/".repeat(200))));
     }
-    Message srv = server.udp(Exchange.query(WEB, Type.SRV));
+    Message srv = server.udp(WireExchange.query(WEB, Type.SRV));
 
     assertThat(srv.getHeader().getFlag(Flags.TC)).isFalse();
-    assertThat(server.udp(Exchange.query(WEB, Type.TXT)).getHeader().getFlag(Flags.TC)).isTrue();
-    assertThat(portsInTxt(server.tcp(Exchange.query(WEB, Type.TXT)))).isEqualTo(portsInSrv(srv));
+    assertThat(server.udp(WireExchange.query(WEB, Type.TXT)).getHeader().getFlag(Flags.TC))
+        .isTrue();
+    assertThat(portsInTxt(server.tcp(WireExchange.query(WEB, Type.TXT))))
+        .isEqualTo(portsInSrv(srv));
   }
 
   @Test
@@ -246,23 +251,23 @@ class ServiceTxtTest {
       catalog.instance(
           web(i).attributes(TxtAttributes.of(Map.of("a", value, "b", value, "c", value))));
     }
-    Message txt = server.tcp(Exchange.query(WEB, Type.TXT));
+    Message txt = server.tcp(WireExchange.query(WEB, Type.TXT));
 
     assertThat(txt.getHeader().getFlag(Flags.TC)).isTrue();
     assertThat(portsInTxt(txt))
         .hasSizeBetween(70, 99)
-        .isSubsetOf(portsInSrv(server.tcp(Exchange.query(WEB, Type.SRV))));
+        .isSubsetOf(portsInSrv(server.tcp(WireExchange.query(WEB, Type.SRV))));
   }
 
   @Test
   void any_has_txt_only_over_tcp_and_for_the_same_instances_as_srv() {
     catalog.instance(web(80)).instance(web(81)).instance(web(82));
-    Exchange limited = server(ResponseConfig.builder().srvRecordLimit(2));
+    WireExchange limited = server(ResponseConfig.builder().srvRecordLimit(2));
 
     for (String name : List.of(WEB, "_web._tcp.consul")) {
-      Message all = limited.tcp(Exchange.query(name, Type.ANY));
+      Message all = limited.tcp(WireExchange.query(name, Type.ANY));
       assertThat(portsInTxt(all)).hasSize(2).isEqualTo(portsInSrv(all));
-      assertThat(portsInTxt(limited.udp(Exchange.query(name, Type.ANY)))).isEmpty();
+      assertThat(portsInTxt(limited.udp(WireExchange.query(name, Type.ANY)))).isEmpty();
     }
   }
 
@@ -272,15 +277,15 @@ class ServiceTxtTest {
     try (var updatable = new UpdatableServer("n1")) {
       updatable.apply("add a._web._tcp SRV 0 0 80 n1.node; add a._web._tcp TXT path=/ srv-port=1");
 
-      assertThat(txt(updatable.send(Exchange.query(WEB, Type.TXT))))
+      assertThat(txt(updatable.send(WireExchange.query(WEB, Type.TXT))))
           .containsExactly(List.of(TARGET, "srv-port=80", "path=/"));
-      assertThat(txt(updatable.send(Exchange.query("a._web._tcp.dnssd.consul", Type.TXT))))
+      assertThat(txt(updatable.send(WireExchange.query("a._web._tcp.dnssd.consul", Type.TXT))))
           .containsExactly(List.of("path=/", "srv-port=1"));
     }
   }
 
-  private Exchange server(ResponseConfig.Builder responses) {
-    return new Exchange(DnsConfig.builder().responses(responses.build()).build(), catalog);
+  private WireExchange server(ResponseConfig.Builder responses) {
+    return new WireExchange(DnsConfig.builder().responses(responses.build()).build(), catalog);
   }
 
   private static ServiceInstance.Builder web(int port) {
@@ -291,8 +296,8 @@ class ServiceTxtTest {
     return TxtAttributes.of(Map.of("path", value));
   }
 
-  private static List<List<String>> txt(Exchange server, String name) {
-    return txt(server.tcp(Exchange.query(name, Type.TXT)));
+  private static List<List<String>> txt(WireExchange server, String name) {
+    return txt(server.tcp(WireExchange.query(name, Type.TXT)));
   }
 
   /** The strings of each TXT record, with one character for each byte. */

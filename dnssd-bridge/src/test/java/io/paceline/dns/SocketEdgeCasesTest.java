@@ -186,7 +186,7 @@ class SocketEdgeCasesTest {
       socket.send(new DatagramPacket(second, second.length));
       DatagramPacket response = new DatagramPacket(new byte[65_535], 65_535);
       socket.receive(response);
-      return Exchange.parse(Arrays.copyOf(response.getData(), response.getLength()));
+      return WireExchange.parse(Arrays.copyOf(response.getData(), response.getLength()));
     }
   }
 
@@ -203,7 +203,7 @@ class SocketEdgeCasesTest {
       DataInputStream in = new DataInputStream(socket.getInputStream());
       byte[] response = new byte[in.readUnsignedShort()];
       in.readFully(response);
-      return Exchange.parse(response);
+      return WireExchange.parse(response);
     }
   }
 }

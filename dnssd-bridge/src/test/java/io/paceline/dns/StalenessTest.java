@@ -22,12 +22,12 @@ class StalenessTest {
           .node("n1", "10.0.0.1", Map.of())
           .instance(ServiceInstance.builder("web").node("n1").port(80));
 
-  private Exchange server(DnsConfig.Builder config) {
-    return new Exchange(config.build(), catalog);
+  private WireExchange server(DnsConfig.Builder config) {
+    return new WireExchange(config.build(), catalog);
   }
 
-  private static Message resolve(Exchange server, String name) {
-    return Exchange.parse(server.send(Exchange.query(name, Type.SRV, 1_232), false));
+  private static Message resolve(WireExchange server, String name) {
+    return WireExchange.parse(server.send(WireExchange.query(name, Type.SRV, 1_232), false));
   }
 
   private static List<Integer> reasons(Message response) {
@@ -46,7 +46,7 @@ class StalenessTest {
   @Test
   void stale_response_is_served_with_an_extended_error_for_years_by_default() {
     catalog.lostFor(Duration.ofDays(3_000));
-    Exchange server = server(DnsConfig.builder());
+    WireExchange server = server(DnsConfig.builder());
     Message response = resolve(server, "web.service.consul");
     assertThat(response.getSection(Section.ANSWER)).hasSize(1);
     assertThat(reasons(response)).containsExactly(3);
@@ -58,11 +58,11 @@ class StalenessTest {
 
   @Test
   void response_older_than_allowed_is_servfail_with_no_reachable_authority() {
-    Exchange server = server(DnsConfig.builder().maxStale(Duration.ofSeconds(60)));
+    WireExchange server = server(DnsConfig.builder().maxStale(Duration.ofSeconds(60)));
     catalog.lostFor(Duration.ofSeconds(60));
     assertThat(reasons(resolve(server, "web.service.consul"))).containsExactly(3);
     catalog.lostFor(Duration.ofSeconds(61));
-    Exchange later = server(DnsConfig.builder().maxStale(Duration.ofSeconds(60)));
+    WireExchange later = server(DnsConfig.builder().maxStale(Duration.ofSeconds(60)));
     for (String name : List.of("web.service.consul", "nosuch.service.consul", "consul")) {
       Message response = resolve(later, name);
       assertThat(response.getRcode()).as(name).isEqualTo(Rcode.SERVFAIL);
@@ -75,7 +75,8 @@ class StalenessTest {
   @Test
   void stale_data_is_not_served_unless_allowed() {
     catalog.lostFor(Duration.ofMillis(1));
-    Exchange server = server(DnsConfig.builder().allowStale(false).maxStale(Duration.ofDays(1)));
+    WireExchange server =
+        server(DnsConfig.builder().allowStale(false).maxStale(Duration.ofDays(1)));
     assertThat(resolve(server, "web.service.consul").getRcode()).isEqualTo(Rcode.SERVFAIL);
   }
 
@@ -90,12 +91,12 @@ class StalenessTest {
   @Test
   void source_that_comes_back_is_noticed_within_a_second() {
     catalog.lostFor(Duration.ofMinutes(1));
-    Exchange server = server(DnsConfig.builder().allowStale(false));
+    WireExchange server = server(DnsConfig.builder().allowStale(false));
     assertThat(resolve(server, "web.service.consul").getRcode()).isEqualTo(Rcode.SERVFAIL);
     catalog.lostFor(Duration.ZERO);
-    byte[] query = Exchange.query("web.service.consul", Type.SRV, 1_232);
-    byte[] response = server.send(query, Exchange.CLIENT, false, Exchange.NOW_SECONDS + 1);
-    assertThat(Exchange.parse(response).getRcode()).isEqualTo(Rcode.NOERROR);
+    byte[] query = WireExchange.query("web.service.consul", Type.SRV, 1_232);
+    byte[] response = server.send(query, WireExchange.CLIENT, false, WireExchange.NOW_SECONDS + 1);
+    assertThat(WireExchange.parse(response).getRcode()).isEqualTo(Rcode.NOERROR);
   }
 
   @Test

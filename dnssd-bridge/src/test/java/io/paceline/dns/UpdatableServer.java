@@ -27,7 +27,7 @@ import org.xbill.DNS.Update;
 
 /** A gossip node with a DNS server that accepts updates, and a client for it. */
 final class UpdatableServer implements AutoCloseable {
-  static final Name ZONE = Exchange.name("dnssd.consul");
+  static final Name ZONE = WireExchange.name("dnssd.consul");
   static final String SECRET =
       Base64.getEncoder().encodeToString("s".repeat(32).getBytes(StandardCharsets.US_ASCII));
 
@@ -145,7 +145,7 @@ final class UpdatableServer implements AutoCloseable {
 
   /** The data of the records at a name, which is relative to the zone. */
   List<String> query(String name, int type) throws IOException {
-    return send(Exchange.query(Name.fromString(name, ZONE).toString(), type))
+    return send(WireExchange.query(Name.fromString(name, ZONE).toString(), type))
         .getSection(Section.ANSWER)
         .stream()
         .map(Record::rdataToString)

@@ -62,7 +62,8 @@ class UpdateSignatureTest {
 
     assertThat(
             rejection(
-                new TSIG(TSIG.HMAC_SHA256, Exchange.name("shop"), secret, clock), Rcode.BADTIME))
+                new TSIG(TSIG.HMAC_SHA256, WireExchange.name("shop"), secret, clock),
+                Rcode.BADTIME))
         .hasSize(32);
   }
 
@@ -130,7 +131,7 @@ class UpdateSignatureTest {
 
   @Test
   void signed_query_gets_a_signed_response() throws IOException {
-    Message response = server.send(Exchange.message("n1.node.consul", Type.A, DClass.IN), SHOP);
+    Message response = server.send(WireExchange.message("n1.node.consul", Type.A, DClass.IN), SHOP);
 
     assertThat(response.getSection(Section.ANSWER)).hasSize(1);
   }

@@ -198,7 +198,7 @@ class UpdateTest {
         .isEqualTo("REFUSED");
     assertThat(server.update("delete pc A")).isEqualTo("REFUSED");
     for (String zone : List.of("10.in-addr.arpa", "example.com", "consul")) {
-      assertThat(server.send(new Update(Exchange.name(zone)), UpdatableServer.SHOP).getRcode())
+      assertThat(server.send(new Update(WireExchange.name(zone)), UpdatableServer.SHOP).getRcode())
           .isEqualTo(Rcode.REFUSED);
     }
   }

@@ -1,7 +1,7 @@
 package io.paceline.examples;
 
-import io.paceline.consul.CatalogConfig;
 import io.paceline.consul.ConsulCatalog;
+import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
 import io.paceline.dns.DnsConfig;
@@ -30,7 +30,7 @@ public final class ConsulDnsExample {
       resolve(node.catalog(), "web.service.consul");
     }
     try (ConsulServers servers = ConsulServers.of(ConsulConfig.of(args));
-        ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT)) {
+        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       catalog.fetch("db").join();
       resolve(catalog, "db.service.consul");
     }

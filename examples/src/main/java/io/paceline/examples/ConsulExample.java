@@ -1,8 +1,8 @@
 package io.paceline.examples;
 
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.CatalogConfig;
 import io.paceline.consul.ConsulCatalog;
+import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
@@ -25,7 +25,7 @@ public final class ConsulExample {
         AgentlessRegistration.start(servers, RegistrationConfig.of("web-1", "10.0.0.5"));
     registration.register(ServiceInstance.builder("web").port(8080).tags("v2").build());
 
-    ConsulCatalog catalog = ConsulCatalog.start(servers, CatalogConfig.DEFAULT);
+    ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
     catalog.fetch("db").thenAccept(view -> System.out.println(view.entries()));
     // endregion
     reapDeadPeers(servers);

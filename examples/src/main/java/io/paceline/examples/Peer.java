@@ -41,7 +41,7 @@ final class Peer implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of("io.paceline.sidecar.Paceline", "agent", "--profile", "local"));
+    command.addAll(List.of("io.paceline.sidecar.Main", "agent", "--profile", "local"));
     command.addAll(List.of("--node", name, "--bind", "127.0.0.1:0"));
     command.addAll(List.of("--dns", "127.0.0.1:0", "--http", "127.0.0.1:0"));
     command.addAll(options);

@@ -1,6 +1,6 @@
 package io.paceline.gossip;
 
-import io.paceline.gossip.catalog.CatalogConfig;
+import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Coordinate;
@@ -121,7 +121,7 @@ public final class ClusterForecast {
       throw new IllegalArgumentException("members (" + members + ") must be at least 2");
     }
     SwimConfig swim = config.tuning().swim();
-    CatalogConfig catalog = CatalogConfig.DEFAULT;
+    ReplicationConfig catalog = ReplicationConfig.DEFAULT;
     double probes = 1 / seconds(swim.probe().interval());
     // A digest is piggybacked on a ping or an ack if these are frequent enough.
     double digests = 1 / seconds(catalog.digestInterval());
@@ -160,7 +160,7 @@ public final class ClusterForecast {
   }
 
   /** The first round takes only the network delay; each retransmission reaches most of the rest. */
-  private static Duration serviceBroadcasts(CatalogConfig catalog, int members) {
+  private static Duration serviceBroadcasts(ReplicationConfig catalog, int members) {
     double missed = 0.5;
     for (int i = 0; i < 50; i++) { // fraction not reached: e^(-fanOut × (1 - missed))
       missed = Math.exp(-catalog.fanOut() * (1 - missed));

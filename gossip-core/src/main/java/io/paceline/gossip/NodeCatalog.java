@@ -5,7 +5,7 @@ import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.gossip.serf.Members;
 import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.RemoteCatalogs;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceInstance;
@@ -118,7 +118,7 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
   }
 
   @Override
-  public List<Check> nodeChecks() {
+  public List<CheckReport> nodeChecks() {
     return registry.nodeChecks();
   }
 

@@ -8,7 +8,7 @@ import static io.paceline.gossip.Metric.Kind.SUM_NANOS;
 import io.paceline.gossip.engine.EngineMetrics;
 import io.paceline.gossip.message.MessageType;
 import io.paceline.gossip.netty.NettyDriver;
-import io.paceline.gossip.netty.Traffic;
+import io.paceline.gossip.netty.TrafficCounters;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -83,7 +83,7 @@ final class NodeMetrics {
     add(GOSSIP + "members.suspect", Map.of(), GAUGE, suspect);
   }
 
-  private void addTraffic(String direction, Traffic traffic) {
+  private void addTraffic(String direction, TrafficCounters traffic) {
     count("packets", "direction", direction, traffic.packets());
     count("packet.bytes", "direction", direction, traffic.packetBytes());
     count("stream.bytes", "direction", direction, traffic.streamBytes());

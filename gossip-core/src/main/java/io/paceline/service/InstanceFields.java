@@ -25,4 +25,4 @@ record InstanceFields(
     Optional<Instant> drainingUntil,
     Duration warmUp,
     Optional<Instant> startedAt,
-    List<Check> checks) {}
+    List<CheckReport> checks) {}

@@ -19,7 +19,7 @@ public final class NodeEntry {
   private final String datacenter;
   private final Map<String, String> meta;
   private final Map<String, String> taggedAddresses;
-  private final List<Check> checks;
+  private final List<CheckReport> checks;
 
   private NodeEntry(Builder builder) {
     name = builder.name;
@@ -76,7 +76,7 @@ public final class NodeEntry {
   }
 
   /** The checks of an external node. The checks of other nodes are only in their instances. */
-  public List<Check> checks() {
+  public List<CheckReport> checks() {
     return checks;
   }
 
@@ -112,7 +112,7 @@ public final class NodeEntry {
     private final String datacenter;
     private Map<String, String> meta = Map.of();
     private Map<String, String> taggedAddresses = Map.of();
-    private List<Check> checks = List.of();
+    private List<CheckReport> checks = List.of();
 
     private Builder(String name, String address, String datacenter) {
       this.name = requireNonNull(name, "name");
@@ -145,7 +145,7 @@ public final class NodeEntry {
     }
 
     /** The checks that a catalog shows for an external node; none by default. */
-    public Builder checks(List<Check> value) {
+    public Builder checks(List<CheckReport> value) {
       checks = List.copyOf(value);
       return this;
     }

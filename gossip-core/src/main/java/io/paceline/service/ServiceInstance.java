@@ -116,21 +116,21 @@ public final class ServiceInstance {
   }
 
   /** The last results of its health checks. */
-  public List<Check> checks() {
+  public List<CheckReport> checks() {
     return fields.checks();
   }
 
   /** The worst status of its checks; passing if it has none. */
   public HealthStatus health() {
     HealthStatus worst = HealthStatus.PASSING;
-    for (Check check : checks()) {
+    for (CheckReport check : checks()) {
       worst = worst.worse(check.status());
     }
     return worst;
   }
 
   /** The last result of the check with this id. */
-  public Optional<Check> check(String checkId) {
+  public Optional<CheckReport> check(String checkId) {
     return checks().stream().filter(check -> check.id().equals(checkId)).findFirst();
   }
 
@@ -168,7 +168,7 @@ public final class ServiceInstance {
     private Optional<Instant> drainingUntil = Optional.empty();
     private Duration warmUp = Duration.ZERO;
     private Optional<Instant> startedAt = Optional.empty();
-    private List<Check> checks = List.of();
+    private List<CheckReport> checks = List.of();
 
     private Builder(String service) {
       this.service = Arguments.name("service name", service);
@@ -316,14 +316,14 @@ public final class ServiceInstance {
     }
 
     /** Last results of health checks that run elsewhere; none by default. */
-    public Builder checks(List<Check> value) {
+    public Builder checks(List<CheckReport> value) {
       checks = List.copyOf(value);
       return this;
     }
 
     /** Replaces the check with the same id, or appends this one. */
-    public Builder putCheck(Check check) {
-      List<Check> changed = new ArrayList<>(checks);
+    public Builder putCheck(CheckReport check) {
+      List<CheckReport> changed = new ArrayList<>(checks);
       changed.replaceAll(old -> old.id().equals(check.id()) ? check : old);
       if (!changed.contains(check)) {
         changed.add(check);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.service.Bytes;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Weights;
@@ -69,7 +69,7 @@ final class DataDirectoryTest {
             .warmUp(Duration.ofSeconds(3))
             .checks(
                 List.of(
-                    Check.builder("c", HealthStatus.WARNING)
+                    CheckReport.builder("c", HealthStatus.WARNING)
                         .name("alive")
                         .type("ttl")
                         .notes("note")

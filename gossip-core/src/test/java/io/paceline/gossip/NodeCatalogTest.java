@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -271,7 +271,8 @@ final class NodeCatalogTest {
   @Test
   void a_callback_cannot_be_kept_so_its_service_is_critical_until_it_is_registered_again(
       @TempDir Path directory) throws Exception {
-    Check noted = Check.builder("manual", HealthStatus.PASSING).name("").notes("by hand").build();
+    CheckReport noted =
+        CheckReport.builder("manual", HealthStatus.PASSING).name("").notes("by hand").build();
     HealthCheck check = HealthCheck.callback(() -> CheckResult.PASSING).interval(OFTEN).build();
     ServiceInstance instance = web().toBuilder().checks(List.of(noted)).build();
     GossipNode owner = start("owner", Optional.of(directory));
@@ -279,7 +280,7 @@ final class NodeCatalogTest {
     awaitPassing(owner);
     owner.shutdown();
     GossipNode again = start("owner", Optional.of(directory));
-    List<Check> checks = shown(again).checks();
+    List<CheckReport> checks = shown(again).checks();
     assertThat(checks.get(0)).isEqualTo(noted);
     assertThat(checks.get(1).status()).isEqualTo(HealthStatus.CRITICAL);
     assertThat(checks.get(1).output()).isEqualTo("not checked since the restart");

@@ -79,8 +79,8 @@ class ServiceLookupTest {
     builder.put(ServiceEntry.of(instance, WatchedCatalog.NODE));
   }
 
-  private static Check in(HealthStatus health) {
-    return Check.builder("c", health).name("").build();
+  private static CheckReport in(HealthStatus health) {
+    return CheckReport.builder("c", health).name("").build();
   }
 
   private static TxtAttributes flag(String key) {

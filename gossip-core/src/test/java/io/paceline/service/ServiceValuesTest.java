@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class ServiceValuesTest {
   private static final Instant TIME = Instant.parse("2026-01-02T03:04:05.006Z");
-  private static final Check CHECK = Check.builder("c", PASSING).build();
+  private static final CheckReport CHECK = CheckReport.builder("c", PASSING).build();
 
   @Test
   void unset_values_are_absent() {
@@ -57,8 +57,8 @@ class ServiceValuesTest {
 
   @Test
   void a_check_is_replaced_in_place_and_removed_by_its_id() {
-    Check other = Check.builder("other", PASSING).build();
-    Check failed = CHECK.toBuilder().status(CRITICAL).build();
+    CheckReport other = CheckReport.builder("other", PASSING).build();
+    CheckReport failed = CHECK.toBuilder().status(CRITICAL).build();
     var builder = web().putCheck(CHECK).putCheck(other).putCheck(failed);
     assertThat(builder.build().checks()).containsExactly(failed, other);
     assertThat(builder.removeCheck("c").build().checks()).containsExactly(other);
@@ -151,16 +151,16 @@ class ServiceValuesTest {
         .toList();
   }
 
-  private static List<Check> checks() {
+  private static List<CheckReport> checks() {
     return Stream.of(
             CHECK.toBuilder(),
-            Check.builder("x", PASSING).name("c"),
+            CheckReport.builder("x", PASSING).name("c"),
             CHECK.toBuilder().name("x"),
             CHECK.toBuilder().status(CRITICAL),
             CHECK.toBuilder().type("x"),
             CHECK.toBuilder().notes("x"),
             CHECK.toBuilder().output("x"))
-        .map(Check.Builder::build)
+        .map(CheckReport.Builder::build)
         .toList();
   }
 

@@ -1,7 +1,7 @@
 package io.paceline.testing;
 
 import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.RemoteCatalogs;
@@ -60,7 +60,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
   public static ServiceInstance.Builder web(HealthStatus health) {
     return ServiceInstance.builder("web")
         .port(80)
-        .checks(List.of(Check.builder("c", health).build()));
+        .checks(List.of(CheckReport.builder("c", health).build()));
   }
 
   /** Adds or replaces an instance. Datacenters are linked in the order of their names. */

@@ -9,7 +9,7 @@ import io.grpc.NameResolver.ResolutionResult;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
 import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceCatalog;
@@ -126,7 +126,7 @@ class CatalogNameResolverTest {
             .port(8080)
             .zone("eu-1")
             .weights(Weights.of(3, 1))
-            .checks(List.of(Check.builder("c", health).build()))
+            .checks(List.of(CheckReport.builder("c", health).build()))
             .build();
     builder.put(ServiceEntry.of(instance, NodeEntry.builder(node, "10.0.0.1", "dc1").build()));
     watches.publish(builder.snapshot());

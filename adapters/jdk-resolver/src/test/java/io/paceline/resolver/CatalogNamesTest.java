@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceCatalog;
@@ -61,7 +61,7 @@ class CatalogNamesTest {
             .id(id)
             .node("n")
             .address(address)
-            .checks(List.of(Check.builder("c", health).build()))
+            .checks(List.of(CheckReport.builder("c", health).build()))
             .build();
     builder.put(ServiceEntry.of(instance, node));
     watches.publish(builder.snapshot());

@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
 import io.paceline.gossip.GossipCatalog;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
@@ -70,11 +70,11 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
   }
 
   private static ServiceInstance withStatus(ServiceInstance instance, String status) {
-    List<Check> checks = new ArrayList<>(instance.checks());
+    List<CheckReport> checks = new ArrayList<>(instance.checks());
     checks.removeIf(check -> check.id().equals(CHECK));
     if (!status.equalsIgnoreCase(UP)) {
       checks.add(
-          Check.builder(CHECK, HealthStatus.CRITICAL)
+          CheckReport.builder(CHECK, HealthStatus.CRITICAL)
               .name("status")
               .notes("set by Spring")
               .output(status)
@@ -100,7 +100,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
     return instance.checks().stream()
         .filter(check -> check.id().equals(CHECK))
         .findFirst()
-        .map(Check::output)
+        .map(CheckReport::output)
         .orElse(UP);
   }
 }

@@ -1,9 +1,9 @@
 package io.paceline.benchmarks.catalog;
 
-import io.paceline.gossip.catalog.CatalogConfig;
 import io.paceline.gossip.catalog.CatalogOutbox;
 import io.paceline.gossip.catalog.CatalogPeer;
 import io.paceline.gossip.catalog.CatalogProtocol;
+import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.service.Bytes;
@@ -32,7 +32,7 @@ final class Replica implements CatalogOutbox {
     self = new CatalogPeer(node.name(), address, node, CatalogProtocol.VERSION, Suspicion.NONE);
     catalog =
         new CatalogProtocol(
-            node.name(), CatalogConfig.DEFAULT, timers, new SplittableRandom(index), this);
+            node.name(), ReplicationConfig.DEFAULT, timers, new SplittableRandom(index), this);
     catalog.start(0, 0, index);
     catalog.onMemberUp(0, self);
   }

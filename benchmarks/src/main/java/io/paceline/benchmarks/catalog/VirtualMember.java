@@ -1,9 +1,9 @@
 package io.paceline.benchmarks.catalog;
 
-import io.paceline.gossip.catalog.CatalogConfig;
 import io.paceline.gossip.catalog.CatalogOutbox;
 import io.paceline.gossip.catalog.CatalogPeer;
 import io.paceline.gossip.catalog.CatalogProtocol;
+import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.service.Bytes;
@@ -41,7 +41,7 @@ final class VirtualMember implements CatalogOutbox {
 
   private CatalogProtocol blank() {
     return new CatalogProtocol(
-        name, CatalogConfig.DEFAULT, timers, new SplittableRandom(bootId), this);
+        name, ReplicationConfig.DEFAULT, timers, new SplittableRandom(bootId), this);
   }
 
   void start(long nowNanos) {

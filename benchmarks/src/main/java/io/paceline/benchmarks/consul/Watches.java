@@ -1,8 +1,8 @@
 package io.paceline.benchmarks.consul;
 
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.CatalogConfig;
 import io.paceline.consul.ConsulCatalog;
+import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.RegistrationConfig;
@@ -30,7 +30,7 @@ public final class Watches {
 
   private Watches(String... servers) {
     this.servers = ConsulServers.of(ConsulConfig.of(servers));
-    this.catalog = ConsulCatalog.start(this.servers, CatalogConfig.DEFAULT);
+    this.catalog = ConsulCatalog.start(this.servers, ConsulCatalogConfig.DEFAULT);
   }
 
   public static void main(String[] servers) throws Exception {

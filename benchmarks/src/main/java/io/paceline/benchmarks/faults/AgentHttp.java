@@ -17,7 +17,7 @@ record AgentHttp(Network network, int member) {
     Process changes = new ProcessBuilder(curl(path, "-N")).redirectErrorStream(true).start();
     try (BufferedReader lines = changes.inputReader()) {
       if (lines.lines().noneMatch(line -> line.contains("\"Status\":\"passing\""))) {
-        throw new IOException(service + " is not passing at " + Cluster.name(member));
+        throw new IOException(service + " is not passing at " + AgentCluster.name(member));
       }
     } finally {
       changes.destroyForcibly();

@@ -30,7 +30,7 @@ record CrashRow() implements Row {
   }
 
   @Override
-  public Outcome run(Cluster cluster, RandomGenerator random) throws InterruptedException {
+  public Outcome run(AgentCluster cluster, RandomGenerator random) throws InterruptedException {
     int victim = random.nextInt(cluster.size());
     long killedNanos = System.nanoTime();
     cluster.agent(victim).kill();

@@ -30,12 +30,13 @@ public final class FaultMatrix {
       return;
     }
     Results results = new Results(options.results());
-    Load load = new Load();
+    LoadAverage load = new LoadAverage();
     ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
     sampler.scheduleAtFixedRate(load::sample, 0, LOAD_SECONDS, TimeUnit.SECONDS);
     run(List.of(ours, theirs), options, results);
     sampler.shutdownNow();
-    System.out.println(new Table(results, ours.label(), theirs.label()).print(options.rows()));
+    System.out.println(
+        new MatrixTable(results, ours.label(), theirs.label()).print(options.rows()));
     System.out.printf(
         "%d nodes, profile %s, %d clusters of each kind at a time; JVM flags %s%s; %s%n",
         options.nodes(),

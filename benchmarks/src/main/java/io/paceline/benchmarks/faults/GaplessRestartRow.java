@@ -41,7 +41,7 @@ record GaplessRestartRow() implements Row {
   }
 
   @Override
-  public Outcome run(Cluster cluster, RandomGenerator random)
+  public Outcome run(AgentCluster cluster, RandomGenerator random)
       throws IOException, InterruptedException {
     List<Integer> owners = IntStream.range(OBSERVERS, cluster.size()).boxed().toList();
     if (owners.isEmpty()) {
@@ -77,7 +77,7 @@ record GaplessRestartRow() implements Row {
   }
 
   /** Returns the time from the signal until the new process has bound its port. */
-  private static Duration restart(Cluster cluster, int owner, Path trial)
+  private static Duration restart(AgentCluster cluster, int owner, Path trial)
       throws IOException, InterruptedException {
     long signalledNanos = System.nanoTime();
     cluster.agent(owner).terminate();
@@ -87,20 +87,21 @@ record GaplessRestartRow() implements Row {
     return Duration.ofNanos(cluster.agent(owner).boundNanos() - signalledNanos);
   }
 
-  private static void start(Cluster cluster, int owner, Path trial)
+  private static void start(AgentCluster cluster, int owner, Path trial)
       throws IOException, InterruptedException {
     Visibility seen = Visibility.of(cluster, owner, System.nanoTime());
     cluster.start(
         owner,
         "--skip-leave-on-interrupt=true",
-        "--data-dir=" + trial.resolve(Cluster.name(owner)));
+        "--data-dir=" + trial.resolve(AgentCluster.name(owner)));
     if (!cluster.views().await(seen::isComplete, PATIENCE)) {
-      throw new IOException(Cluster.name(owner) + " is not seen by all members after its start");
+      throw new IOException(
+          AgentCluster.name(owner) + " is not seen by all members after its start");
     }
   }
 
   /** Returns when all observers show the service. Its check passes only because of one report. */
-  private static void register(Cluster cluster, int owner, String service) throws IOException {
+  private static void register(AgentCluster cluster, int owner, String service) throws IOException {
     String body = "{\"Name\":\"" + service + "\",\"Port\":80,\"Check\":{\"TTL\":\"1h\"}}";
     AgentHttp http = new AgentHttp(cluster.network(), owner);
     http.put("/v1/agent/service/register", body);

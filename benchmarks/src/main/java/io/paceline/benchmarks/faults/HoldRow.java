@@ -22,7 +22,7 @@ record HoldRow(String name, Fault fault, Duration hold) implements Row {
      * @param one a random member
      * @param other another random one
      */
-    void inject(Cluster cluster, int one, int other) throws IOException;
+    void inject(AgentCluster cluster, int one, int other) throws IOException;
   }
 
   static HoldRow oneWayCut(Duration hold) {
@@ -74,7 +74,7 @@ record HoldRow(String name, Fault fault, Duration hold) implements Row {
   }
 
   @Override
-  public Outcome run(Cluster cluster, RandomGenerator random)
+  public Outcome run(AgentCluster cluster, RandomGenerator random)
       throws IOException, InterruptedException {
     int one = random.nextInt(cluster.size());
     List<Integer> others = cluster.others(one);

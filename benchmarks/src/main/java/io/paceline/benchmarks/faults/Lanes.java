@@ -52,7 +52,7 @@ final class Lanes {
 
   /** Runs one lane until no trial is left. */
   void run(int lane) {
-    Cluster cluster = null;
+    AgentCluster cluster = null;
     int clusters = 0;
     try {
       for (Trial trial = next(); trial != null; trial = next()) {
@@ -86,21 +86,21 @@ final class Lanes {
     return System.nanoTime() + length.toNanos() - endNanos <= 0;
   }
 
-  private static @Nullable Cluster discard(@Nullable Cluster cluster) {
+  private static @Nullable AgentCluster discard(@Nullable AgentCluster cluster) {
     if (cluster != null) {
       cluster.close();
     }
     return null;
   }
 
-  private Cluster newCluster(int lane, int number) throws IOException, InterruptedException {
+  private AgentCluster newCluster(int lane, int number) throws IOException, InterruptedException {
     STARTS.acquire();
     try {
       String name = kind.label().toLowerCase(Locale.ROOT) + "-" + lane + "-" + number;
       Path logs = Files.createDirectories(options.logs().resolve(name));
       String prefix = "plf" + ProcessHandle.current().pid() + kind.label().charAt(0) + lane;
-      Cluster cluster =
-          new Cluster(
+      AgentCluster cluster =
+          new AgentCluster(
               kind, options.profile(), new Network(prefix, options.nodes()), options.nodes(), logs);
       boolean formed = false;
       try {
@@ -120,7 +120,7 @@ final class Lanes {
   }
 
   /** Does one trial; returns the cluster if it is healthy afterwards. */
-  private @Nullable Cluster runTrial(Trial trial, Cluster cluster)
+  private @Nullable AgentCluster runTrial(Trial trial, AgentCluster cluster)
       throws IOException, InterruptedException {
     // both kinds get the same victims
     RandomGenerator random =

@@ -48,7 +48,7 @@ record Outage(String name, boolean pauses, double loss) {
   }
 
   /** Runs on a settled cluster, which has to settle again afterwards. */
-  Measured measure(Cluster cluster) throws IOException, InterruptedException {
+  Measured measure(AgentCluster cluster) throws IOException, InterruptedException {
     int survivors = cluster.size() - victims(cluster.size());
     List<Path> processes =
         IntStream.range(0, survivors).mapToObj(i -> cluster.agent(i).procFolder()).toList();
@@ -60,7 +60,7 @@ record Outage(String name, boolean pauses, double loss) {
     }
     for (int victim = survivors; victim < cluster.size(); victim++) {
       TimeUnit.NANOSECONDS.sleep(GAP.toNanos());
-      detections.onStopped(Cluster.name(victim), System.nanoTime());
+      detections.onStopped(AgentCluster.name(victim), System.nanoTime());
       if (pauses) {
         cluster.agent(victim).pause();
       } else {
@@ -76,7 +76,7 @@ record Outage(String name, boolean pauses, double loss) {
   }
 
   /** Polls, because a check after each log line would compete with the agents for the processor. */
-  private static void await(Cluster cluster, Detections detections, long startNanos)
+  private static void await(AgentCluster cluster, Detections detections, long startNanos)
       throws InterruptedException {
     for (long i = TIMEOUT.dividedBy(POLL); i > 0 && detections.missing() > 0; i--) {
       TimeUnit.NANOSECONDS.sleep(POLL.toNanos());

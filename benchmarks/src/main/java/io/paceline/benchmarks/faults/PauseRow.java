@@ -50,7 +50,7 @@ record PauseRow(Duration pause, Verdict verdict) implements Row {
   }
 
   @Override
-  public Outcome run(Cluster cluster, RandomGenerator random)
+  public Outcome run(AgentCluster cluster, RandomGenerator random)
       throws IOException, InterruptedException {
     int victim = random.nextInt(cluster.size());
     long beganNanos = System.nanoTime();
@@ -74,8 +74,8 @@ record PauseRow(Duration pause, Verdict verdict) implements Row {
   }
 
   /** For each of the others, from the resumption to its word that the member is up again. */
-  private static List<Duration> back(Cluster cluster, int victim, long resumedNanos) {
-    String name = Cluster.name(victim);
+  private static List<Duration> back(AgentCluster cluster, int victim, long resumedNanos) {
+    String name = AgentCluster.name(victim);
     List<Duration> delays = new ArrayList<>();
     cluster
         .views()

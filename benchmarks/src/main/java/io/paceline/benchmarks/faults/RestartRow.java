@@ -42,7 +42,7 @@ record RestartRow(boolean declaredDead, boolean moved) implements Row {
   }
 
   @Override
-  public Outcome run(Cluster cluster, RandomGenerator random)
+  public Outcome run(AgentCluster cluster, RandomGenerator random)
       throws IOException, InterruptedException {
     int victim = SEEDS + random.nextInt(cluster.size() - SEEDS);
     long beganNanos = System.nanoTime();
@@ -80,7 +80,7 @@ record RestartRow(boolean declaredDead, boolean moved) implements Row {
   }
 
   /** Moves the member back to its first address, so that the next trial has no failed member. */
-  private static void comeHome(Cluster cluster, int victim)
+  private static void comeHome(AgentCluster cluster, int victim)
       throws IOException, InterruptedException {
     cluster.agent(victim).kill();
     cluster.views().await(() -> cluster.isFailedAtOthers(victim), PATIENCE);

@@ -30,7 +30,7 @@ record RollingRestartRow() implements Row {
   }
 
   @Override
-  public Outcome run(Cluster cluster, RandomGenerator random)
+  public Outcome run(AgentCluster cluster, RandomGenerator random)
       throws IOException, InterruptedException {
     long beganNanos = System.nanoTime();
     List<Duration> fromBound = new ArrayList<>();

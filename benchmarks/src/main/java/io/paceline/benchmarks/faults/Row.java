@@ -23,5 +23,6 @@ interface Row {
   /**
    * Does one trial in a healthy cluster. Whatever it leaves behind, the cluster is healed after it.
    */
-  Outcome run(Cluster cluster, RandomGenerator random) throws IOException, InterruptedException;
+  Outcome run(AgentCluster cluster, RandomGenerator random)
+      throws IOException, InterruptedException;
 }

@@ -64,7 +64,7 @@ final class SimulatorComparison {
     Map<Outage, List<Outage.Measured>> trials = new LinkedHashMap<>();
     Path logs = Files.createDirectories(options.logs().resolve(kind.label() + "-" + members));
     Network network = new Network("plc" + ProcessHandle.current().pid(), members);
-    try (Cluster cluster = new Cluster(kind, "lan", network, members, logs)) {
+    try (AgentCluster cluster = new AgentCluster(kind, "lan", network, members, logs)) {
       for (int trial = 1; trial <= options.trials(); trial++) {
         for (Outage outage : Outage.ALL) {
           if (!cluster.settleInTurn()) {

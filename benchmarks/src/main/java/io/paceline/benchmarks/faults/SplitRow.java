@@ -36,7 +36,7 @@ record SplitRow(Duration hold) implements Row {
   }
 
   @Override
-  public Outcome run(Cluster cluster, RandomGenerator random)
+  public Outcome run(AgentCluster cluster, RandomGenerator random)
       throws IOException, InterruptedException {
     int half = (cluster.size() + 1) / 2;
     List<Integer> first = IntStream.range(0, half).boxed().toList();
@@ -56,15 +56,17 @@ record SplitRow(Duration hold) implements Row {
     return new Outcome(asExpected, wrong, Map.of("whole again", List.of(last)), "");
   }
 
-  private static boolean fails(Cluster cluster, List<Integer> observers, List<Integer> subjects) {
+  private static boolean fails(
+      AgentCluster cluster, List<Integer> observers, List<Integer> subjects) {
     return observers.stream()
         .allMatch(
             o ->
                 subjects.stream()
-                    .allMatch(s -> cluster.views().isFailed(Cluster.name(o), Cluster.name(s))));
+                    .allMatch(
+                        s -> cluster.views().isFailed(AgentCluster.name(o), AgentCluster.name(s))));
   }
 
-  private static int deathsWithin(Cluster cluster, long sinceNanos, int half) {
+  private static int deathsWithin(AgentCluster cluster, long sinceNanos, int half) {
     return cluster
         .views()
         .since(
@@ -76,10 +78,10 @@ record SplitRow(Duration hold) implements Row {
   }
 
   private static boolean isIn(String name, int half) {
-    return IntStream.range(0, half).anyMatch(i -> Cluster.name(i).equals(name));
+    return IntStream.range(0, half).anyMatch(i -> AgentCluster.name(i).equals(name));
   }
 
-  private static List<Duration> joins(Cluster cluster, long sinceNanos) {
+  private static List<Duration> joins(AgentCluster cluster, long sinceNanos) {
     List<Duration> delays = new ArrayList<>();
     cluster
         .views()

@@ -29,7 +29,7 @@ record TotalRestartRow() implements Row {
   }
 
   @Override
-  public Outcome run(Cluster cluster, RandomGenerator random)
+  public Outcome run(AgentCluster cluster, RandomGenerator random)
       throws IOException, InterruptedException {
     for (int member = 0; member < cluster.size(); member++) {
       cluster.agent(member).kill();

@@ -6,17 +6,17 @@ import java.util.List;
 
 /** When the peers first saw a restarted member. */
 final class Visibility {
-  private final Cluster cluster;
+  private final AgentCluster cluster;
   private final int member;
   private final long startedNanos;
 
-  private Visibility(Cluster cluster, int member, long startedNanos) {
+  private Visibility(AgentCluster cluster, int member, long startedNanos) {
     this.cluster = cluster;
     this.member = member;
     this.startedNanos = startedNanos;
   }
 
-  static Visibility of(Cluster cluster, int member, long startedNanos) {
+  static Visibility of(AgentCluster cluster, int member, long startedNanos) {
     return new Visibility(cluster, member, startedNanos);
   }
 
@@ -26,7 +26,7 @@ final class Visibility {
 
   /** The first word of each of the others. */
   private List<MemberEvent> events() {
-    String name = Cluster.name(member);
+    String name = AgentCluster.name(member);
     List<MemberEvent> first = new ArrayList<>();
     cluster
         .views()

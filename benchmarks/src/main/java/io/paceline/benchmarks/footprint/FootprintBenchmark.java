@@ -53,15 +53,15 @@ public final class FootprintBenchmark {
     System.out.println("| | start to first answer, ms | resident MB | private MB | idle CPU % |");
     System.out.println("|---|---|---|---|---|");
     List<Process> idleProcesses = new ArrayList<>();
-    List<SystemUnderTest> systems =
+    List<MeasuredProgram> systems =
         List.of(
             paceline("Paceline's launcher", "127.71.1.1", List.of(launcher)),
             paceline("java -jar", "127.71.1.2", List.of("java", "-jar", jar)),
-            new SystemUnderTest(
+            new MeasuredProgram(
                 "Consul client", "127.72.1.1", true, consulAgent(consul, "127.72.1.1")),
-            new SystemUnderTest("serf", "127.71.1.3", false, serfAgent(serf, "127.71.1.3")));
+            new MeasuredProgram("serf", "127.71.1.3", false, serfAgent(serf, "127.71.1.3")));
     List<long[]> starts = new ArrayList<>();
-    for (SystemUnderTest system : systems) {
+    for (MeasuredProgram system : systems) {
       long[] nanos = new long[STARTS];
       Process last = start(system, nanos, 0);
       for (int i = 1; i < STARTS; i++) {
@@ -92,7 +92,7 @@ public final class FootprintBenchmark {
     System.out.printf("%nload at the end %s%n", load());
   }
 
-  private Process start(SystemUnderTest system, long[] nanos, int trial)
+  private Process start(MeasuredProgram system, long[] nanos, int trial)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
     Process process = spawn(system.command());
@@ -112,7 +112,7 @@ public final class FootprintBenchmark {
       definitions.append("  - {name: s").append(i).append(", port: 80}\n");
     }
     Files.writeString(services.resolve("all.yaml"), definitions);
-    SystemUnderTest seed = paceline("seed", SEED, List.of(launcher));
+    MeasuredProgram seed = paceline("seed", SEED, List.of(launcher));
     List<String> command = new ArrayList<>(seed.command());
     command.addAll(List.of("--service-dir", services.toString()));
     seed.awaitAnswer(spawn(command));
@@ -124,22 +124,22 @@ public final class FootprintBenchmark {
   private void startConsul(String consul) throws IOException, InterruptedException {
     List<String> server = new ArrayList<>(consulAgent(consul, CONSUL_SEED));
     server.addAll(List.of("-server", "-bootstrap-expect=1"));
-    new SystemUnderTest("server", CONSUL_SEED, true, server).awaitAnswer(spawn(server));
+    new MeasuredProgram("server", CONSUL_SEED, true, server).awaitAnswer(spawn(server));
     for (int i = 2; i < MEMBERS; i++) {
       String ip = "127.72.0." + i;
       List<String> client = consulAgent(consul, ip);
-      new SystemUnderTest("client", ip, true, client).awaitAnswer(spawn(client));
+      new MeasuredProgram("client", ip, true, client).awaitAnswer(spawn(client));
     }
   }
 
-  private static SystemUnderTest paceline(String name, String ip, List<String> program) {
+  private static MeasuredProgram paceline(String name, String ip, List<String> program) {
     List<String> command = new ArrayList<>(program);
     command.addAll(List.of("agent", "--node=" + ip, "--bind=" + ip + ":7946"));
     command.addAll(List.of("--dns=" + ip + ":8600", "--http=" + ip + ":8500"));
     if (!ip.equals(SEED)) {
       command.add("--join=" + SEED);
     }
-    return new SystemUnderTest(name, ip, true, command);
+    return new MeasuredProgram(name, ip, true, command);
   }
 
   private static List<String> serfAgent(String serf, String ip) {

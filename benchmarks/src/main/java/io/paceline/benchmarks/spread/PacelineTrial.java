@@ -33,7 +33,7 @@ public final class PacelineTrial implements SystemUnderTest {
     if (args[0].equals("victim")) {
       beVictim(VICTIM + args[1], args[2]);
     } else {
-      Trial.run(new PacelineTrial(), args);
+      SpreadTrial.run(new PacelineTrial(), args);
     }
   }
 

@@ -31,9 +31,9 @@ public final class SerfTrial implements SystemUnderTest {
 
   private SerfTrial() {}
 
-  /** See {@link Trial#run}. */
+  /** See {@link SpreadTrial#run}. */
   public static void main(String[] args) throws Exception {
-    Trial.run(new SerfTrial(), args);
+    SpreadTrial.run(new SerfTrial(), args);
   }
 
   @Override

@@ -24,7 +24,7 @@ class FaultMatrixIT {
   @Test
   void a_cluster_tolerates_a_cut_link_and_detects_a_crash_and_a_moved_member() throws Exception {
     Network network = network(NODES);
-    try (Cluster cluster = new Cluster(sidecar(), "local", network, NODES, logs)) {
+    try (AgentCluster cluster = new AgentCluster(sidecar(), "local", network, NODES, logs)) {
       assertThat(cluster.settle()).as("the cluster forms").isTrue();
       for (Row row :
           List.of(
@@ -44,7 +44,7 @@ class FaultMatrixIT {
   void a_rolling_restart_leaves_no_dns_response_without_a_healthy_instance() throws Exception {
     RealProgram.DIG.path();
     int nodes = GaplessRestartRow.OBSERVERS + 2;
-    try (Cluster cluster = new Cluster(sidecar(), "wan", network(nodes), nodes, logs)) {
+    try (AgentCluster cluster = new AgentCluster(sidecar(), "wan", network(nodes), nodes, logs)) {
       assertThat(cluster.settle()).as("the cluster forms").isTrue();
       Outcome outcome = new GaplessRestartRow().run(cluster, new SplittableRandom(1));
       assertThat(outcome.asExpected()).as("%s", outcome).isTrue();
@@ -58,7 +58,7 @@ class FaultMatrixIT {
   }
 
   /** A firewall that drops UDP: a service gets from that member to the others, and from them. */
-  private static void requireServicesWithoutUdp(Network network, Cluster cluster)
+  private static void requireServicesWithoutUdp(Network network, AgentCluster cluster)
       throws IOException {
     network.blockUdp(List.of(0), cluster.others(0));
     network.blockUdp(cluster.others(0), List.of(0));

@@ -2,6 +2,7 @@ package io.paceline.consul.gossip;
 
 import io.paceline.consul.Cluster;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.Member;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.Subscription;

@@ -40,7 +40,7 @@ final class DiscoveredInstance {
             .port(info.getPort())
             .transport(udp ? Transport.UDP : Transport.TCP)
             .attributes(TxtRecords.attributes(info.getTextBytes()))
-            .meta(Map.of(MirroredInstances.SOURCE_KEY, Imports.MDNS))
+            .meta(Map.of(MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS))
             .build());
   }
 

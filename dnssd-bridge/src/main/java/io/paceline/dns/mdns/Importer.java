@@ -39,7 +39,7 @@ final class Importer implements AutoCloseable {
 
   private final GossipCatalog catalog;
   private final Supplier<Optional<String>> ownHost;
-  private final Imports imports;
+  private final ImportCandidates imports;
   private final Registrations registrations;
   private final Browser browser;
   private final Subscription watch;
@@ -49,7 +49,7 @@ final class Importer implements AutoCloseable {
   Importer(MdnsConfig config, GossipNode node, Supplier<Optional<String>> ownHost) {
     this.catalog = node.catalog();
     this.ownHost = ownHost;
-    imports = new Imports(node.name());
+    imports = new ImportCandidates(node.name());
     registrations = new Registrations(catalog);
     browser = new Browser(config, this::onFound, this::onLost);
     loop.execute(

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The sockets of one interface. They share port 5353 with other responders. Not thread-safe. */
-final class LinkSockets implements Outbox, AutoCloseable {
+final class LinkSockets implements MdnsOutbox, AutoCloseable {
   /*
    * Java reports neither the destination nor the interface of a datagram, and RFC 6762 section 11
    * needs both. So the socket tells them:

@@ -27,21 +27,21 @@ import org.xbill.DNS.Type;
 final class MdnsResponder {
   static final long NEVER = Long.MAX_VALUE;
 
-  private final Outbox outbox;
+  private final MdnsOutbox outbox;
   private final Claims claims;
   private final Responses responses;
-  private final Queries queries;
+  private final MdnsQueries queries;
 
   /** The records that caches on the link may hold. Each needs a goodbye in the end. */
   private final Set<LinkRecord> cached = new LinkedHashSet<>();
 
   private Map<Name, Name> established = Map.of();
 
-  MdnsResponder(Outbox outbox, RandomGenerator random) {
+  MdnsResponder(MdnsOutbox outbox, RandomGenerator random) {
     this.outbox = outbox;
     claims = new Claims(random);
     responses = new Responses(outbox);
-    queries = new Queries(responses, random);
+    queries = new MdnsQueries(responses, random);
   }
 
   /** The name on the link by the name of the publication, if probing has succeeded. Immutable. */

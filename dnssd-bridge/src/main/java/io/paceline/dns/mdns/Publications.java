@@ -124,7 +124,7 @@ final class Publications {
   private static boolean isAvailable(ServiceInstance instance) {
     return instance.health() != HealthStatus.CRITICAL
         && instance.drainingUntil().isEmpty()
-        && !Imports.isImported(instance);
+        && !ImportCandidates.isImported(instance);
   }
 
   private void addInstance(ServiceEntry entry, String label) {

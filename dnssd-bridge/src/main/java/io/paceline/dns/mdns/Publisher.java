@@ -42,7 +42,7 @@ final class Publisher implements AutoCloseable {
   private final ServiceCatalog catalog;
   private final long startNanos = System.nanoTime();
   private final Selector selector;
-  private final List<Link> links = new ArrayList<>();
+  private final List<MdnsLink> links = new ArrayList<>();
   private final List<Subscription> watches = new ArrayList<>();
   private final OwnedThreads thread = new OwnedThreads("paceline-mdns-responder");
 
@@ -64,8 +64,8 @@ final class Publisher implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("could not start the mDNS responder", e);
     }
-    links.add(new Link(config.address(), selector, this::now));
-    config.otherLinks().forEach(address -> links.add(new Link(address, selector, this::now)));
+    links.add(new MdnsLink(config.address(), selector, this::now));
+    config.otherLinks().forEach(address -> links.add(new MdnsLink(address, selector, this::now)));
     // Consul's catalog may follow only the services that are watched by name.
     config.services().forEach(service -> watches.add(catalog.watch(service, event -> {})));
     watches.add(catalog.watchAll(new LocalWatch(config.services(), this::onChange)));
@@ -124,7 +124,7 @@ final class Publisher implements AutoCloseable {
     } catch (IOException e) {
       log.error("could not wait for mDNS packets; publishing ends", e);
     } finally {
-      links.forEach(Link::close);
+      links.forEach(MdnsLink::close);
     }
   }
 
@@ -134,7 +134,7 @@ final class Publisher implements AutoCloseable {
     if (now() >= nextPoll) {
       nextPoll = now() + POLL_MILLIS;
       Set<String> used = new HashSet<>();
-      for (Link link : links) {
+      for (MdnsLink link : links) {
         newAddresses |= link.poll(used);
       }
     }
@@ -144,7 +144,7 @@ final class Publisher implements AutoCloseable {
       nextPublish = now() + PUBLISH_INTERVAL_MILLIS;
     }
     long deadline = changed ? Math.min(nextPoll, nextPublish) : nextPoll;
-    for (Link link : links) {
+    for (MdnsLink link : links) {
       deadline = Math.min(deadline, link.runTimers());
     }
     return deadline;
@@ -155,7 +155,7 @@ final class Publisher implements AutoCloseable {
     Set<Bytes> hostAddresses = new HashSet<>();
     links.forEach(link -> link.addresses().forEach(own -> hostAddresses.add(own.ip().bytes())));
     Map<String, String> reasons = new LinkedHashMap<>();
-    for (Link link : links) {
+    for (MdnsLink link : links) {
       if (!link.addresses().isEmpty()) {
         Publications wanted = new Publications(config, local.get(), link.addresses(), snapshot);
         link.publish(wanted.all(), hostAddresses);

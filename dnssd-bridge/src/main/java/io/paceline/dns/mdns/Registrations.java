@@ -22,7 +22,7 @@ final class Registrations {
   /** The imports of an earlier run that were restored from the data directory. */
   List<ServiceInstance> recover() {
     for (ServiceInstance instance : catalog.registrations()) {
-      if (Imports.isImported(instance)) {
+      if (ImportCandidates.isImported(instance)) {
         registered.put(instance.id(), instance.toBuilder().node("").build());
       }
     }

@@ -19,7 +19,7 @@ final class Responses {
   /** The RFC has no such limit. It bounds the traffic that a forged source address can cause. */
   static final int UNICASTS_PER_SECOND_MAX = 1_000;
 
-  private final Outbox outbox;
+  private final MdnsOutbox outbox;
   private final RateWindow unicasts = new RateWindow(UNICASTS_PER_SECOND_MAX, 1_000);
 
   // The keys of both maps are in the zone, which limits their size.
@@ -27,7 +27,7 @@ final class Responses {
   private final Map<RecordGroup, Long> lastMulticast = new HashMap<>();
   private LinkZone zone = LinkZone.EMPTY;
 
-  Responses(Outbox outbox) {
+  Responses(MdnsOutbox outbox) {
     this.outbox = outbox;
   }
 

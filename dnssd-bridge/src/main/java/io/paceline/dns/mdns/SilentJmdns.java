@@ -18,7 +18,7 @@ final class SilentJmdns extends JmDNSImpl {
   private static final Logger log = LoggerFactory.getLogger(SilentJmdns.class);
 
   /** JmDNS has no limit of its own. This one leaves eight records for each import. */
-  private static final int CACHE_RECORDS_MAX = 8 * Imports.MAX;
+  private static final int CACHE_RECORDS_MAX = 8 * ImportCandidates.MAX;
 
   /** Counting the records copies the cache. */
   private static final int PACKETS_PER_COUNT = 32;

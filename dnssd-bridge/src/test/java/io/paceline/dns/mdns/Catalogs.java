@@ -1,7 +1,7 @@
 package io.paceline.dns.mdns;
 
 import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
@@ -22,7 +22,7 @@ final class Catalogs {
     return builder.snapshot();
   }
 
-  static Check check(HealthStatus status) {
-    return Check.builder("check", status).type("tcp").build();
+  static CheckReport check(HealthStatus status) {
+    return CheckReport.builder("check", status).type("tcp").build();
   }
 }

@@ -64,7 +64,7 @@ class PublicationsTest {
   void a_proxy_skips_members_on_the_link_and_imports() {
     config.proxy(List.of("web"));
     add(FAR, web("far"));
-    add(FAR, web("imported").meta(Map.of(MirroredInstances.SOURCE_KEY, Imports.MDNS)));
+    add(FAR, web("imported").meta(Map.of(MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS)));
     add(NodeEntry.builder("near", "10.9.1.255", "dc1").build(), web("near"));
     assertThat(targets()).containsExactly("far paceline-addr-0a090201.local.");
   }

@@ -254,7 +254,7 @@ class RespondingTest {
     assertThat(link.run(1_000)).hasSize(Responses.UNICASTS_PER_SECOND_MAX);
     IntStream.range(0, 100)
         .forEach(i -> link.receive(source("10.9.0." + i, 5353), query(BROWSE + " QU")));
-    assertThat(link.run(0)).hasSize(100 - Queries.DELAYED_MAX);
-    assertThat(link.run(120)).hasSize(Queries.DELAYED_MAX);
+    assertThat(link.run(0)).hasSize(100 - MdnsQueries.DELAYED_MAX);
+    assertThat(link.run(120)).hasSize(MdnsQueries.DELAYED_MAX);
   }
 }

@@ -76,7 +76,7 @@ final class VirtualLink {
   }
 
   /** The responder of the node {@code n1}, which publishes and proxies the service {@code web}. */
-  final class Host implements Outbox {
+  final class Host implements MdnsOutbox {
     final MdnsResponder responder = new MdnsResponder(this, random.split());
     final Set<Bytes> hostAddresses = new HashSet<>();
     private final LocalNode node;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * by itself, since a summary is answered only where one side is ahead.
  */
 final class AntiEntropy {
-  private final CatalogConfig config;
+  private final ReplicationConfig config;
   private final String localName;
   private final Replicas replicas;
   private final Peers peers;
@@ -45,7 +45,7 @@ final class AntiEntropy {
   private Bytes encodedDigest = Bytes.EMPTY;
 
   AntiEntropy(
-      CatalogConfig config,
+      ReplicationConfig config,
       String localName,
       Replicas replicas,
       Peers peers,

@@ -15,7 +15,7 @@ final class BlockReceiver {
   private final String localName;
   private final Counters<CatalogCounter> counters;
   private final Replicas replicas;
-  private final Publication publication;
+  private final LogPublisher publication;
   private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
   private final Gaps gaps;
@@ -25,7 +25,7 @@ final class BlockReceiver {
       String localName,
       Counters<CatalogCounter> counters,
       Replicas replicas,
-      Publication publication,
+      LogPublisher publication,
       CatalogBroadcasts broadcasts,
       AntiEntropy antiEntropy,
       Gaps gaps) {

@@ -43,7 +43,7 @@ final class CatalogBroadcasts {
   /** The overhead of a message body. */
   private static final long HEAD_BYTES = 32;
 
-  private final CatalogConfig config;
+  private final ReplicationConfig config;
   private final DeadlineQueue timers;
   private final Replicas replicas;
   private final Peers peers;
@@ -56,7 +56,7 @@ final class CatalogBroadcasts {
   private boolean isTicking;
 
   CatalogBroadcasts(
-      CatalogConfig config,
+      ReplicationConfig config,
       DeadlineQueue timers,
       Replicas replicas,
       Peers peers,

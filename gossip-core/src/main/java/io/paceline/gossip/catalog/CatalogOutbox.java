@@ -9,7 +9,9 @@ import io.paceline.service.Bytes;
  * CatalogProtocol#FIRST_BYTE}.
  */
 public interface CatalogOutbox {
-  /** Send one datagram, best effort; the body has at most {@link CatalogConfig#packetBytesMax}. */
+  /**
+   * Send one datagram, best effort; the body has at most {@link ReplicationConfig#packetBytesMax}.
+   */
   void send(PeerAddress to, Bytes body);
 
   /** Send by stream, as a reliable user message. It may still be lost; nothing is reported. */

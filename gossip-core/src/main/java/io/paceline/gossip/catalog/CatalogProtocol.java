@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link OwnerLog}: a copy of one owner's log, and the rules of its merge
  *   <li>{@link Replicas}: all logs, which of them are shown, and their limits
- *   <li>{@link LocalLog}: the local node's log; {@link Publication}: its epoch and publication
+ *   <li>{@link LocalLog}: the local node's log; {@link LogPublisher}: its epoch and publication
  *   <li>{@link CatalogBroadcasts}: outgoing changes and their retransmission
  *   <li>{@link BlockReceiver}: incoming changes
  *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
@@ -56,7 +56,7 @@ public final class CatalogProtocol {
   private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
   private final BlockReceiver blockReceiver;
-  private final Publication publication;
+  private final LogPublisher publication;
   private final DigestSchedule digests;
   private final FragmentSender fragments;
   private final FragmentReceiver received;
@@ -66,7 +66,7 @@ public final class CatalogProtocol {
    */
   public CatalogProtocol(
       String localName,
-      CatalogConfig config,
+      ReplicationConfig config,
       DeadlineQueue timers,
       RandomGenerator random,
       CatalogOutbox outbox) {
@@ -83,7 +83,7 @@ public final class CatalogProtocol {
     antiEntropy = new AntiEntropy(config, localName, replicas, peers, transmitter);
     Gaps gaps = new Gaps(timers, replicas, peers, antiEntropy);
     publication =
-        new Publication(
+        new LogPublisher(
             config, outbox, timers, counters, peers, replicas, local, broadcasts, antiEntropy);
     blockReceiver =
         new BlockReceiver(

@@ -9,13 +9,13 @@ import java.util.List;
  * streams are blocked. Counts what it sends.
  */
 final class CatalogTransmitter {
-  private final CatalogConfig config;
+  private final ReplicationConfig config;
   private final CatalogOutbox outbox;
   private final Counters<CatalogCounter> counters;
   private final FragmentSender fragments;
 
   CatalogTransmitter(
-      CatalogConfig config,
+      ReplicationConfig config,
       CatalogOutbox outbox,
       Counters<CatalogCounter> counters,
       FragmentSender fragments) {

@@ -31,7 +31,7 @@ final class DigestSchedule {
   DigestSchedule(
       DeadlineQueue timers,
       RandomGenerator random,
-      CatalogConfig config,
+      ReplicationConfig config,
       DeadlineQueue.Action sendStandalone) {
     this.timers = timers;
     this.random = random;

@@ -53,7 +53,7 @@ final class FragmentSender {
   private long bytes;
 
   FragmentSender(
-      CatalogConfig config,
+      ReplicationConfig config,
       CatalogOutbox outbox,
       Peers peers,
       Counters<CatalogCounter> counters,

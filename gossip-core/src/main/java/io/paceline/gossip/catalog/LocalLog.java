@@ -2,7 +2,7 @@ package io.paceline.gossip.catalog;
 
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.service.Bytes;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceInstance;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,14 +20,14 @@ import java.util.Objects;
 final class LocalLog {
   private record Tombstone(long version, long atNanos) {}
 
-  private final CatalogConfig config;
+  private final ReplicationConfig config;
   private final String node;
   private final Deque<Tombstone> tombstones = new ArrayDeque<>();
 
   private final OwnerLog log;
   private long epochWitnessed;
 
-  LocalLog(CatalogConfig config, String node) {
+  LocalLog(ReplicationConfig config, String node) {
     this.config = config;
     this.node = node;
     this.log = new OwnerLog(node, new LogId(0, 0));
@@ -135,7 +135,7 @@ final class LocalLog {
       }
       Bytes body = RecordCodec.encode(own);
       if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, config.ownerBytesMax() - bytes)) {
-        List<Check> silent =
+        List<CheckReport> silent =
             own.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
         body = RecordCodec.encode(own.toBuilder().checks(silent).build());
       }

@@ -6,7 +6,7 @@ import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import io.paceline.service.Bytes;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
@@ -119,9 +119,9 @@ public final class RecordCodec {
     }
   }
 
-  private static void writeChecks(MsgpackWriter out, List<Check> checks) {
+  private static void writeChecks(MsgpackWriter out, List<CheckReport> checks) {
     out.arrayHeader(checks.size());
-    for (Check check : checks) {
+    for (CheckReport check : checks) {
       Fields fields = new Fields();
       fields.value("i").string(check.id());
       fields.text("n", check.name());
@@ -256,15 +256,15 @@ public final class RecordCodec {
     return weights;
   }
 
-  private static List<Check> readChecks(MsgpackReader in) throws WireFormatException {
-    List<Check> checks = new ArrayList<>();
+  private static List<CheckReport> readChecks(MsgpackReader in) throws WireFormatException {
+    List<CheckReport> checks = new ArrayList<>();
     for (int left = in.arrayHeader(); left > 0; left--) {
       checks.add(readCheck(in));
     }
     return checks;
   }
 
-  private static Check readCheck(MsgpackReader in) throws WireFormatException {
+  private static CheckReport readCheck(MsgpackReader in) throws WireFormatException {
     String id = "";
     String name = "";
     HealthStatus status = HealthStatus.PASSING;
@@ -284,7 +284,7 @@ public final class RecordCodec {
         default -> in.skip();
       }
     }
-    return Check.builder(id, status)
+    return CheckReport.builder(id, status)
         .name(name)
         .type(type)
         .notes(notes)

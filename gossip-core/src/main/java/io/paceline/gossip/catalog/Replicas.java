@@ -41,7 +41,7 @@ final class Replicas {
     }
   }
 
-  private final CatalogConfig config;
+  private final ReplicationConfig config;
   private final Peers peers;
   private final CatalogView view;
   private final Counters<CatalogCounter> counters;
@@ -56,7 +56,8 @@ final class Replicas {
 
   private final RunningFolds folds = new RunningFolds();
 
-  Replicas(CatalogConfig config, Peers peers, CatalogView view, Counters<CatalogCounter> counters) {
+  Replicas(
+      ReplicationConfig config, Peers peers, CatalogView view, Counters<CatalogCounter> counters) {
     this.config = config;
     this.peers = peers;
     this.view = view;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.engine;
 
-import io.paceline.gossip.catalog.CatalogConfig;
+import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
@@ -30,7 +30,7 @@ public record EngineConfig(
     Map<String, String> tags,
     SwimConfig swim,
     SerfConfig serf,
-    CatalogConfig catalog,
+    ReplicationConfig catalog,
     JoinPolicy joinPolicy,
     boolean authenticated,
     long lastEpoch,
@@ -49,7 +49,7 @@ public record EngineConfig(
         tags,
         swim,
         SerfConfig.of(swim),
-        CatalogConfig.DEFAULT,
+        ReplicationConfig.DEFAULT,
         JoinPolicy.ALL,
         false,
         0,

@@ -11,7 +11,7 @@ import java.util.List;
 record LoopOutbox(
     EngineLoop engineLoop,
     PacketSender packets,
-    Streams streams,
+    PeerStreams streams,
     SeedResolver resolver,
     Faults faults)
     implements Outbox {

@@ -66,7 +66,8 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   private final Faults faults = new Faults(NettyDriver.class);
-  private final Traffic.Totals traffic = new Traffic.Totals(new Traffic(), new Traffic());
+  private final TrafficCounters.Totals traffic =
+      new TrafficCounters.Totals(new TrafficCounters(), new TrafficCounters());
   private final Settings settings;
   private final EventLoops loops;
   private final SeedResolver resolver;
@@ -74,7 +75,7 @@ public final class NettyDriver implements AutoCloseable {
   private final PacketCodec packetCodec;
   private final SourceFilter sources;
   private final StreamLimits limits;
-  private final Streams streams;
+  private final PeerStreams streams;
   private volatile Sockets sockets;
   private @Nullable PacketSender sender; // set by start
   private boolean closed;
@@ -89,7 +90,7 @@ public final class NettyDriver implements AutoCloseable {
     this.limits = new StreamLimits(this::isKnown, bytesMax);
     StreamCodec streamCodec = new StreamCodec(settings.wire());
     this.streams =
-        new Streams(
+        new PeerStreams(
             engineLoop,
             loops,
             new PeerStream.Shared(streamCodec, limits, faults, traffic, settings.streamTimeout()),
@@ -259,7 +260,7 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   /** Traffic received and sent since the start. */
-  public Traffic.Totals traffic() {
+  public TrafficCounters.Totals traffic() {
     return traffic;
   }
 

@@ -21,10 +21,10 @@ final class PacketHandler extends ChannelInboundHandlerAdapter {
   private final EngineLoop engineLoop;
   private final PacketCodec codec;
   private final Faults faults;
-  private final Traffic received;
+  private final TrafficCounters received;
   private final byte[] bytes = new byte[WireLimits.DATAGRAM_BYTES]; // the datagram at hand
 
-  PacketHandler(EngineLoop engineLoop, PacketCodec codec, Faults faults, Traffic received) {
+  PacketHandler(EngineLoop engineLoop, PacketCodec codec, Faults faults, TrafficCounters received) {
     this.engineLoop = engineLoop;
     this.codec = codec;
     this.faults = faults;

@@ -18,12 +18,16 @@ final class PacketSender {
   private final PacketCodec codec;
   private final Faults faults;
   private final EngineLoop engineLoop;
-  private final Traffic sent;
+  private final TrafficCounters sent;
   private Channel channel;
   private boolean pending;
 
   PacketSender(
-      Channel channel, PacketCodec codec, Faults faults, EngineLoop engineLoop, Traffic sent) {
+      Channel channel,
+      PacketCodec codec,
+      Faults faults,
+      EngineLoop engineLoop,
+      TrafficCounters sent) {
     this.channel = channel;
     this.codec = codec;
     this.faults = faults;

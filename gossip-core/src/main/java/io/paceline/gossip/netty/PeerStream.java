@@ -41,7 +41,7 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
       StreamCodec codec,
       StreamLimits limits,
       Faults faults,
-      Traffic.Totals traffic,
+      TrafficCounters.Totals traffic,
       Duration timeout) {
     int timeoutMillis() {
       return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);

@@ -272,7 +272,7 @@ final class Membership {
   }
 
   private void applySuspect(long nowNanos, SwimMember known, Suspect suspect) {
-    Suspicion running = suspicions.of(suspect.node());
+    SuspicionTimer running = suspicions.of(suspect.node());
     if (Supersedes.suspect(suspect.incarnation(), known)) {
       beginSuspicion(nowNanos, known, suspect);
     } else if (running != null && core.uses(Mechanism.LHA_SUSPICION)) {
@@ -299,7 +299,7 @@ final class Membership {
   /**
    * The first confirmation is broadcast even if none is expected, because it is visible to users.
    */
-  private void confirm(long nowNanos, SwimMember known, Suspicion running, Suspect suspect) {
+  private void confirm(long nowNanos, SwimMember known, SuspicionTimer running, Suspect suspect) {
     String node = suspect.node();
     boolean counts = running.confirm(nowNanos, suspect.from());
     boolean firstConfirmation = running.isFirstConfirmation(suspect.from());

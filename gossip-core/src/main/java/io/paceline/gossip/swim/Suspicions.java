@@ -13,7 +13,7 @@ final class Suspicions {
   private final SwimCore core;
   private final SuspicionReminders reminders;
   private final ObjLongConsumer<String> onExpired;
-  private final Map<String, Suspicion> running = new HashMap<>(); // looked up, never iterated
+  private final Map<String, SuspicionTimer> running = new HashMap<>(); // looked up, never iterated
 
   /**
    * @param onExpired gets the suspect and the time
@@ -24,7 +24,7 @@ final class Suspicions {
     this.onExpired = onExpired;
   }
 
-  @Nullable Suspicion of(String node) {
+  @Nullable SuspicionTimer of(String node) {
     return running.get(node);
   }
 
@@ -36,8 +36,8 @@ final class Suspicions {
             config.multiplier(), n, core.config().probe().interval().toNanos());
     String node = suspect.node();
     BooleanSupplier lagged = core.health().watchForLag();
-    Suspicion suspicion =
-        new Suspicion(
+    SuspicionTimer suspicion =
+        new SuspicionTimer(
             suspect.from(),
             core.uses(Mechanism.LHA_SUSPICION)
                 ? SwimMath.confirmationsExpected(config.multiplier(), n)
@@ -57,7 +57,7 @@ final class Suspicions {
    * That ends at the latest when all peers are suspect, because then no nack is due.
    */
   private void onTimeout(long nowNanos, Suspect suspect, boolean lagged) {
-    Suspicion suspicion = running.get(suspect.node());
+    SuspicionTimer suspicion = running.get(suspect.node());
     boolean unconfirmed = suspicion != null && suspicion.isUnconfirmed();
     if (lagged && unconfirmed && core.uses(Mechanism.LAG_AWARE_SUSPICION)) {
       drop(suspect.node());
@@ -77,7 +77,7 @@ final class Suspicions {
   }
 
   void drop(String node) {
-    Suspicion suspicion = running.remove(node);
+    SuspicionTimer suspicion = running.remove(node);
     if (suspicion != null) {
       suspicion.cancel();
     }

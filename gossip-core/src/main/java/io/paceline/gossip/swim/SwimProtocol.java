@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link Membership}: what alive, suspect and dead messages do, {@link LocalMember}: what
  *       they do to the local member;
- *   <li>{@link ProbeCycle}: how a failure is detected, {@link Suspicion}: the suspicion timeout;
+ *   <li>{@link ProbeCycle}: how a failure is detected, {@link SuspicionTimer}: the suspicion
+ *       timeout;
  *   <li>{@link Dissemination} and {@link BroadcastQueue}: how broadcasts spread;
  *   <li>{@link PushPullExchange}: how full state is exchanged;
  *   <li>{@link PendingPings}: the pings that await an ack, {@link PingResponder}: the pings of

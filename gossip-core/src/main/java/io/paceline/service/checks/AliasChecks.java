@@ -1,7 +1,7 @@
 package io.paceline.service.checks;
 
 import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceCatalog;
 import io.paceline.service.ServiceEntry;
@@ -84,7 +84,7 @@ final class AliasChecks {
     CheckSource.Alias alias = (CheckSource.Alias) check.source();
     String node = alias.node().isEmpty() ? nodeName : alias.node();
     String id = alias.serviceId();
-    Optional<Stream<Check>> found =
+    Optional<Stream<CheckReport>> found =
         isLocal(alias) ? localChecks(id, serviceKey, check.id()) : remoteChecks(node, id);
     String missing =
         id.isEmpty()
@@ -98,12 +98,12 @@ final class AliasChecks {
   }
 
   /** Without the alias check itself, which would keep itself critical. */
-  private Optional<Stream<Check>> localChecks(String id, String ownKey, String ownCheckId) {
+  private Optional<Stream<CheckReport>> localChecks(String id, String ownKey, String ownCheckId) {
     Map<String, RegisteredService> services = local.get().services();
     if (!id.isEmpty() && !services.containsKey(id)) {
       return Optional.empty();
     }
-    List<Check> checks = new ArrayList<>();
+    List<CheckReport> checks = new ArrayList<>();
     for (String key : List.of(RegisteredService.NODE, id)) {
       ServiceInstance instance = services.getOrDefault(key, RegisteredService.node()).instance();
       checks.addAll(
@@ -113,7 +113,7 @@ final class AliasChecks {
     return Optional.of(checks.stream());
   }
 
-  private Optional<Stream<Check>> remoteChecks(String node, String id) {
+  private Optional<Stream<CheckReport>> remoteChecks(String node, String id) {
     CatalogSnapshot snapshot = catalog.get().snapshot();
     Stream<ServiceInstance> atNode =
         snapshot.services().stream()
@@ -123,14 +123,14 @@ final class AliasChecks {
     return id.isEmpty()
         ? snapshot
             .node(node)
-            .map(known -> atNode.flatMap(i -> i.checks().stream()).filter(Check::isNodeCheck))
+            .map(known -> atNode.flatMap(i -> i.checks().stream()).filter(CheckReport::isNodeCheck))
         : atNode.filter(i -> i.id().equals(id)).findFirst().map(i -> i.checks().stream());
   }
 
-  private static CheckResult worst(Stream<Check> checks) {
+  private static CheckResult worst(Stream<CheckReport> checks) {
     return checks
         .filter(check -> check.status() != HealthStatus.PASSING)
-        .max(Comparator.comparing(Check::status))
+        .max(Comparator.comparing(CheckReport::status))
         .map(
             check ->
                 CheckResult.of(

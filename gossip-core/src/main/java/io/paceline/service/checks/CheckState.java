@@ -1,6 +1,6 @@
 package io.paceline.service.checks;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import java.util.Optional;
 
@@ -20,7 +20,7 @@ final class CheckState {
   /**
    * @param last the initial result
    */
-  CheckState(HealthCheck check, Check last) {
+  CheckState(HealthCheck check, CheckReport last) {
     this.check = check;
     this.status = last.status();
     this.output = last.output();
@@ -31,12 +31,13 @@ final class CheckState {
    *
    * @param before the result of the check that it replaces, if any
    */
-  static Check first(HealthCheck check, Optional<Check> before) {
-    return Check.builder(check.id(), before.map(Check::status).orElse(check.initially()))
+  static CheckReport first(HealthCheck check, Optional<CheckReport> before) {
+    return CheckReport.builder(
+            check.id(), before.map(CheckReport::status).orElse(check.initially()))
         .name(check.name())
         .type(check.type())
         .notes(check.notes())
-        .output(before.map(Check::output).orElse(""))
+        .output(before.map(CheckReport::output).orElse(""))
         .build();
   }
 
@@ -71,14 +72,14 @@ final class CheckState {
   }
 
   private boolean show(CheckResult result) {
-    Check before = record();
+    CheckReport before = record();
     status = result.status();
     output = result.output();
     return !record().equals(before);
   }
 
-  Check record() {
-    return Check.builder(check.id(), status)
+  CheckReport record() {
+    return CheckReport.builder(check.id(), status)
         .name(check.name())
         .type(check.type())
         .notes(check.notes())

@@ -1,6 +1,6 @@
 package io.paceline.service.checks;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ final class HealthChecks {
      *
      * @param urgent whether the status changed, or this is the first output of a failing check
      */
-    void onResult(String serviceId, Check result, boolean urgent);
+    void onResult(String serviceId, CheckReport result, boolean urgent);
 
     /**
      * A check was critical for as long as its {@link HealthCheck#deregisterAfter} allows. Called
@@ -87,11 +87,11 @@ final class HealthChecks {
             && wanted.definition().equals(running.definition()));
   }
 
-  private RunningCheck start(String id, HealthCheck check, Check last, boolean atOnce) {
+  private RunningCheck start(String id, HealthCheck check, CheckReport last, boolean atOnce) {
     RunningCheck.Listener resultListener =
         new RunningCheck.Listener() {
           @Override
-          public void onResult(Check result, boolean urgent) {
+          public void onResult(CheckReport result, boolean urgent) {
             listener.onResult(id, result, urgent);
           }
 

@@ -2,7 +2,7 @@ package io.paceline.service.checks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Subscription;
 import io.paceline.service.internal.Futures;
@@ -120,7 +120,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   }
 
   @Override
-  public List<Check> nodeChecks() {
+  public List<CheckReport> nodeChecks() {
     return state.nodeChecks();
   }
 
@@ -279,7 +279,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   /** Receives check results. */
   private final class Results implements HealthChecks.Listener {
     @Override
-    public void onResult(String id, Check result, boolean urgent) {
+    public void onResult(String id, CheckReport result, boolean urgent) {
       state = state.withResult(id, result);
       if (urgent) {
         RegistryLog.onStatus(id, result);

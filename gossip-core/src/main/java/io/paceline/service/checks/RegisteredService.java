@@ -2,7 +2,7 @@ package io.paceline.service.checks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
@@ -97,8 +97,8 @@ public final class RegisteredService {
     Set<String> running = new HashSet<>();
     checks.forEach(check -> running.add(check.id()));
     wanted.forEach(check -> running.add(check.id()));
-    List<Check> results = new ArrayList<>();
-    for (Check given : described.checks()) {
+    List<CheckReport> results = new ArrayList<>();
+    for (CheckReport given : described.checks()) {
       boolean ofNode = given.isNodeCheck() && described.externalNode().isEmpty();
       if (!ofNode && !running.contains(given.id())) {
         results.add(given); // of a check that runs elsewhere
@@ -140,7 +140,7 @@ public final class RegisteredService {
   }
 
   /** The result of a local check, or of its replacement. */
-  Check result(HealthCheck check) {
+  CheckReport result(HealthCheck check) {
     boolean runs = checks.stream().anyMatch(known -> known.id().equals(check.id()));
     return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());
   }
@@ -156,7 +156,7 @@ public final class RegisteredService {
     return new RegisteredService(key, current, checks, restored);
   }
 
-  RegisteredService withResult(Check result) {
+  RegisteredService withResult(CheckReport result) {
     return new RegisteredService(
         key, instance.toBuilder().putCheck(result).build(), checks, restored);
   }
@@ -170,7 +170,7 @@ public final class RegisteredService {
         "Maintenance mode is enabled for this %s, but no reason was provided. This is a default message."
             .formatted(what.toLowerCase(Locale.ROOT));
     return withResult(
-        Check.builder(
+        CheckReport.builder(
                 isNode() ? "_node_maintenance" : "_service_maintenance:" + key,
                 HealthStatus.CRITICAL)
             .name(what + " Maintenance Mode")
@@ -180,7 +180,8 @@ public final class RegisteredService {
   }
 
   RegisteredService withoutMaintenance() {
-    List<Check> kept = instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
+    List<CheckReport> kept =
+        instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
     return new RegisteredService(key, instance.toBuilder().checks(kept).build(), checks, restored);
   }
 
@@ -195,7 +196,7 @@ public final class RegisteredService {
     if (instance.externalNode().isPresent()) {
       return now;
     }
-    for (Check check : instance.checks()) {
+    for (CheckReport check : instance.checks()) {
       if (TYPES.contains(check.type())
           && checks.stream().noneMatch(c -> c.id().equals(check.id()))) {
         now = now.withResult(notChecked(check));
@@ -204,7 +205,7 @@ public final class RegisteredService {
     return now;
   }
 
-  private static Check notChecked(Check check) {
+  private static CheckReport notChecked(CheckReport check) {
     return check.toBuilder()
         .status(HealthStatus.CRITICAL)
         .output("not checked since the restart")

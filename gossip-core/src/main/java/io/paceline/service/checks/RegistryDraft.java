@@ -1,6 +1,6 @@
 package io.paceline.service.checks;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceInstance;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ public final class RegistryDraft {
     String id = instance.id();
     Optional<RegisteredService> old = service(id);
     ServiceInstance described = filledIn(instance, old);
-    for (Check check : old.map(s -> s.instance().checks()).orElse(List.of())) {
+    for (CheckReport check : old.map(s -> s.instance().checks()).orElse(List.of())) {
       if (check.isMaintenance()) {
         described = described.toBuilder().putCheck(check).build();
       }

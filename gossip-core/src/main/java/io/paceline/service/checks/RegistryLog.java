@@ -1,6 +1,6 @@
 package io.paceline.service.checks;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.internal.DisplayText;
 import java.util.Optional;
@@ -29,11 +29,12 @@ final class RegistryLog {
     }
   }
 
-  private static Stream<Check> onlyIn(ServiceInstance one, ServiceInstance other) {
+  private static Stream<CheckReport> onlyIn(ServiceInstance one, ServiceInstance other) {
     return one.checks().stream().filter(check -> other.check(check.id()).isEmpty());
   }
 
-  private static void onCheck(String key, Check check, String maintenanceVerb, String checkVerb) {
+  private static void onCheck(
+      String key, CheckReport check, String maintenanceVerb, String checkVerb) {
     if (check.isMaintenance()) {
       LOG.info("{} maintenance of {}", maintenanceVerb, subject(key));
     } else {
@@ -41,7 +42,7 @@ final class RegistryLog {
     }
   }
 
-  static void onStatus(String key, Check result) {
+  static void onStatus(String key, CheckReport result) {
     String reason = result.output().isEmpty() ? "" : ": " + DisplayText.excerpt(result.output());
     LOG.info(
         "check {} of {} is now {}{}",

@@ -1,6 +1,6 @@
 package io.paceline.service.checks;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.internal.MirroredInstances;
 import io.paceline.service.internal.NodeChecks;
@@ -54,7 +54,7 @@ record RegistryState(Map<String, RegisteredService> services, Map<String, Regist
   }
 
   /** Returns this state if the service no longer exists. */
-  RegistryState withResult(String id, Check result) {
+  RegistryState withResult(String id, CheckReport result) {
     RegisteredService service = services.get(id);
     if (service == null) {
       return this;
@@ -64,7 +64,7 @@ record RegistryState(Map<String, RegisteredService> services, Map<String, Regist
     return new RegistryState(Collections.unmodifiableMap(now), checks);
   }
 
-  List<Check> nodeChecks() {
+  List<CheckReport> nodeChecks() {
     RegisteredService node = services.get(RegisteredService.NODE);
     return node == null ? List.of() : node.instance().checks();
   }
@@ -76,7 +76,7 @@ record RegistryState(Map<String, RegisteredService> services, Map<String, Regist
 
   /** The existing services with these ids; all services if the ids include the node. */
   List<ServiceInstance> shown(Collection<String> ids) {
-    List<Check> ofNode = nodeChecks().stream().map(NodeChecks::mark).toList();
+    List<CheckReport> ofNode = nodeChecks().stream().map(NodeChecks::mark).toList();
     Collection<String> wanted = ids.contains(RegisteredService.NODE) ? services.keySet() : ids;
     return wanted.stream()
         .map(services::get)
@@ -86,11 +86,11 @@ record RegistryState(Map<String, RegisteredService> services, Map<String, Regist
         .toList();
   }
 
-  private static ServiceInstance shown(ServiceInstance instance, List<Check> ofNode) {
+  private static ServiceInstance shown(ServiceInstance instance, List<CheckReport> ofNode) {
     if (ofNode.isEmpty() || runsElsewhere(instance)) {
       return instance;
     }
-    List<Check> all = new ArrayList<>(instance.checks());
+    List<CheckReport> all = new ArrayList<>(instance.checks());
     all.addAll(ofNode);
     return instance.toBuilder().checks(all).build();
   }

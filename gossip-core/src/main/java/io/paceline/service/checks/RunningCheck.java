@@ -1,6 +1,6 @@
 package io.paceline.service.checks;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.checks.CheckTimer.Pending;
 import java.net.InetAddress;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class RunningCheck {
   /** Called on the timer's thread; must not block. */
   interface Listener {
-    void onResult(Check result, boolean urgent);
+    void onResult(CheckReport result, boolean urgent);
 
     void onCriticalForTooLong(HealthCheck check);
   }
@@ -55,7 +55,7 @@ final class RunningCheck {
    */
   RunningCheck(
       HealthCheck check,
-      Check last,
+      CheckReport last,
       CheckTimer timer,
       RandomGenerator random,
       Predicate<? super InetAddress> reachable,

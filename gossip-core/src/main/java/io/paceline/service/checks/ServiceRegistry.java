@@ -2,7 +2,7 @@ package io.paceline.service.checks;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.Subscription;
 import io.paceline.service.internal.SharedThreads;
@@ -45,7 +45,7 @@ public interface ServiceRegistry {
   Map<String, RegisteredCheck> checks();
 
   /** The last results of the checks of the node as a whole, and its maintenance. */
-  List<Check> nodeChecks();
+  List<CheckReport> nodeChecks();
 
   /**
    * Runs the listener on the executor after changes of {@link #nodeChecks}. The catalog does not

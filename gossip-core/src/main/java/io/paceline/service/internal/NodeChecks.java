@@ -1,8 +1,8 @@
 package io.paceline.service.internal;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 
-/** Marks the copies of a node's checks in its services; see {@link Check#isNodeCheck}. */
+/** Marks the copies of a node's checks in its services; see {@link CheckReport#isNodeCheck}. */
 public final class NodeChecks {
   /** Precedes the type of a marked check. */
   public static final String TYPE_PREFIX = "node/";
@@ -10,12 +10,12 @@ public final class NodeChecks {
   private NodeChecks() {}
 
   /** A check of a node as it is written into the node's services. */
-  public static Check mark(Check check) {
+  public static CheckReport mark(CheckReport check) {
     return check.isNodeCheck() ? check : check.toBuilder().type(TYPE_PREFIX + check.type()).build();
   }
 
   /** Reverses {@link #mark}; other checks are returned unchanged. */
-  public static Check unmark(Check check) {
+  public static CheckReport unmark(CheckReport check) {
     return check.isNodeCheck()
         ? check.toBuilder().type(check.type().substring(TYPE_PREFIX.length())).build()
         : check;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.catalog.VirtualCatalogs.Node;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import java.time.Duration;
@@ -38,8 +38,8 @@ class CatalogBoundsTest {
     cluster.startMany(2);
     ServiceInstance full = padded("full", 32_600);
     node("n1").register(full);
-    Check failed =
-        Check.builder("up", HealthStatus.CRITICAL)
+    CheckReport failed =
+        CheckReport.builder("up", HealthStatus.CRITICAL)
             .name("")
             .type("http")
             .output("x".repeat(500))
@@ -48,7 +48,8 @@ class CatalogBoundsTest {
     assertThat(node("n1").registrations())
         .containsExactly(
             full.toBuilder()
-                .putCheck(Check.builder("up", HealthStatus.CRITICAL).name("").type("http").build())
+                .putCheck(
+                    CheckReport.builder("up", HealthStatus.CRITICAL).name("").type("http").build())
                 .build());
   }
 
@@ -57,7 +58,8 @@ class CatalogBoundsTest {
     Node owner = cluster.start("owner", 0, true, limited(ENOUGH, THREE, 256L << 20));
     Node peer = cluster.start("peer", 0, true, limited(ENOUGH, THREE, 256L << 20));
     cluster.running().forEach(cluster::announce);
-    Check passing = Check.builder("up", HealthStatus.PASSING).name("").type("http").build();
+    CheckReport passing =
+        CheckReport.builder("up", HealthStatus.PASSING).name("").type("http").build();
     int overhead =
         new CatalogRecord(
                     "full",
@@ -76,7 +78,7 @@ class CatalogBoundsTest {
     owner.register(
         full.toBuilder()
             .putCheck(
-                Check.builder("up", HealthStatus.CRITICAL)
+                CheckReport.builder("up", HealthStatus.CRITICAL)
                     .name("")
                     .type("http")
                     .output("refused")
@@ -198,9 +200,9 @@ class CatalogBoundsTest {
         .build();
   }
 
-  private static CatalogConfig limited(int records, int bytes, long totalBytes) {
-    CatalogConfig c = VirtualCatalogs.CONFIG;
-    return new CatalogConfig(
+  private static ReplicationConfig limited(int records, int bytes, long totalBytes) {
+    ReplicationConfig c = VirtualCatalogs.CONFIG;
+    return new ReplicationConfig(
         c.digestInterval(),
         c.fanOut(),
         c.retransmits(),

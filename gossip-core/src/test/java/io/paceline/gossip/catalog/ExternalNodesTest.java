@@ -3,7 +3,7 @@ package io.paceline.gossip.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.catalog.VirtualCatalogs.Node;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
@@ -108,7 +108,7 @@ class ExternalNodesTest {
 
   @Test
   void a_node_record_shows_the_node_with_its_checks_and_no_service() {
-    Check ping = Check.builder("ping", HealthStatus.WARNING).build();
+    CheckReport ping = CheckReport.builder("ping", HealthStatus.WARNING).build();
     node("n1")
         .register(
             NodeRecord.of(db("rds", "db", 1).externalNode().orElseThrow()).toBuilder()

@@ -1,7 +1,7 @@
 package io.paceline.gossip.catalog;
 
 import io.paceline.service.Bytes;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
@@ -84,12 +84,12 @@ final class RandomServices {
     return meta;
   }
 
-  private List<Check> checks() {
-    List<Check> checks = new ArrayList<>();
+  private List<CheckReport> checks() {
+    List<CheckReport> checks = new ArrayList<>();
     for (int i = random.nextInt(3); i > 0; i--) {
       HealthStatus status = HealthStatus.values()[random.nextInt(3)];
       checks.add(
-          Check.builder(text(1), status)
+          CheckReport.builder(text(1), status)
               .name(text(0))
               .type(text(0))
               .notes(text(0))

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * fails the test.
  */
 final class VirtualCatalogs {
-  static final CatalogConfig CONFIG = CatalogConfig.DEFAULT;
+  static final ReplicationConfig CONFIG = ReplicationConfig.DEFAULT;
 
   private record Event(long at, long order, Runnable action) {}
 
@@ -58,7 +58,7 @@ final class VirtualCatalogs {
     long packetsSent;
     long streamsSent;
 
-    private Node(String name, PeerAddress address, boolean capable, CatalogConfig config) {
+    private Node(String name, PeerAddress address, boolean capable, ReplicationConfig config) {
       this.name = name;
       this.address = address;
       this.capable = capable;
@@ -228,7 +228,7 @@ final class VirtualCatalogs {
     return start(name, epochStored, true, CONFIG);
   }
 
-  Node start(String name, long epochStored, boolean capable, CatalogConfig config) {
+  Node start(String name, long epochStored, boolean capable, ReplicationConfig config) {
     PeerAddress address = addresses.computeIfAbsent(name, n -> address(addresses.size() + 1));
     Node node = new Node(name, address, capable, config);
     nodes.put(name, node);

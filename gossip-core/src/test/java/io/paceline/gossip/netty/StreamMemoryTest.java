@@ -33,7 +33,7 @@ final class StreamMemoryTest {
           codec,
           limits,
           faults,
-          new Traffic.Totals(new Traffic(), new Traffic()),
+          new TrafficCounters.Totals(new TrafficCounters(), new TrafficCounters()),
           Duration.ofMinutes(1));
   private final List<Message> received = new ArrayList<>();
 

@@ -6,14 +6,14 @@ import java.util.Random;
 
 /** What a hostile peer may send to a node without a key: for tests over real sockets. */
 public final class HostileCorpus {
-  private final Mutations mutations;
+  private final ByteMutations mutations;
   private final int perVector;
 
   /**
    * @param perVector how often each test vector is damaged
    */
   public HostileCorpus(long seed, int perVector) {
-    this.mutations = new Mutations(new Random(seed));
+    this.mutations = new ByteMutations(new Random(seed));
     this.perVector = perVector;
   }
 

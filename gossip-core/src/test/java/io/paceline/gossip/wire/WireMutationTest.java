@@ -33,7 +33,7 @@ class WireMutationTest {
 
   private final long seed = Long.getLong("wire.seed", System.nanoTime());
   private final Random random = new Random(seed);
-  private final Mutations mutations = new Mutations(random);
+  private final ByteMutations mutations = new ByteMutations(random);
 
   private final PacketCodec rewriting = new PacketCodec(WireOptions.plain().withCompress(false));
 

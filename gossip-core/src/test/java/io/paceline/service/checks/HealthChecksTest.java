@@ -3,7 +3,7 @@ package io.paceline.service.checks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.WatchedCatalog;
@@ -24,7 +24,7 @@ class HealthChecksTest {
   private final HealthChecks.Listener listener =
       new HealthChecks.Listener() {
         @Override
-        public void onResult(String service, Check result, boolean urgent) {
+        public void onResult(String service, CheckReport result, boolean urgent) {
           if (urgent) {
             notifications.add(
                 service + " " + result.id() + " " + result.status() + " " + result.output());
@@ -76,7 +76,7 @@ class HealthChecksTest {
   void a_check_is_critical_until_its_first_run_within_the_first_interval() {
     assertThat(service("web", callback).instance().checks())
         .containsExactly(
-            Check.builder("c", HealthStatus.CRITICAL).name("").type("callback").build());
+            CheckReport.builder("c", HealthStatus.CRITICAL).name("").type("callback").build());
     run("web", callback);
     timer.pass(INTERVAL);
     assertThat(runs).as("seed %s", seed).isEqualTo(1);

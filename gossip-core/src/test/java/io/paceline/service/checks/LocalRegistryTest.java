@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import java.io.IOException;
@@ -102,7 +102,11 @@ class LocalRegistryTest {
     register("web", ttl("a"));
     assertThat(shown("web").checks())
         .containsExactly(
-            Check.builder("a", HealthStatus.PASSING).name("").type("ttl").output("ok").build());
+            CheckReport.builder("a", HealthStatus.PASSING)
+                .name("")
+                .type("ttl")
+                .output("ok")
+                .build());
     assertThat(registry.checks()).containsOnlyKeys("a");
   }
 
@@ -126,7 +130,7 @@ class LocalRegistryTest {
     changeNode(draft -> draft.beginMaintenance("web", "upgrade"));
     register("web");
     assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
-    assertThat(shown("web").checks()).extracting(Check::notes).containsExactly("upgrade");
+    assertThat(shown("web").checks()).extracting(CheckReport::notes).containsExactly("upgrade");
     changeNode(draft -> draft.endMaintenance("web"));
     assertThat(shown("web").checks()).isEmpty();
   }
@@ -327,9 +331,11 @@ class LocalRegistryTest {
     ServiceInstance before = shown("web");
     restart();
     assertThat(shown("web")).isEqualTo(before);
-    assertThat(before.checks()).extracting(Check::notes).containsExactly("upgrade", "disk", "");
+    assertThat(before.checks())
+        .extracting(CheckReport::notes)
+        .containsExactly("upgrade", "disk", "");
     changeNode(draft -> draft.endMaintenance(RegisteredService.NODE));
-    assertThat(registry.nodeChecks()).extracting(Check::id).containsExactly("n");
+    assertThat(registry.nodeChecks()).extracting(CheckReport::id).containsExactly("n");
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.paceline.service.selection;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
@@ -25,7 +25,7 @@ final class Instances {
   }
 
   static ServiceEntry in(HealthStatus health, String node) {
-    return on(node, b -> b.checks(List.of(Check.builder("c", health).name("").build())));
+    return on(node, b -> b.checks(List.of(CheckReport.builder("c", health).name("").build())));
   }
 
   static ServiceEntry suspect(Suspicion suspicion, String node) {

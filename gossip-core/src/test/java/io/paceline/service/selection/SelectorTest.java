@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.offset;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.Suspicion;
@@ -39,7 +39,8 @@ class SelectorTest {
             "b",
             b ->
                 b.weights(Weights.of(9, 3))
-                    .checks(List.of(Check.builder("c", HealthStatus.WARNING).name("").build())));
+                    .checks(
+                        List.of(CheckReport.builder("c", HealthStatus.WARNING).name("").build())));
     Selection selection = select(on("a"), warning, in(HealthStatus.CRITICAL, "c"));
     assertThat(nodes(selection)).containsExactly("a", "b");
     assertThat(selection.share(0)).isEqualTo(0.25);
@@ -315,7 +316,7 @@ class SelectorTest {
   }
 
   private static ServiceEntry criticalNear(String node) {
-    Check down = Check.builder("c", HealthStatus.CRITICAL).name("").build();
+    CheckReport down = CheckReport.builder("c", HealthStatus.CRITICAL).name("").build();
     return on(node, b -> b.zone("near").checks(List.of(down)));
   }
 

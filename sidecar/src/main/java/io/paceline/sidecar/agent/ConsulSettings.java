@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.consul.CatalogConfig;
+import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulToken;
 import io.paceline.consul.ReadConsistency;
@@ -22,7 +22,7 @@ import io.paceline.consul.SharedServices;
 public record ConsulSettings(
     ConsulConfig servers,
     ConsulToken defaultToken,
-    CatalogConfig reads,
+    ConsulCatalogConfig reads,
     AnswerSource source,
     SharedServices shared,
     boolean register,

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import io.paceline.sidecar.http.HttpCall;
@@ -40,7 +40,7 @@ final class AgentHealthApi {
     }
 
     static Status of(ServiceInstance instance) {
-      if (instance.checks().stream().anyMatch(Check::isMaintenance)) {
+      if (instance.checks().stream().anyMatch(CheckReport::isMaintenance)) {
         return MAINTENANCE;
       }
       return switch (instance.health()) {

@@ -2,7 +2,7 @@ package io.paceline.sidecar.api;
 
 import io.paceline.service.CatalogSnapshot;
 import io.paceline.service.ServiceCatalog;
-import io.paceline.sidecar.api.ResponseCache.Response;
+import io.paceline.sidecar.api.HttpResponseCache.Response;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
@@ -41,7 +41,7 @@ final class BlockingQueries {
 
   private final ServiceCatalog catalog;
   private final Executor executor;
-  private final ResponseCache cache;
+  private final HttpResponseCache cache;
   private final QueryIndexes indexes = new QueryIndexes();
   private final Map<Awaited, Group> held = new ConcurrentHashMap<>(); // at most one per connection
 
@@ -53,7 +53,7 @@ final class BlockingQueries {
   BlockingQueries(ServiceCatalog catalog, Executor executor) {
     this.catalog = catalog;
     this.executor = executor;
-    this.cache = new ResponseCache(catalog);
+    this.cache = new HttpResponseCache(catalog);
   }
 
   /**

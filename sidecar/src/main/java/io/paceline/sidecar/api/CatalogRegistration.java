@@ -3,7 +3,7 @@ package io.paceline.sidecar.api;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.paceline.service.Bytes;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
@@ -30,7 +30,7 @@ final class CatalogRegistration {
    *
    * @param serviceId empty for a check of the node
    */
-  record Result(String serviceId, Check check) {
+  record Result(String serviceId, CheckReport check) {
     boolean isOfNode() {
       return serviceId.isEmpty();
     }
@@ -151,7 +151,7 @@ final class CatalogRegistration {
     HealthStatus health = status.isEmpty() ? HealthStatus.CRITICAL : CheckJson.status(status);
     return new Result(
         serviceId,
-        Check.builder(id.isEmpty() ? name : id, health)
+        CheckReport.builder(id.isEmpty() ? name : id, health)
             .name(name)
             .notes(notes)
             .output(output)

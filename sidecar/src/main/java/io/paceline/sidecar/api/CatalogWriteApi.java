@@ -2,7 +2,7 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.JsonObject;
 import io.paceline.service.Bytes;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.RegisteredService;
@@ -50,7 +50,7 @@ final class CatalogWriteApi {
     if (request.service().isPresent()) {
       ServiceInstance service = request.service().get();
       Optional<RegisteredService> old = draft.service(service.id());
-      List<Check> results = old.map(known -> known.instance().checks()).orElse(List.of());
+      List<CheckReport> results = old.map(known -> known.instance().checks()).orElse(List.of());
       draft.register(
           service.toBuilder().checks(results).build(),
           old.map(RegisteredService::checks).orElse(List.of()));
@@ -64,7 +64,7 @@ final class CatalogWriteApi {
     }
   }
 
-  private static ServiceInstance withNodeCheck(ServiceInstance node, Check check) {
+  private static ServiceInstance withNodeCheck(ServiceInstance node, CheckReport check) {
     int max = RegisteredService.NODE_CHECKS_MAX;
     if (node.check(check.id()).isEmpty() && node.checks().size() >= max) {
       throw new HttpProblem(400, "the node may have at most " + max + " checks");

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.stream.JsonWriter;
 import io.paceline.service.Bytes;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.sidecar.http.HttpProblem;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,7 +75,7 @@ final class CheckDefinitionJson {
     return value;
   }
 
-  static void write(JsonWriter out, Check check) throws IOException {
+  static void write(JsonWriter out, CheckReport check) throws IOException {
     String json = check.definition().map(CheckDefinitionJson::validated).orElse("");
     out.jsonValue(json.isEmpty() ? "{}" : json);
   }

@@ -5,7 +5,7 @@ import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.service.Bytes;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -179,7 +179,7 @@ final class ConsulJson {
 
   /** The leading fields of every check format: the result and its service. */
   static void checked(JsonWriter out, ShownCheck shown) throws IOException {
-    Check check = shown.check();
+    CheckReport check = shown.check();
     out.name("Node").value(shown.node());
     out.name("CheckID").value(check.id());
     out.name("Name").value(check.name());
@@ -191,7 +191,7 @@ final class ConsulJson {
   }
 
   static void check(JsonWriter out, ShownCheck shown) throws IOException {
-    Check check = shown.check();
+    CheckReport check = shown.check();
     out.beginObject();
     checked(out, shown);
     Json.strings(out, "ServiceTags", shown.serviceTags());

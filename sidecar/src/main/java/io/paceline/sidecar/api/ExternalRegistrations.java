@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.checks.RegisteredService;
@@ -113,7 +113,7 @@ final class ExternalRegistrations {
     }
     ServiceInstance checked = record;
     for (ServiceInstance other : known) {
-      for (Check check : other.checks()) {
+      for (CheckReport check : other.checks()) {
         if (other.id().equals(record.id()) || check.isNodeCheck()) {
           checked = checked.toBuilder().putCheck(check).build();
         }

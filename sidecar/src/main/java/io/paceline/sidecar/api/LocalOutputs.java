@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
 import io.paceline.service.internal.MemberNode;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
 final class LocalOutputs {
   private final String self;
   private final List<ServiceInstance> registrations;
-  private final Map<String, Map<String, List<Check>>> byService =
+  private final Map<String, Map<String, List<CheckReport>>> byService =
       new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
   LocalOutputs(String self, List<ServiceInstance> registrations) {
@@ -38,17 +38,17 @@ final class LocalOutputs {
   }
 
   /** The results of a service's local instances, by instance ID. */
-  Map<String, List<Check>> of(String service) {
+  Map<String, List<CheckReport>> of(String service) {
     return byService.getOrDefault(service, Map.of());
   }
 
   /** A check of the catalog with its newest output, unless that belongs to another status. */
-  Check newest(ServiceEntry entry, Check check) {
+  CheckReport newest(ServiceEntry entry, CheckReport check) {
     if (!MemberNode.isOf(self, entry.node())) {
       return check;
     }
     ServiceInstance instance = entry.instance();
-    for (Check local : of(instance.service()).getOrDefault(instance.id(), List.of())) {
+    for (CheckReport local : of(instance.service()).getOrDefault(instance.id(), List.of())) {
       String idInConsul = instance.id() + ":" + local.id();
       if (local.status() == check.status()
           && (check.id().equals(local.id()) || check.id().equals(idInConsul))) {

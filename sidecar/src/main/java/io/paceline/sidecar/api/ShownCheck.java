@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -18,11 +18,11 @@ record ShownCheck(
     String serviceId,
     String serviceName,
     List<String> serviceTags,
-    Check check,
+    CheckReport check,
     String interval,
     String timeout) {
-  private static final Check ALIVE =
-      Check.builder("serfHealth", HealthStatus.PASSING)
+  private static final CheckReport ALIVE =
+      CheckReport.builder("serfHealth", HealthStatus.PASSING)
           .name("Serf Health Status")
           .output("Agent alive and reachable")
           .build();
@@ -32,15 +32,15 @@ record ShownCheck(
     return ofNode(node, ALIVE);
   }
 
-  static ShownCheck ofNode(String node, Check check) {
+  static ShownCheck ofNode(String node, CheckReport check) {
     return new ShownCheck(node, "", "", List.of(), check, "", "");
   }
 
-  static ShownCheck of(ServiceEntry entry, Check check) {
+  static ShownCheck of(ServiceEntry entry, CheckReport check) {
     return of(entry.instance(), check);
   }
 
-  static ShownCheck of(ServiceInstance instance, Check check) {
+  static ShownCheck of(ServiceInstance instance, CheckReport check) {
     return check.isNodeCheck()
         ? ofNode(instance.node().orElseThrow(), NodeChecks.unmark(check))
         : new ShownCheck(

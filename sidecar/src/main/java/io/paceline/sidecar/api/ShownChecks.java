@@ -4,7 +4,7 @@ import io.paceline.gossip.Member;
 import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.serf.Members;
 import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceEntry;
 import io.paceline.service.ServiceInstance;
@@ -54,7 +54,7 @@ final class ShownChecks {
   /** The checks that determine an instance's health. */
   List<ShownCheck> of(ServiceEntry entry) {
     List<ShownCheck> checks = new ArrayList<>();
-    for (Check check : entry.instance().checks()) {
+    for (CheckReport check : entry.instance().checks()) {
       checks.add(
           isRemote(entry.node())
               ? ShownCheck.of(entry, check)
@@ -86,7 +86,7 @@ final class ShownChecks {
     if (isMember(at)) {
       put(checks, ShownCheck.serfHealth(node));
     }
-    for (Check check : at.checks()) {
+    for (CheckReport check : at.checks()) {
       put(checks, ShownCheck.ofNode(node, check));
     }
     if (node.equals(self) && !isRemote(at)) {
@@ -103,7 +103,7 @@ final class ShownChecks {
     List<ShownCheck> checks = new ArrayList<>();
     registry.nodeChecks().forEach(check -> checks.add(timed(ShownCheck.ofNode(self, check))));
     for (ServiceInstance instance : registrations) {
-      for (Check check : instance.checks()) {
+      for (CheckReport check : instance.checks()) {
         ShownCheck shown = timed(ShownCheck.of(instance, check));
         if (!shown.isOfNode()) {
           checks.add(shown);

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.consul.CatalogConfig;
 import io.paceline.consul.ConsulAddress;
+import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulTls;
 import io.paceline.consul.ConsulToken;
@@ -159,14 +159,17 @@ final class ConsulArguments {
         : String.valueOf(e.getMessage());
   }
 
-  private CatalogConfig reads() {
+  private ConsulCatalogConfig reads() {
     String consistency = arguments.value(AgentOption.CONSUL_CONSISTENCY).orElse("stale");
     Duration maxStale =
         arguments
             .value(AgentOption.CONSUL_MAX_STALE)
             .map(text -> TimeValue.parse(AgentOption.CONSUL_MAX_STALE.flag(), text))
-            .orElse(CatalogConfig.DEFAULT.maxStale());
-    return CatalogConfig.builder().consistency(consistency(consistency)).maxStale(maxStale).build();
+            .orElse(ConsulCatalogConfig.DEFAULT.maxStale());
+    return ConsulCatalogConfig.builder()
+        .consistency(consistency(consistency))
+        .maxStale(maxStale)
+        .build();
   }
 
   private static ReadConsistency consistency(String text) {

@@ -2,7 +2,7 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
@@ -174,7 +174,7 @@ class BlockingQueriesTest {
   }
 
   private void changeWeb() {
-    Check check = Check.builder("new", HealthStatus.PASSING).build();
+    CheckReport check = CheckReport.builder("new", HealthStatus.PASSING).build();
     catalog.with(
         ServiceInstance.builder("web").node("n1").tags("new").checks(List.of(check)).build());
   }

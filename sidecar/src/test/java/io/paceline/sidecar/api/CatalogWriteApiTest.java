@@ -6,7 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.ServiceInstance;
 import io.paceline.sidecar.http.HttpReply;
@@ -198,7 +198,7 @@ class CatalogWriteApiTest {
 
   @Test
   void a_malformed_definition_in_a_record_is_not_shown() {
-    Check check = Check.builder("c", HealthStatus.PASSING).definition("{}},{").build();
+    CheckReport check = CheckReport.builder("c", HealthStatus.PASSING).definition("{}},{").build();
     agent.registry().register(ServiceInstance.builder("db").putCheck(check).build()).join();
     assertThat(get("/v1/health/checks/db"))
         .singleElement()

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.Check;
+import io.paceline.service.CheckReport;
 import io.paceline.service.HealthStatus;
 import io.paceline.service.NodeEntry;
 import io.paceline.service.ServiceInstance;
@@ -53,7 +53,7 @@ final class ConsulFixture {
     return ServiceInstance.builder("web").id(id).node(node).port(port);
   }
 
-  private static Check check(String id, HealthStatus status, String output) {
-    return Check.builder(id, status).output(output).build();
+  private static CheckReport check(String id, HealthStatus status, String output) {
+    return CheckReport.builder(id, status).output(output).build();
   }
 }

@@ -27,7 +27,7 @@ final class CatalogRestartsIT {
 
   private final long seed = Long.getLong("paceline.seed", new Random().nextLong());
   private final Random random = new Random(seed);
-  private final CatalogApi api = new CatalogApi();
+  private final CatalogCalls api = new CatalogCalls();
   private final List<RunningAgent> agents = new ArrayList<>();
 
   /** The registrations of each process since its last start: port by ID. */

@@ -27,7 +27,7 @@ final class ClassArchive {
           PacelineJar.byJava(
               PacelineJar.path(), "-XX:ArchiveClassesAtExit=" + archive, "-Xlog:disable");
       try (RunningAgent agent = RunningAgent.start(program, directory, "recorded")) {
-        new CatalogApi().register(agent, "web", 80);
+        new CatalogCalls().register(agent, "web", 80);
         InProcessCommand.run(agent, "leave");
         agent.awaitEnd();
         assertThat(archive).as("written when the agent ends; its log: %s", agent.log()).exists();

@@ -27,7 +27,7 @@ class DatacentersIT {
   @TempDir Path directory;
 
   private final List<RunningAgent> agents = new ArrayList<>();
-  private final CatalogApi api = new CatalogApi();
+  private final CatalogCalls api = new CatalogCalls();
 
   @AfterEach
   void stop() {

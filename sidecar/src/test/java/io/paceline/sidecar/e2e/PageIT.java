@@ -23,12 +23,12 @@ class PageIT {
 
   @TempDir static Path directory;
 
-  private static Browser browser;
+  private static HeadlessBrowser browser;
   private static RunningAgent agent;
 
   @BeforeAll
   static void start() {
-    browser = new Browser(directory);
+    browser = new HeadlessBrowser(directory);
     agent = RunningAgent.start(directory, "a", "--dns-domain", "lab");
     InProcessCommand.run(agent, "register", "--name", "web", "--id", "web-1", "--port", "8080");
   }
@@ -77,7 +77,7 @@ class PageIT {
   void shows_linked_datacenters_and_where_a_service_is_served() {
     try (RunningAgent far = RunningAgent.start(directory, "far", "--dc=dc2", "--export=web");
         RunningAgent near = RunningAgent.start(directory, "near", "--join-wan", far.wan())) {
-      new CatalogApi().register(far, "web-far", 80);
+      new CatalogCalls().register(far, "web-far", 80);
       browser.open("http://" + near.http() + "/ui/#/services/web");
       browser.awaitText("main", text -> text.contains("web-far"));
       assertThat(browser.text("main h2")).isEqualToIgnoringCase("Served by dc2");
@@ -94,7 +94,7 @@ class PageIT {
 
   @Test
   void draining_instance_is_marked_and_not_counted() {
-    CatalogApi api = new CatalogApi();
+    CatalogCalls api = new CatalogCalls();
     api.register(agent, "{\"Name\": \"pay\", \"ID\": \"pay-1\", \"Drain\": \"10m\"}");
     api.register(agent, "{\"Name\": \"pay\", \"ID\": \"pay-2\"}");
     open("#/services/pay");
@@ -141,7 +141,7 @@ class PageIT {
 
   @Test
   void service_shows_check_output_and_dns_names_to_copy_at_every_width() throws IOException {
-    CatalogApi api = new CatalogApi();
+    CatalogCalls api = new CatalogCalls();
     api.register(agent, "{\"Name\": \"db\", \"Tags\": [\"v2\"], \"Check\": {\"TTL\": \"1h\"}}");
     open("#/services/db");
     HttpExchange.ask(agent.http(), "PUT /v1/agent/check/warn/service:db?note=replicating", "");

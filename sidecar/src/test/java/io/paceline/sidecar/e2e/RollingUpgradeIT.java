@@ -24,7 +24,7 @@ final class RollingUpgradeIT {
   private static final int MEMBERS = Integer.getInteger("paceline.members", 3);
   private static final int SERVICES = 20;
 
-  private final CatalogApi api = new CatalogApi();
+  private final CatalogCalls api = new CatalogCalls();
   private final List<RunningAgent> agents = new ArrayList<>();
 
   @TempDir Path directory;

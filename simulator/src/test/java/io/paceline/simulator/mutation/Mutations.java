@@ -21,10 +21,11 @@ final class Mutations {
         new Mutation("no refutation", SWIM + "LocalMember", "refute", doesNothing()),
         new Mutation(
             "a suspicion runs a fifth of its time",
-            SWIM + "Suspicion",
+            SWIM + "SuspicionTimer",
             "deadlineNanos",
             dividesResultOf("suspicionTimeoutNanos", 5)),
-        new Mutation("a suspicion is not cancelled", SWIM + "Suspicion", "cancel", doesNothing()),
+        new Mutation(
+            "a suspicion is not cancelled", SWIM + "SuspicionTimer", "cancel", doesNothing()),
         new Mutation(
             "a broadcast is retransmitted indefinitely",
             SWIM + "BroadcastQueue",

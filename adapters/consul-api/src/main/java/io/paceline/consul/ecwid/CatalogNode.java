@@ -1,8 +1,8 @@
 package io.paceline.consul.ecwid;
 
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.CatalogConfig;
 import io.paceline.consul.ConsulCatalog;
+import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.RegistrationConfig;
 import io.paceline.service.ServiceCatalog;
@@ -42,7 +42,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   @Override
   public synchronized ServiceCatalog catalog() {
     if (catalog == null) {
-      catalog = ConsulCatalog.start(servers, CatalogConfig.builder().followAll(true).build());
+      catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build());
     }
     return catalog;
   }

@@ -1,0 +1,152 @@
+package io.paceline.benchmarks.faults;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** A cluster of one kind of agent on a network of its own. One thread uses it. */
+final class AgentCluster implements AutoCloseable {
+  private static final Duration SETTLE_MAX = Duration.ofSeconds(90);
+  private static final int SEEDS = 2;
+
+  private final AgentKind kind;
+  private final String profile;
+  private final Network network;
+  private final Path logs;
+  private final MemberViews views = new MemberViews();
+  private final @Nullable AgentProcess[] agents;
+  private final int[] generations;
+
+  /**
+   * @param network has a place for each member; closed with the cluster
+   * @param logs a folder for what the agents write
+   */
+  AgentCluster(AgentKind kind, String profile, Network network, int size, Path logs) {
+    this.kind = kind;
+    this.profile = profile;
+    this.network = network;
+    this.logs = logs;
+    this.agents = new AgentProcess[size];
+    this.generations = new int[size];
+  }
+
+  int size() {
+    return agents.length;
+  }
+
+  static String name(int member) {
+    return "node-" + member;
+  }
+
+  Network network() {
+    return network;
+  }
+
+  Path logs() {
+    return logs;
+  }
+
+  MemberViews views() {
+    return views;
+  }
+
+  /** All members except this one. */
+  List<Integer> others(int member) {
+    return all().filter(i -> i != member).boxed().toList();
+  }
+
+  private IntStream all() {
+    return IntStream.range(0, size());
+  }
+
+  // ---- members ----
+
+  void start(int member, String... options) throws IOException {
+    List<String> seeds = IntStream.range(0, SEEDS).mapToObj(network::address).toList();
+    AgentKind.Launch launch =
+        new AgentKind.Launch(
+            name(member), network.address(member), seeds, profile, generations[member]++);
+    List<String> command = new ArrayList<>(network.prefix(member));
+    command.addAll(kind.command(launch));
+    command.addAll(List.of(options));
+    views.forget(name(member));
+    agents[member] =
+        AgentProcess.start(
+            name(member), command, kind.bound(), views, logs.resolve(name(member) + ".log"));
+  }
+
+  boolean isRunning(int member) {
+    AgentProcess agent = agents[member];
+    return agent != null && agent.isRunning();
+  }
+
+  AgentProcess agent(int member) {
+    AgentProcess agent = agents[member];
+    if (agent == null) {
+      throw new IllegalStateException(name(member) + " was not started");
+    }
+    return agent;
+  }
+
+  /** Heals the network, starts stopped members, and waits until all see each other as alive. */
+  boolean settle() throws IOException, InterruptedException {
+    network.heal();
+    for (int i = 0; i < size(); i++) {
+      if (!isRunning(i)) {
+        start(i);
+      }
+    }
+    return views.await(this::allSeeAll, SETTLE_MAX);
+  }
+
+  /** The same, but each member joins before the next starts: 60 JVMs at once would starve. */
+  boolean settleInTurn() throws IOException, InterruptedException {
+    network.heal();
+    for (int i = 0; i < size(); i++) {
+      if (!isRunning(i)) {
+        start(i);
+        String joiner = name(i);
+        if (i > 0 && !views.await(() -> views.isUp(joiner, name(0)), SETTLE_MAX)) {
+          return false;
+        }
+      }
+    }
+    return settle();
+  }
+
+  // ---- what they say ----
+
+  boolean allSeeAll() {
+    return all().allMatch(this::isUpAtOthers);
+  }
+
+  boolean isUpAtOthers(int member) {
+    return others(member).stream().allMatch(o -> views.isUp(name(o), name(member)));
+  }
+
+  boolean isFailedAtOthers(int member) {
+    return others(member).stream().allMatch(o -> views.isFailed(name(o), name(member)));
+  }
+
+  /** The number of failures reported since then by any observer, except for these members. */
+  int deathsSince(long nanos, List<Integer> expected) {
+    List<String> names = expected.stream().map(AgentCluster::name).toList();
+    return views
+        .since(nanos, s -> s.type() == MemberEvent.Type.FAILED && !names.contains(s.subject()))
+        .size();
+  }
+
+  @Override
+  public void close() {
+    for (AgentProcess agent : agents) {
+      if (agent != null) {
+        agent.kill();
+      }
+    }
+    network.close();
+  }
+}

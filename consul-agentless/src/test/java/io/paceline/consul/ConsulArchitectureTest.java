@@ -1,0 +1,27 @@
+package io.paceline.consul;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Test;
+
+/** This module's dependencies, as docs/ARCHITECTURE.md describes them. */
+final class ConsulArchitectureTest {
+  @Test
+  void only_the_gossip_package_depends_on_gossip() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.paceline.consul.gossip")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("io.paceline..")
+                .and(resideOutsideOfPackages("io.paceline.consul", "io.paceline.service..")))
+        .check(
+            new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .importPackages("io.paceline.consul"));
+  }
+}

@@ -1,0 +1,128 @@
+package io.paceline.dns.mdns;
+
+import io.paceline.service.Bytes;
+import io.paceline.service.internal.TokenBucket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.WireParseException;
+
+/**
+ * Connects a responder to the interface that has a configured address. It stays with that interface
+ * when the address changes. One thread owns it; any thread may read its names.
+ */
+final class MdnsLink implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MdnsLink.class);
+
+  private final InetAddress configured;
+  private final LongSupplier clock;
+  private final LinkSockets sockets;
+  private final MdnsResponder responder;
+  private final TokenBucket malformedLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private long malformed;
+  private @Nullable String deviceName;
+  private String lastError = "";
+  private volatile Map<Name, Name> established = Map.of();
+
+  MdnsLink(InetAddress configured, Selector selector, LongSupplier clock) {
+    this.configured = configured;
+    this.clock = clock;
+    sockets = new LinkSockets(selector, this::onPacket);
+    responder = new MdnsResponder(sockets, new SplittableRandom());
+  }
+
+  /** Empty while the interface is unusable. */
+  List<LinkAddress> addresses() {
+    return sockets.addresses();
+  }
+
+  /** See {@link MdnsResponder#established}. */
+  Map<Name, Name> established() {
+    return established;
+  }
+
+  /**
+   * Checks the interface, and returns whether it has new addresses.
+   *
+   * @param used the names of the interfaces that have a link; this one's is added
+   */
+  boolean poll(Set<String> used) {
+    try {
+      NetworkInterface device = device();
+      if (!used.add(device.getName())) {
+        sockets.close();
+      } else if (sockets.follow(device)) {
+        log.info("mDNS on {}", device.getName());
+        lastError = "";
+        responder.onLinkChange(clock.getAsLong());
+        return true;
+      }
+    } catch (IOException e) {
+      sockets.close();
+      if (!e.toString().equals(lastError)) {
+        lastError = e.toString();
+        String address = configured.getHostAddress();
+        log.warn("could not publish by mDNS on {}; retrying: {}", address, e.getMessage());
+      }
+    }
+    return false;
+  }
+
+  private NetworkInterface device() throws SocketException {
+    NetworkInterface device = NetworkInterface.getByInetAddress(configured);
+    if (device == null && deviceName != null) {
+      device = NetworkInterface.getByName(deviceName);
+    }
+    if (device == null || !device.isUp()) {
+      throw new SocketException("no running interface has this address");
+    }
+    deviceName = device.getName();
+    return device;
+  }
+
+  void publish(List<Publication> publications, Set<Bytes> hostAddresses) {
+    responder.publish(clock.getAsLong(), publications, hostAddresses);
+  }
+
+  /** Runs the timers that are due, and returns the time of the next one. */
+  long runTimers() {
+    long now = clock.getAsLong();
+    if (responder.nextDeadline() <= now) {
+      responder.onDeadline(now);
+    }
+    established = addresses().isEmpty() ? Map.of() : responder.established();
+    return responder.nextDeadline();
+  }
+
+  private void onPacket(PacketSource from, byte[] packet) {
+    long now = clock.getAsLong();
+    try {
+      responder.onMessage(now, from, MdnsMessage.parse(packet));
+    } catch (WireParseException e) {
+      malformed++;
+      if (malformedLogs.tryTake(System.nanoTime())) {
+        log.warn("dropped a malformed mDNS packet from {} ({} in all)", from.address(), malformed);
+      }
+    }
+  }
+
+  /** Sends the goodbyes. */
+  @Override
+  public void close() {
+    publish(List.of(), Set.of());
+    established = Map.of();
+    sockets.close();
+  }
+}

@@ -1,0 +1,115 @@
+package io.paceline.dns;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.paceline.service.ServiceCatalog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.Random;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.TextParseException;
+
+/** Processes queries in wire format, without sockets. */
+final class WireExchange {
+  static final long NOW_SECONDS = 1_700_000_000;
+  static final InetAddress CLIENT = InetAddress.getLoopbackAddress();
+
+  /** Upstream records. There is no resolver here, so all other host names are unknown. */
+  final HostCache hosts = new HostCache();
+
+  private final QueryProcessor processor;
+  final DnsCounters counters = new DnsCounters();
+
+  WireExchange(DnsConfig config, ServiceCatalog catalog) {
+    var cookies = new ServerCookies(new Random(7), NOW_SECONDS);
+    var edns =
+        new EdnsWriter(
+            cookies, config.responses().udpPayloadMax(), config.clientLimits().idleTimeout());
+    processor =
+        new QueryProcessor(
+            new DnsResponder(config),
+            catalog,
+            new ResponseCache(1 << 20),
+            config,
+            edns,
+            counters,
+            config.clientLimits().isRateLimited()
+                ? new ResponseRateLimit(config.clientLimits(), new Random(8))
+                : null,
+            hosts,
+            new SplittableRandom(1));
+  }
+
+  /** The response's bytes; null where there is none. */
+  byte @Nullable [] send(byte[] query, boolean tcp) {
+    return send(query, CLIENT, tcp, NOW_SECONDS);
+  }
+
+  byte @Nullable [] send(byte[] query, InetAddress from, boolean tcp, long nowSeconds) {
+    ByteBuf in = Unpooled.wrappedBuffer(query);
+    WireBuffer out = processor.respond(in, from, tcp, 1_000 * nowSeconds);
+    if (processor.isDeferred()) {
+      out = processor.resume(in, from, tcp, 1_000 * nowSeconds, false);
+    }
+    return out == null ? null : Arrays.copyOfRange(out.array(), tcp ? 2 : 0, out.size());
+  }
+
+  /** A UDP response, valid until the next one. */
+  WireBuffer respond(ByteBuf query) {
+    return java.util.Objects.requireNonNull(
+        processor.respond(query, CLIENT, false, 1_000 * NOW_SECONDS));
+  }
+
+  Message udp(byte[] query) {
+    return parse(send(query, false));
+  }
+
+  Message tcp(byte[] query) {
+    return parse(send(query, true));
+  }
+
+  /** A missing or unparsable response fails the test. */
+  static Message parse(byte @Nullable [] response) {
+    if (response == null) {
+      throw new AssertionError("no response");
+    }
+    try {
+      return new Message(response);
+    } catch (IOException e) {
+      throw new UncheckedIOException("unparsable response", e);
+    }
+  }
+
+  static byte[] query(String name, int type) {
+    return message(name, type, DClass.IN).toWire();
+  }
+
+  static byte[] query(String name, int type, int udpPayload) {
+    Message message = message(name, type, DClass.IN);
+    message.addRecord(new OPTRecord(udpPayload, 0, 0), org.xbill.DNS.Section.ADDITIONAL);
+    return message.toWire();
+  }
+
+  static Message message(String name, int type, int dclass) {
+    Message message = new Message(4711);
+    message.getHeader().setFlag(org.xbill.DNS.Flags.RD);
+    message.addRecord(Record.newRecord(name(name), type, dclass), org.xbill.DNS.Section.QUESTION);
+    return message;
+  }
+
+  static Name name(String text) {
+    try {
+      return Name.fromString(text, Name.root);
+    } catch (TextParseException e) {
+      throw new IllegalArgumentException(text, e);
+    }
+  }
+}

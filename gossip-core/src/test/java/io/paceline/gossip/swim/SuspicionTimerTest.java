@@ -1,0 +1,129 @@
+package io.paceline.gossip.swim;
+
+import static io.paceline.gossip.swim.TestEngine.C;
+import static io.paceline.gossip.swim.TestEngine.alive;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.gossip.message.Dead;
+import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.SwimState;
+import org.junit.jupiter.api.Test;
+
+/** How long a suspect may take to refute (wire reference, section 6.5), LAN timing. */
+class SuspicionTimerTest {
+  private final TestEngine a = new TestEngine();
+
+  @Test
+  void an_unconfirmed_suspicion_lasts_for_the_maximum_timeout() {
+    a.knows("b", "c", "d");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(23_900);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    a.passAcking(200);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+    a.pass(400);
+    assertThat(a.out.messages(Dead.class)).contains(new Dead(1, "b", "a"));
+  }
+
+  @Test
+  void each_independent_confirmation_shortens_the_time() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.receive(C, new Suspect(1, "b", "e"));
+    a.passAcking(3_900);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    a.passAcking(200);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_repeated_suspicion_from_one_peer_is_not_a_confirmation() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.passAcking(4_100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+  }
+
+  @Test
+  void a_confirmation_is_rebroadcast() {
+    a.knows("b", "c", "d", "e");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.pass(3_000);
+    a.out.clear();
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.pass(200);
+    assertThat(a.out.messages(Suspect.class)).contains(new Suspect(1, "b", "d"));
+  }
+
+  @Test
+  void in_a_tiny_cluster_the_shortest_time_counts_from_the_start() {
+    a.knows("b", "c");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(4_100);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_refutation_cancels_the_timer() {
+    a.knows("b", "c");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.receive(C, alive(2, "b"));
+    a.passAcking(60_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
+  }
+
+  @Test
+  void a_member_that_receives_messages_but_no_responses_repeats_the_suspicion() {
+    suspectAndMissAProbe();
+    a.passAcking(40_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.SUSPECT);
+    a.passAcking(6_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_confirmed_suspicion_is_not_repeated() {
+    suspectAndMissAProbe();
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.passAcking(9_000);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void an_isolated_member_does_not_repeat_the_suspicion() {
+    suspectAndMissAProbe();
+    a.pass(21_600);
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void messages_cannot_prolong_a_suspicion_indefinitely() {
+    suspectAndMissAProbe();
+    for (int second = 0; second < 50; second++) {
+      a.receive(C, alive(1, "c"));
+      a.pass(1_000);
+    }
+    assertThat(a.stateOf("b")).isEqualTo(SwimState.DEAD);
+  }
+
+  @Test
+  void a_late_confirmation_is_not_counted_as_a_stall() {
+    a.knows("b", "c", "d");
+    a.receive(C, new Suspect(1, "b", "c"));
+    a.passAcking(15_000);
+    a.receive(C, new Suspect(1, "b", "d"));
+    a.passAcking(100);
+    assertThat(a.swim.counters().count(SwimCounter.STALLS)).isZero();
+  }
+
+  /** The suspicion is the local member's own, so that its probes do not confirm it. */
+  private void suspectAndMissAProbe() {
+    a.knows("b", "c", "d");
+    a.receive(C, new Suspect(1, "b", "a"));
+    a.pass(2_500);
+  }
+}

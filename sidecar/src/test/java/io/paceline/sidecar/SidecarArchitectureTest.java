@@ -1,0 +1,31 @@
+package io.paceline.sidecar;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import io.paceline.gossip.GossipNode;
+import io.paceline.sidecar.api.LocalAgent;
+
+/** Endpoints read services from the agent's one catalog (docs/ARCHITECTURE.md). */
+@AnalyzeClasses(packages = "io.paceline.sidecar", importOptions = DoNotIncludeTests.class)
+final class SidecarArchitectureTest {
+  @ArchTest
+  static final ArchRule onlyWiringTakesTheCatalogFromTheNode =
+      noClasses()
+          .that()
+          .haveNameNotMatching(
+              ".*\\.(Agent|ConsulIntegration|LocalAgent|MemberServiceCatalog)(\\$.*)?")
+          .should()
+          .callMethod(GossipNode.class, "catalog");
+
+  @ArchTest
+  static final ArchRule onlyOwnershipIsReadFromTheGossipCatalog =
+      noClasses()
+          .that()
+          .haveNameNotMatching(".*\\.(CatalogWriteApi|OverviewApi)")
+          .should()
+          .callMethod(LocalAgent.class, "gossipCatalog");
+}
