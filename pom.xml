@@ -28,6 +28,7 @@
   </scm>
 
   <modules>
+    <module>catalog</module>
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
     <module>consul-agentless</module>
@@ -38,7 +39,10 @@
     <module>adapters/grpc-resolver</module>
     <module>adapters/jdk-resolver</module>
     <module>adapters/spring-cloud-discovery</module>
+    <module>adapters/spring-cloud-discovery/boot-4</module>
     <module>adapters/spring-cloud-consul</module>
+    <module>testkit</module>
+    <module>testkit/fakes</module>
     <module>examples</module>
     <module>examples/grpc-example</module>
     <module>examples/spring-cloud-example</module>
@@ -58,6 +62,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <!-- The last release that runs on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
+    <auto-value.version>1.11.1</auto-value.version>
     <jmh.version>1.37</jmh.version>
     <netty.version>4.2.22.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
@@ -94,18 +99,32 @@
     <dependencies>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>gossip-core</artifactId>
+        <artifactId>catalog</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>probes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>tls</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
         <artifactId>gossip-core</artifactId>
         <version>${project.version}</version>
-        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
         <artifactId>dnssd-bridge</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>consul-json</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -115,12 +134,17 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>sidecar</artifactId>
+        <artifactId>paceline</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>simulator</artifactId>
+        <artifactId>consul-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>sidecar</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -138,132 +162,34 @@
         <artifactId>spring-cloud-discovery</artifactId>
         <version>${project.version}</version>
       </dependency>
-
-      <!--
-        netty-all brings 45 jars. Kept: common, buffer, resolver, transport, handler, codec-base, codec-http (with the compression
-        that it needs) and epoll. The others are unused, and excluded so that applications do not inherit them.
-      -->
       <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-all</artifactId>
-        <version>${netty.version}</version>
-        <exclusions>
-          <!-- An empty jar that only points at codec-base, compression, marshalling and protobuf. -->
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-classes-quic</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-dns</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-haproxy</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-http2</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-http3</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-marshalling</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-memcache</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-mqtt</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-native-quic</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-protobuf</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-redis</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-smtp</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-socks</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-stomp</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-xml</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-handler-proxy</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-handler-ssl-ocsp</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-resolver-dns</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-resolver-dns-classes-macos</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-resolver-dns-native-macos</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-transport-classes-io_uring</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-transport-classes-kqueue</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-transport-native-io_uring</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-transport-native-kqueue</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-transport-rxtx</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-transport-sctp</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-transport-udt</artifactId>
-          </exclusion>
-        </exclusions>
+        <groupId>io.paceline</groupId>
+        <artifactId>testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>testkit-fakes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>simulator</artifactId>
+        <version>${project.version}</version>
       </dependency>
 
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.auto.value</groupId>
+        <artifactId>auto-value-annotations</artifactId>
+        <version>${auto-value.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
@@ -423,11 +349,6 @@
         <version>4.4.0</version>
       </dependency>
       <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-pkitesting</artifactId>
-        <version>${netty.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.testcontainers</groupId>
         <artifactId>testcontainers</artifactId>
         <version>2.0.5</version>
@@ -566,6 +487,13 @@
               <!-- String concatenation as before Java 9. invokedynamic generates classes at run time, which took a fifth of an agent's startup. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
+            <annotationProcessorPaths>
+              <path>
+                <groupId>com.google.auto.value</groupId>
+                <artifactId>auto-value</artifactId>
+                <version>${auto-value.version}</version>
+              </path>
+            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -798,7 +726,7 @@
                       Off: EnumOrdinal (a wire enum is declared in the order of its codes), FutureReturnValueIgnored (nearly every
                       write on a Netty channel), StringSplitter (its remedy is Guava).
                     -->
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paceline</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paceline</arg>
                   </compilerArgs>
                   <annotationProcessorPaths combine.children="append">
                     <path>
@@ -826,7 +754,7 @@
             <configuration>
               <configLocation>${maven.multiModuleProjectDirectory}/.ci/public-api.xml</configLocation>
               <!-- The public packages. -->
-              <includes>io/paceline/service/**,io/paceline/gossip/*,io/paceline/dns/**,io/paceline/consul/**,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**</includes>
+              <includes>io/paceline/catalog/**,io/paceline/gossip/*,io/paceline/dns/**,io/paceline/consul/**,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**</includes>
               <violationSeverity>error</violationSeverity>
               <consoleOutput>true</consoleOutput>
             </configuration>
@@ -845,18 +773,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-
-    <profile>
-      <id>test-only-modules</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
-      <modules>
-        <module>adapters/spring-cloud-discovery/boot-4</module>
-      </modules>
     </profile>
 
     <profile>
@@ -900,9 +816,9 @@
                 <includeExclusively>true</includeExclusively>
                 <includes>
                   <include>io.paceline.gossip</include>
-                  <include>io.paceline.service</include>
-                  <include>io.paceline.service.checks</include>
-                  <include>io.paceline.service.selection</include>
+                  <include>io.paceline.catalog</include>
+                  <include>io.paceline.catalog.registry</include>
+                  <include>io.paceline.catalog.selection</include>
                   <include>io.paceline.dns</include>
                   <include>io.paceline.dns.mdns</include>
                   <include>io.paceline.consul</include>

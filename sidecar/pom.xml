@@ -32,6 +32,13 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-all</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- 12 MB of native libraries for a protocol that the agent does not speak. -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec-native-quic</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -62,8 +69,12 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
-      <type>test-jar</type>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>testkit-fakes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -40,6 +40,11 @@
     <dependencies>
       <dependency>
         <groupId>io.paceline</groupId>
+        <artifactId>catalog</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
         <artifactId>gossip-core</artifactId>
         <version>${project.version}</version>
       </dependency>

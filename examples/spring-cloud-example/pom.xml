@@ -52,8 +52,7 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
-      <type>test-jar</type>
+      <artifactId>testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -78,8 +78,12 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
-      <type>test-jar</type>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>testkit-fakes</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

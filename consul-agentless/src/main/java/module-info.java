@@ -4,6 +4,7 @@
  */
 @SuppressWarnings("requires-automatic") // HttpClient 4 has no module descriptor.
 module io.paceline.consul {
+  requires static auto.value.annotations;
   requires transitive io.paceline.gossip;
   requires com.github.benmanes.caffeine;
   requires com.google.gson;

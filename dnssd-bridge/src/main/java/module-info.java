@@ -4,6 +4,7 @@
  */
 @SuppressWarnings("requires-automatic") // JmDNS and JNA have no module descriptor.
 module io.paceline.dns {
+  requires static auto.value.annotations;
   requires transitive io.paceline.gossip;
   requires io.netty.buffer;
   requires io.netty.codec;

@@ -2,11 +2,12 @@
  * Cluster membership on the memberlist and Serf protocol, and a service catalog that is replicated
  * by gossip. Start with {@link io.paceline.gossip.GossipNode}.
  */
-// Our other modules are compiled later. Micrometer and RE2/J have no module descriptor.
+// Our other modules are compiled later. AutoValue and Micrometer have no module descriptor.
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.gossip {
+  requires static auto.value.annotations;
   requires static micrometer.core;
-  requires transitive org.jspecify;
+  requires transitive io.paceline.catalog;
   requires com.google.re2j;
   requires io.netty.buffer;
   requires io.netty.codec;
@@ -18,9 +19,6 @@ module io.paceline.gossip {
   requires org.slf4j;
 
   exports io.paceline.gossip;
-  exports io.paceline.service;
-  exports io.paceline.service.checks;
-  exports io.paceline.service.selection;
 
   // Not API.
   exports io.paceline.gossip.catalog to
@@ -46,12 +44,6 @@ module io.paceline.gossip {
       io.paceline.simulator;
   exports io.paceline.gossip.wire to
       io.paceline.benchmarks,
-      io.paceline.sidecar,
-      io.paceline.simulator;
-  exports io.paceline.service.internal to
-      io.paceline.benchmarks,
-      io.paceline.consul,
-      io.paceline.dns,
       io.paceline.sidecar,
       io.paceline.simulator;
 }

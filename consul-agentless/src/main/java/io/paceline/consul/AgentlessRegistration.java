@@ -3,8 +3,8 @@ package io.paceline.consul;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.OwnedThreads;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.concurrent.OwnedThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.paceline.consul;
 
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

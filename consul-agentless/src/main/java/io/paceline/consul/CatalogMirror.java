@@ -1,11 +1,11 @@
 package io.paceline.consul;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Subscription;
-import io.paceline.service.checks.ServiceRegistry;
-import io.paceline.service.internal.CoalescedTask;
-import io.paceline.service.internal.OwnedThreads;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.OwnedThreads;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.paceline.consul;
 
-import io.paceline.service.ServiceEntry;
+import io.paceline.catalog.ServiceEntry;
 import java.util.List;
 
 /**

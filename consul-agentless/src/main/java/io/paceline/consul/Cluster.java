@@ -1,8 +1,8 @@
 package io.paceline.consul;
 
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.Subscription;
-import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.ServiceRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

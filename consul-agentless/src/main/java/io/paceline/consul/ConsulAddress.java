@@ -1,6 +1,6 @@
 package io.paceline.consul;
 
-import io.paceline.service.HostAndPort;
+import io.paceline.catalog.HostAndPort;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.paceline.consul;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.internal.Arguments;
+import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.List;
 

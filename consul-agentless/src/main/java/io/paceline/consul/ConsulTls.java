@@ -2,7 +2,7 @@ package io.paceline.consul;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.internal.PemTls;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.paceline.consul;
 
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.Cluster.Member;
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.OwnedThreads;
-import io.paceline.service.internal.SharedThreads;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;

@@ -2,8 +2,8 @@ package io.paceline.consul;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.service.CheckReport;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.paceline.consul;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.service.internal.OwnedThreads;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

@@ -1,13 +1,13 @@
 package io.paceline.consul;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.consul.Cluster.Member;
 import io.paceline.consul.Cluster.Status;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.ServiceView;
-import io.paceline.service.internal.MirroredInstances;
-import io.paceline.service.internal.RendezvousRank;
+import io.paceline.hash.RendezvousRank;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

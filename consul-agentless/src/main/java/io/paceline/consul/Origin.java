@@ -1,11 +1,11 @@
 package io.paceline.consul;
 
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.Cluster.Member;
-import io.paceline.service.CheckReport;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.MirroredInstances;
-import io.paceline.service.internal.NodeChecks;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.service.internal.OwnedThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.paceline.consul;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.paceline.consul;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.service.internal.OwnedThreads;
+import io.paceline.concurrent.OwnedThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.paceline.consul;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Transport;
-import io.paceline.service.TxtAttributes;
-import io.paceline.service.internal.MirroredInstances;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.snapshot.MirroredInstances;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

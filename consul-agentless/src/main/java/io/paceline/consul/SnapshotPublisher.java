@@ -1,10 +1,10 @@
 package io.paceline.consul;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.internal.CatalogWatches;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.watch.CatalogWatches;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.consul.ConnectionPools.Pool;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

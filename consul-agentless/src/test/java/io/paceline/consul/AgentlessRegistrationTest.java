@@ -3,8 +3,8 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.ConsulException.Kind;
-import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.Set;
 import java.util.SplittableRandom;

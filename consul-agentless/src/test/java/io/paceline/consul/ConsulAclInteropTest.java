@@ -3,7 +3,7 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import java.time.Duration;

@@ -18,7 +18,17 @@ final class ConsulArchitectureTest {
         .should()
         .dependOnClassesThat(
             resideInAPackage("io.paceline..")
-                .and(resideOutsideOfPackages("io.paceline.consul", "io.paceline.service..")))
+                .and(
+                    resideOutsideOfPackages(
+                        "io.paceline.consul",
+                        "io.paceline.catalog..",
+                        "io.paceline.collect",
+                        "io.paceline.concurrent",
+                        "io.paceline.files",
+                        "io.paceline.hash",
+                        "io.paceline.ratelimit",
+                        "io.paceline.tls",
+                        "io.paceline.validation")))
         .check(
             new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())

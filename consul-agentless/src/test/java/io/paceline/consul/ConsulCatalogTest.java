@@ -3,7 +3,7 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.service.ServiceView;
+import io.paceline.catalog.ServiceView;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;

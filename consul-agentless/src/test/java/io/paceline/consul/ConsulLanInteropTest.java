@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.UserEvent;
-import io.paceline.service.ServiceInstance;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;

@@ -158,7 +158,7 @@ final class ConsulTlsInteropTest {
         AgentlessRegistration registration = AgentlessRegistration.start(servers, config);
         ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       registration
-          .register(io.paceline.service.ServiceInstance.builder("tls-web").port(1).build())
+          .register(io.paceline.catalog.ServiceInstance.builder("tls-web").port(1).build())
           .get();
       assertThat(catalog.fetch("tls-web").get().entries()).hasSize(1);
       assertThat(registration.leave(Duration.ZERO)).isTrue();

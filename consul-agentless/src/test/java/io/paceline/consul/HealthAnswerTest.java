@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Transport;
-import io.paceline.service.Weights;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.Weights;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

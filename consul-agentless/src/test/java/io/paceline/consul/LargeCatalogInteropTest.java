@@ -3,8 +3,8 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceView;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
 import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.paceline.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,14 +2,14 @@ package io.paceline.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.Cluster.Member;
 import io.paceline.consul.Cluster.Status;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.MirroredInstances;
-import io.paceline.service.internal.SnapshotBuilder;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,14 @@
 package io.paceline.consul;
 
-import static io.paceline.service.HealthStatus.CRITICAL;
-import static io.paceline.service.HealthStatus.PASSING;
+import static io.paceline.catalog.HealthStatus.CRITICAL;
+import static io.paceline.catalog.HealthStatus.PASSING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.CheckReport;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.NodeChecks;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeChecks;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package io.paceline.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.Cluster.Member;
 import io.paceline.consul.Cluster.Status;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.RendezvousRank;
+import io.paceline.hash.RendezvousRank;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

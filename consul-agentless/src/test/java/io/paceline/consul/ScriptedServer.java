@@ -1,6 +1,6 @@
 package io.paceline.consul;
 
-import io.paceline.service.internal.OwnedThreads;
+import io.paceline.concurrent.OwnedThreads;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

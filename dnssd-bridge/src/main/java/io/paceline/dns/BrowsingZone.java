@@ -1,12 +1,12 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.dns.internal.InstanceName;
 import io.paceline.dns.internal.Labels;
 import io.paceline.dns.internal.ServiceType;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceView;
-import io.paceline.service.Transport;
-import io.paceline.service.selection.SelectionPolicy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

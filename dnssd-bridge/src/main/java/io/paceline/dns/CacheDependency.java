@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceView;
-import io.paceline.service.internal.Failover;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.failover.Failover;
 import java.util.List;
 
 /**

@@ -1,13 +1,13 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Difference;
 import io.paceline.dns.internal.IpAddress;
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.ServiceView;
-import io.paceline.service.internal.Difference;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.internal.Multiset;
+import io.paceline.collect.Multiset;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 

@@ -1,15 +1,15 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.failover.Failover;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceFilter;
-import io.paceline.service.Transport;
-import io.paceline.service.internal.Failover;
-import io.paceline.service.selection.RoundTrips;
-import io.paceline.service.selection.SelectionContext;
-import io.paceline.service.selection.SelectionPolicy;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

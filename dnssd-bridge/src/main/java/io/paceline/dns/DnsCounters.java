@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.xbill.DNS.Rcode;

@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.SelectionContext;
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.selection.RoundTrips;
-import io.paceline.service.selection.SelectionContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

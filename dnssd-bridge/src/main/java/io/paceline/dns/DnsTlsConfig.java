@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.internal.Arguments;
+import io.paceline.validation.Arguments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

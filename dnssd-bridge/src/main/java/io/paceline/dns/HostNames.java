@@ -1,11 +1,11 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RemoteCatalogs;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.dns.internal.IpAddress;
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.RemoteCatalogs;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceEntry;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.dns.internal.IpAddress;
 import io.paceline.dns.internal.TxtRecords;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.RemoteDatacenter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

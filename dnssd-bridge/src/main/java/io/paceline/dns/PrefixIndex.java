@@ -1,7 +1,7 @@
 package io.paceline.dns;
 
-import io.paceline.service.internal.Difference;
-import io.paceline.service.internal.SortedTree;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.collect.SortedTree;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;

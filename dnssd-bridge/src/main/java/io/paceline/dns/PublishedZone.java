@@ -1,11 +1,11 @@
 package io.paceline.dns;
 
 import io.netty.util.NetUtil;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.dns.internal.InstanceName;
 import io.paceline.dns.internal.ServiceType;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.internal.MemberNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

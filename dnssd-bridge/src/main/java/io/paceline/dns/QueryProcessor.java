@@ -1,8 +1,8 @@
 package io.paceline.dns;
 
 import io.netty.buffer.ByteBuf;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceCatalog;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.CatalogSnapshot;
+import io.paceline.catalog.CatalogSnapshot;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.paceline.dns;
 
-import io.paceline.service.HealthStatus;
-import io.paceline.service.internal.Arguments;
-import io.paceline.service.selection.SelectionPolicy;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.validation.Arguments;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Type;
 

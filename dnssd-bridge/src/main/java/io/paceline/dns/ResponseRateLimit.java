@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.ratelimit.TokenBucket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -2,11 +2,11 @@ package io.paceline.dns;
 
 import static io.paceline.dns.internal.SrvRecords.configuredWeight;
 
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.selection.Selection;
-import io.paceline.service.selection.SelectionContext;
-import io.paceline.service.selection.SelectionPolicy;
-import io.paceline.service.selection.Selector;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.Selection;
+import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.selection.Selector;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

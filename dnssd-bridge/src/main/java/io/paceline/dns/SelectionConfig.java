@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
-import io.paceline.service.internal.Arguments;
-import io.paceline.service.selection.Locality;
-import io.paceline.service.selection.RoundTrips;
-import io.paceline.service.selection.SelectionPolicy;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.validation.Arguments;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;

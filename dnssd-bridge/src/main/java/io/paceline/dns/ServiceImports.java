@@ -2,7 +2,7 @@ package io.paceline.dns;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.ServiceCatalog;
+import io.paceline.catalog.ServiceCatalog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

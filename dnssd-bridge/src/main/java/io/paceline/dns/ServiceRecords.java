@@ -1,7 +1,7 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.dns.internal.IpAddress;
-import io.paceline.service.ServiceEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

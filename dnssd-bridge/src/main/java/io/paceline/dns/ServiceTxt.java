@@ -1,10 +1,10 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TxtAttributes;
 import io.paceline.dns.internal.Labels;
 import io.paceline.dns.internal.TxtRecords;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.TxtAttributes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.ServiceCatalog;
+import io.paceline.catalog.ServiceCatalog;
 import java.time.Duration;
 import org.xbill.DNS.Rcode;
 

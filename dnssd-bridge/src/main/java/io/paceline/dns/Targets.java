@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.CatalogSnapshot;
+import io.paceline.catalog.CatalogSnapshot;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.paceline.dns;
 
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.internal.Arguments;
+import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.paceline.dns;
 
 import io.paceline.dns.internal.Labels;
 import io.paceline.dns.internal.ServiceType;
-import io.paceline.service.internal.Arguments;
+import io.paceline.validation.Arguments;
 import java.util.List;
 import java.util.Objects;
 import javax.crypto.spec.SecretKeySpec;

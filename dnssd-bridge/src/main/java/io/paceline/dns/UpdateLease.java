@@ -1,10 +1,10 @@
 package io.paceline.dns;
 
-import io.paceline.service.HealthStatus;
-import io.paceline.service.checks.CheckResult;
-import io.paceline.service.checks.HealthCheck;
-import io.paceline.service.checks.RegistryDraft;
-import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.registry.ServiceRegistry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.paceline.dns;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.checks.ServiceRegistry;
-import io.paceline.service.internal.DisplayText;
-import io.paceline.service.internal.Futures;
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.concurrent.Futures;
+import io.paceline.ratelimit.TokenBucket;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Instant;

@@ -2,11 +2,11 @@ package io.paceline.dns;
 
 import static io.paceline.dns.UpdateException.require;
 
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.dns.internal.Labels;
 import io.paceline.dns.internal.ServiceType;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.RegisteredService;
-import io.paceline.service.checks.RegistryDraft;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

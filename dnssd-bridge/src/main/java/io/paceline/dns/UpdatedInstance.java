@@ -1,14 +1,14 @@
 package io.paceline.dns;
 
 import io.netty.util.NetUtil;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TaggedAddress;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.Weights;
 import io.paceline.dns.internal.InstanceName;
 import io.paceline.dns.internal.Labels;
 import io.paceline.dns.internal.ServiceType;
 import io.paceline.dns.internal.TxtRecords;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.TaggedAddress;
-import io.paceline.service.TxtAttributes;
-import io.paceline.service.Weights;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

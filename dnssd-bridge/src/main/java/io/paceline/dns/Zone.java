@@ -1,7 +1,7 @@
 package io.paceline.dns;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.selection.SelectionContext;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.selection.SelectionContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.dns.internal.IpAddress;
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.management.ThreadMXBean;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -2,10 +2,10 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.testing.Allocation;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

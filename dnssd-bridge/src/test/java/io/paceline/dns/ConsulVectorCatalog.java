@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Weights;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.paceline.dns;
 
-import static io.paceline.service.HealthStatus.CRITICAL;
-import static io.paceline.service.HealthStatus.PASSING;
-import static io.paceline.testing.FakeDatacenters.web;
+import static io.paceline.catalog.HealthStatus.CRITICAL;
+import static io.paceline.catalog.HealthStatus.PASSING;
+import static io.paceline.testing.fakes.FakeDatacenters.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.service.ServiceInstance;
-import io.paceline.testing.FakeDatacenters;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

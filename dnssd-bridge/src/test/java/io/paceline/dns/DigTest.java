@@ -2,8 +2,8 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.internal.InstanceName;
-import io.paceline.service.ServiceInstance;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

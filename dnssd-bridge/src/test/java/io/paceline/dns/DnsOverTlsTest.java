@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.service.ListenException;
-import io.paceline.service.internal.PemTls;
+import io.paceline.catalog.ListenException;
 import io.paceline.testing.BothSuites;
 import io.paceline.testing.TestCa;
+import io.paceline.tls.PemTls;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -11,7 +11,7 @@ import static io.paceline.dns.LoopbackDns.udp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.BindException;

@@ -1,15 +1,15 @@
 package io.paceline.dns;
 
+import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.Suspicion;
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.CatalogEvent;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.ServiceView;
-import io.paceline.service.Subscription;
-import io.paceline.service.Suspicion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

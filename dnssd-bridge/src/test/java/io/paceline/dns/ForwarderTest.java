@@ -2,7 +2,7 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;

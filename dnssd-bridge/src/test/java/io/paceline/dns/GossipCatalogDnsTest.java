@@ -3,10 +3,10 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.NetUtil;
+import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.CatalogEvent;
-import io.paceline.service.ServiceInstance;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

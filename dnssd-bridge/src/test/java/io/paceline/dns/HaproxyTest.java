@@ -2,8 +2,8 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Weights;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.File;

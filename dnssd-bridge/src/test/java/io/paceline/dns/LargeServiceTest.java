@@ -2,8 +2,8 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Weights;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;

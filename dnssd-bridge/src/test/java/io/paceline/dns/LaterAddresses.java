@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

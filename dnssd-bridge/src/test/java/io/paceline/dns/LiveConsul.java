@@ -2,11 +2,11 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.CheckReport;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.ServiceView;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.testing.ConsulProcess;
 import java.io.IOException;
 import java.net.InetAddress;

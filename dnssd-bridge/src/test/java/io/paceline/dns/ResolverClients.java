@@ -1,7 +1,7 @@
 package io.paceline.dns;
 
 import com.sun.net.httpserver.HttpServer;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

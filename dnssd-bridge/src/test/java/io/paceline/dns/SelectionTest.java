@@ -2,12 +2,12 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Suspicion;
-import io.paceline.service.Weights;
-import io.paceline.service.selection.Locality;
-import io.paceline.service.selection.RoundTrips;
-import io.paceline.service.selection.SelectionPolicy;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.Weights;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.SelectionPolicy;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

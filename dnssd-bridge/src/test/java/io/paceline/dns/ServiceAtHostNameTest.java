@@ -2,7 +2,7 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -2,14 +2,14 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.dns.internal.InstanceName;
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.Bytes;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Transport;
-import io.paceline.service.TxtAttributes;
-import io.paceline.service.TxtAttributes.Attribute;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,16 +1,16 @@
 package io.paceline.dns;
 
-import static io.paceline.service.HealthStatus.CRITICAL;
-import static io.paceline.service.HealthStatus.PASSING;
+import static io.paceline.catalog.HealthStatus.CRITICAL;
+import static io.paceline.catalog.HealthStatus.PASSING;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.TxtAttributes;
-import io.paceline.service.TxtAttributes.Attribute;
-import io.paceline.service.Weights;
-import io.paceline.testing.FakeDatacenters;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.TxtAttributes.Attribute;
+import io.paceline.catalog.Weights;
+import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.HashMap;

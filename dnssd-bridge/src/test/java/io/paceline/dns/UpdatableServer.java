@@ -2,9 +2,9 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceInstance;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

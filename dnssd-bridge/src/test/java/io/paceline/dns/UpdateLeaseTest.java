@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.GossipConfig;
-import io.paceline.service.checks.CheckResult;
-import io.paceline.service.checks.HealthCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

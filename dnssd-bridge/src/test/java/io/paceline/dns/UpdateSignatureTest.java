@@ -7,7 +7,7 @@ import static io.paceline.dns.UpdatableServer.signed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;

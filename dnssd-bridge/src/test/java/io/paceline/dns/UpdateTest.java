@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.util.NetUtil;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Transport;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;

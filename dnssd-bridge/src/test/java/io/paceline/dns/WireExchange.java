@@ -2,7 +2,7 @@ package io.paceline.dns;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.paceline.service.ServiceCatalog;
+import io.paceline.catalog.ServiceCatalog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

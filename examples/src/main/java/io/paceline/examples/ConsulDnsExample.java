@@ -1,5 +1,7 @@
 package io.paceline.examples;
 
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulConfig;
@@ -8,8 +10,6 @@ import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.ServiceInstance;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,5 +1,6 @@
 package io.paceline.examples;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulCatalogConfig;
@@ -11,7 +12,6 @@ import io.paceline.consul.RegistrationConfig;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceInstance;
 
 /** Registers directly with Consul's servers and runs until it receives a signal. */
 public final class ConsulExample {

@@ -1,11 +1,11 @@
 package io.paceline.examples;
 
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.ServiceInstance;
 
 /** A member that serves DNS to the other processes on its host until it receives a signal. */
 public final class DnsExample {

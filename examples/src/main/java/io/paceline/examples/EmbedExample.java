@@ -1,10 +1,10 @@
 package io.paceline.examples;
 
 // region embed
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.paceline.examples;
 
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.Chosen;
+import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.selection.Chosen;
-import io.paceline.service.selection.ServiceChooser;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,6 +2,11 @@ package io.paceline.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.KeyringReport;
@@ -11,11 +16,6 @@ import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.QueryProgress;
 import io.paceline.gossip.QueryRequest;
 import io.paceline.gossip.UserEvent;
-import io.paceline.service.CatalogEvent;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Subscription;
-import io.paceline.service.checks.CheckResult;
-import io.paceline.service.checks.HealthCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -1,9 +1,9 @@
 package io.paceline.examples;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.resolver.CatalogResolver;
-import io.paceline.service.ServiceInstance;
 import java.net.InetAddress;
 import java.security.Security;
 

@@ -1,10 +1,10 @@
 package io.paceline.examples;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.mdns.MdnsBridge;
 import io.paceline.dns.mdns.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceInstance;
 import java.net.InetAddress;
 import java.util.List;
 

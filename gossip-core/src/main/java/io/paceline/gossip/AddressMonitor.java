@@ -1,9 +1,9 @@
 package io.paceline.gossip;
 
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.NettyDriver;
-import io.paceline.service.internal.OwnedThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

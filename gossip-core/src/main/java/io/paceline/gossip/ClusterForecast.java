@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.message.Ack;
@@ -19,7 +20,6 @@ import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

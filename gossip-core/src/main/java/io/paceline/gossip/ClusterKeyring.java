@@ -1,8 +1,8 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.GossipSecurity;
 import io.paceline.gossip.serf.KeyOperation;
-import io.paceline.service.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /**

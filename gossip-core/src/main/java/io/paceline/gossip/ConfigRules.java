@@ -1,13 +1,13 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.engine.JoinPolicy;
 import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.internal.GossipSecurity;
 import io.paceline.gossip.wan.Pool;
 import io.paceline.gossip.wire.WireLimits;
-import io.paceline.service.Bytes;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.internal.OrderedMap;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.paceline.gossip;
 
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.CoalescedTask;
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.CoalescedTask;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,9 +1,9 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.files.AtomicFile;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
-import io.paceline.service.checks.RegisteredService;
-import io.paceline.service.internal.AtomicFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

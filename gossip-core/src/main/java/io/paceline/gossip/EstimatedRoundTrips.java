@@ -1,8 +1,8 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.serf.Vivaldi;
-import io.paceline.service.selection.RoundTrips;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,9 +1,9 @@
 package io.paceline.gossip;
 
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.checks.ServiceRegistry;
-import io.paceline.service.selection.RoundTrips;
-import io.paceline.service.selection.ServiceChooser;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.ServiceChooser;
 
 /**
  * The service catalog shared by the Paceline nodes of a cluster, and the registry of the local

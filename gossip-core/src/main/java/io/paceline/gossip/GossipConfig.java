@@ -2,10 +2,10 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.GossipSecurity;
 import io.paceline.gossip.wire.KeyringFile;
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.Arguments;
+import io.paceline.validation.Arguments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

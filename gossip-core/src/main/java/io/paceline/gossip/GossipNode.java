@@ -2,6 +2,9 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineConfig;
@@ -11,9 +14,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.gossip.serf.KeyManager;
 import io.paceline.gossip.serf.RequestRules;
-import io.paceline.service.Bytes;
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.SharedThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;

@@ -1,8 +1,8 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.wan.WanNames;
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.SharedThreads;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;

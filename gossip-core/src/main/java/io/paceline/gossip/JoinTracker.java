@@ -1,7 +1,7 @@
 package io.paceline.gossip;
 
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
-import io.paceline.service.internal.SharedThreads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

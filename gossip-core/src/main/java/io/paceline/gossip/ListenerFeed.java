@@ -1,11 +1,11 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.CoalescedTask;
 import io.paceline.gossip.MembershipEvent.Failed;
 import io.paceline.gossip.MembershipEvent.Joined;
 import io.paceline.gossip.MembershipEvent.Left;
 import io.paceline.gossip.MembershipEvent.Reaped;
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.CoalescedTask;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.paceline.gossip;
 
 import io.netty.util.NetUtil;
-import io.paceline.service.HostAndPort;
+import io.paceline.catalog.HostAndPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;

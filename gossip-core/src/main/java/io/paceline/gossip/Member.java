@@ -2,8 +2,8 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.internal.OrderedMap;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;

@@ -2,15 +2,15 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.EngineOwner;
 import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.gossip.netty.NodeState;
-import io.paceline.service.Subscription;
-import io.paceline.service.Transport;
-import io.paceline.service.internal.CatalogWatches;
-import io.paceline.service.internal.SharedThreads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

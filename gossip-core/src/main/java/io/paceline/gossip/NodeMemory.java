@@ -1,9 +1,9 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.engine.Command;
-import io.paceline.service.Bytes;
-import io.paceline.service.checks.RegisteredService;
-import io.paceline.service.internal.OwnedThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

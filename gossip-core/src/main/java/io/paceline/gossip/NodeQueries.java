@@ -2,6 +2,9 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.message.PeerAddress;
@@ -9,9 +12,6 @@ import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.gossip.serf.KeyOperation;
 import io.paceline.gossip.serf.ReceivedQuery;
 import io.paceline.gossip.serf.RequestRules;
-import io.paceline.service.Bytes;
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.SharedThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

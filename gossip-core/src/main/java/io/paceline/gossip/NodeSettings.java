@@ -1,5 +1,7 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.JoinPolicy;
 import io.paceline.gossip.internal.GossipSecurity;
@@ -9,8 +11,6 @@ import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.wan.Pool;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
-import io.paceline.service.HostAndPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

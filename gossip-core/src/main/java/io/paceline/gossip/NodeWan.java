@@ -2,19 +2,19 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ListenException;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.gossip.netty.NodeState;
 import io.paceline.gossip.netty.WanDriver;
 import io.paceline.gossip.wan.Pool;
 import io.paceline.gossip.wan.WanEngine;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ListenException;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.CoalescedTask;
-import io.paceline.service.internal.PemTls;
-import io.paceline.service.internal.SharedThreads;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.netty.NettyDriver;
-import io.paceline.service.internal.SharedThreads;
 import java.util.concurrent.Executor;
 
 /**

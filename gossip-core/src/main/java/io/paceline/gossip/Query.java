@@ -1,7 +1,7 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.serf.ReceivedQuery;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -2,7 +2,7 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.internal.CoalescedTask;
+import io.paceline.concurrent.CoalescedTask;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;

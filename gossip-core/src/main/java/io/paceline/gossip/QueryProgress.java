@@ -2,8 +2,8 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.OrderedMap;
+import io.paceline.catalog.Bytes;
+import io.paceline.collect.OrderedMap;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Map;

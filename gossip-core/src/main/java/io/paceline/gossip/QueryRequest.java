@@ -2,8 +2,8 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.serf.BoundedPattern;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

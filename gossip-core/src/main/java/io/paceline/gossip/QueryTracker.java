@@ -1,8 +1,8 @@
 package io.paceline.gossip;
 
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.serf.ReceivedQuery;
-import io.paceline.service.internal.SharedThreads;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

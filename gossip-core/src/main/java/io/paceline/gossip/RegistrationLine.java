@@ -1,12 +1,12 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.gossip.catalog.RecordCodec;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.HealthCheck;
-import io.paceline.service.checks.RegisteredService;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;

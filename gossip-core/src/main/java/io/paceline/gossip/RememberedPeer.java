@@ -1,7 +1,7 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.HostAndPort;
 import java.net.InetSocketAddress;
 import java.time.DateTimeException;
 import java.time.Instant;

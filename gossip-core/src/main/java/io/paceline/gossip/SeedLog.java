@@ -1,7 +1,7 @@
 package io.paceline.gossip;
 
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.KeyFingerprint;
 import io.paceline.gossip.serf.KeyManager;
 import io.paceline.gossip.wire.Keyring;
-import io.paceline.service.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

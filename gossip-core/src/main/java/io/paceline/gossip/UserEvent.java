@@ -2,7 +2,7 @@ package io.paceline.gossip;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

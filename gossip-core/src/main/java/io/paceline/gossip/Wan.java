@@ -1,7 +1,7 @@
 package io.paceline.gossip;
 
-import io.paceline.service.RemoteCatalogs;
-import io.paceline.service.ServiceCatalog;
+import io.paceline.catalog.RemoteCatalogs;
+import io.paceline.catalog.ServiceCatalog;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.paceline.gossip;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.WanLimits;
 import io.paceline.gossip.wan.WanNames;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.internal.Arguments;
+import io.paceline.validation.Arguments;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.paceline.gossip;
 
-import io.paceline.service.RemoteDatacenter;
+import io.paceline.catalog.RemoteDatacenter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

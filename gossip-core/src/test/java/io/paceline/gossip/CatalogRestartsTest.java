@@ -3,8 +3,8 @@ package io.paceline.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,11 +7,11 @@ import static io.paceline.gossip.LoopbackNodes.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
 import io.paceline.gossip.MembershipEvent.Joined;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogEvent;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Subscription;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.paceline.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.Subscription;
+import io.paceline.catalog.Subscription;
 import org.junit.jupiter.api.Test;
 
 final class ImportedNamesTest {

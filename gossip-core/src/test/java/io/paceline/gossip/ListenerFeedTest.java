@@ -2,13 +2,13 @@ package io.paceline.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.MembershipEvent.Failed;
 import io.paceline.gossip.MembershipEvent.Joined;
 import io.paceline.gossip.MembershipEvent.Updated;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.serf.Members;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

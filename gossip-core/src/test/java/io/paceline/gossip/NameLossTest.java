@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.ServiceInstance;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.InetSocketAddress;

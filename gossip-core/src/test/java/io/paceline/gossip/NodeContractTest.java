@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Subscription;
 import io.paceline.gossip.QueryProgress.Acknowledged;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.QueryProgress.Responded;
-import io.paceline.service.Bytes;
-import io.paceline.service.Subscription;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.paceline.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.testing.Interop;
 import io.paceline.testing.TestCa;
 import java.io.IOException;

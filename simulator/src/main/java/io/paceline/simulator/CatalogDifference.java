@@ -1,8 +1,8 @@
 package io.paceline.simulator;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceView;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
 import java.util.ArrayList;
 import java.util.List;
 

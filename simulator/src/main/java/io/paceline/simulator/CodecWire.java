@@ -1,5 +1,6 @@
 package io.paceline.simulator;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.NonceSource;
@@ -8,7 +9,6 @@ import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.StreamDecoder;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
 import io.paceline.simulator.check.InvariantViolation;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.paceline.simulator;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.LayeredEngine;
@@ -8,7 +9,6 @@ import io.paceline.gossip.engine.PreloadedMembers;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.service.Bytes;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.paceline.simulator;
 
-import io.paceline.service.Transport;
+import io.paceline.catalog.Transport;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -1,11 +1,11 @@
 package io.paceline.simulator;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.Transport;
 import io.paceline.simulator.check.Checker;
 import io.paceline.simulator.check.InvariantViolation;
 import java.net.InetAddress;

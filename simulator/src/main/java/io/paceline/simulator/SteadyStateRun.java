@@ -1,7 +1,7 @@
 package io.paceline.simulator;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.engine.Command;
-import io.paceline.service.ServiceInstance;
 import io.paceline.simulator.check.Agreement;
 import io.paceline.simulator.check.NoFalseFailures;
 import io.paceline.simulator.report.Heap;

@@ -1,11 +1,11 @@
 package io.paceline.simulator;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.Members;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceInstance;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;

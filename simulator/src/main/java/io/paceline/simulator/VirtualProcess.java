@@ -1,5 +1,7 @@
 package io.paceline.simulator;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.engine.GossipEngine;
@@ -9,8 +11,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.StreamId;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

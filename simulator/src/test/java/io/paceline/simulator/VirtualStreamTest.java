@@ -2,9 +2,9 @@ package io.paceline.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.swim.StreamId;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.paceline.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.selection.Selection;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.selection.Selection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

@@ -1,6 +1,6 @@
 package io.paceline.resolver;
 
-import io.paceline.service.ServiceEntry;
+import io.paceline.catalog.ServiceEntry;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

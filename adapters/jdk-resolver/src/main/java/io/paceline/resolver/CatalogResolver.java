@@ -2,10 +2,10 @@ package io.paceline.resolver;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.selection.RoundTrips;
-import io.paceline.service.selection.SelectionContext;
-import io.paceline.service.selection.SelectionPolicy;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;

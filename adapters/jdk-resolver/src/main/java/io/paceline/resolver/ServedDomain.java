@@ -1,12 +1,12 @@
 package io.paceline.resolver;
 
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceFilter;
-import io.paceline.service.selection.Selection;
-import io.paceline.service.selection.SelectionContext;
-import io.paceline.service.selection.SelectionPolicy;
-import io.paceline.service.selection.Selector;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.selection.Selection;
+import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.selection.Selector;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -1,15 +1,15 @@
 package io.paceline.spring;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.ServiceFilter;
-import io.paceline.service.ServiceView;
-import io.paceline.service.selection.Locality;
-import io.paceline.service.selection.SelectionContext;
-import io.paceline.service.selection.SelectionPolicy;
-import io.paceline.service.selection.Selector;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.selection.Selector;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
-import io.paceline.service.HostAndPort;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

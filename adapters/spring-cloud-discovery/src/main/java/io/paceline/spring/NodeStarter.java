@@ -1,12 +1,12 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ListenException;
 import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.LocalAddress;
 import io.paceline.gossip.WanConfig;
-import io.paceline.service.Bytes;
-import io.paceline.service.ListenException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;

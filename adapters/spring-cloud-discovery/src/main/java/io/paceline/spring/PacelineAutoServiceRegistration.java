@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Weights;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

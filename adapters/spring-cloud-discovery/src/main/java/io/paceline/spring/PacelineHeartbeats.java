@@ -1,9 +1,9 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.Subscription;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.MembershipListener;
-import io.paceline.service.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

@@ -2,7 +2,7 @@ package io.paceline.spring;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import java.net.URI;
 import java.util.Map;
 import java.util.Objects;

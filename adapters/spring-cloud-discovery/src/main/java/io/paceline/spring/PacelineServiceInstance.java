@@ -1,8 +1,8 @@
 package io.paceline.spring;
 
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import java.net.URI;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipCatalog;
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.paceline.spring;
 
-import static io.paceline.service.HealthStatus.PASSING;
-import static io.paceline.testing.FakeDatacenters.web;
+import static io.paceline.catalog.HealthStatus.PASSING;
+import static io.paceline.testing.fakes.FakeDatacenters.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.testing.FakeDatacenters;
+import io.paceline.testing.fakes.FakeDatacenters;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;

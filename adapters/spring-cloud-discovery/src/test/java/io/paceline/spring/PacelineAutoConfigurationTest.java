@@ -3,10 +3,10 @@ package io.paceline.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceFilter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.util.Version;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
-import io.paceline.service.ServiceEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,7 +148,7 @@ class SpringApplicationTest {
     PacelineServiceRegistry registry = orders.getBean(PacelineServiceRegistry.class);
     registry.register(
         PacelineRegistration.of(
-            io.paceline.service.ServiceInstance.builder("admin").port(1).build(), "127.0.0.1"));
+            io.paceline.catalog.ServiceInstance.builder("admin").port(1).build(), "127.0.0.1"));
     await("a heartbeat for admin").atMost(PATIENCE).until(() -> heard.get() > before);
     awaitInstances(shop, "admin", 1);
 

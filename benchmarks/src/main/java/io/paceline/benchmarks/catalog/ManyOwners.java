@@ -1,6 +1,6 @@
 package io.paceline.benchmarks.catalog;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.paceline.benchmarks.catalog;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.Weights;
 import io.paceline.gossip.catalog.CatalogOutbox;
 import io.paceline.gossip.catalog.CatalogPeer;
 import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
-import io.paceline.service.Bytes;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Suspicion;
-import io.paceline.service.Weights;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

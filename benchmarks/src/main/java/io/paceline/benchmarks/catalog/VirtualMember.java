@@ -1,17 +1,17 @@
 package io.paceline.benchmarks.catalog;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.catalog.CatalogOutbox;
 import io.paceline.gossip.catalog.CatalogPeer;
 import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Suspicion;
 import java.util.SplittableRandom;
 
 /** One catalog on the network of {@link VirtualMembers}. */

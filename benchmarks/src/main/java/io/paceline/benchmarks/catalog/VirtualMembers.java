@@ -1,7 +1,7 @@
 package io.paceline.benchmarks.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Bytes;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

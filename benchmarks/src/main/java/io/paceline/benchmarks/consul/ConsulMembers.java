@@ -1,5 +1,6 @@
 package io.paceline.benchmarks.consul;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
@@ -9,7 +10,6 @@ import io.paceline.consul.RegistrationConfig;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceInstance;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

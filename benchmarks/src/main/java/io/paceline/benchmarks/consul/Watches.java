@@ -1,12 +1,12 @@
 package io.paceline.benchmarks.consul;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.RegistrationConfig;
-import io.paceline.service.ServiceInstance;
 import java.util.Locale;
 import java.util.Scanner;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.paceline.benchmarks.dns;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceInstance;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

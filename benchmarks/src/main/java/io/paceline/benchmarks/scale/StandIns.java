@@ -1,5 +1,6 @@
 package io.paceline.benchmarks.scale;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
@@ -24,7 +25,6 @@ import io.paceline.gossip.wire.StreamDecoder;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireLimits;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

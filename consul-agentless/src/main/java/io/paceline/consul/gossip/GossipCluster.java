@@ -1,12 +1,12 @@
 package io.paceline.consul.gossip;
 
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.consul.Cluster;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MembershipEvent;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.Subscription;
-import io.paceline.service.checks.ServiceRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

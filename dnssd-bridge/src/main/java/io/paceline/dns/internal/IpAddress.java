@@ -1,7 +1,7 @@
 package io.paceline.dns.internal;
 
 import io.netty.util.NetUtil;
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.AAAARecord;

@@ -1,6 +1,6 @@
 package io.paceline.dns.internal;
 
-import io.paceline.service.Transport;
+import io.paceline.catalog.Transport;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 

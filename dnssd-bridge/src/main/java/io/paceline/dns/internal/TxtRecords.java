@@ -1,8 +1,8 @@
 package io.paceline.dns.internal;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.TxtAttributes;
-import io.paceline.service.TxtAttributes.Attribute;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.TxtAttributes.Attribute;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.paceline.dns.mdns;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.MirroredInstances;
-import io.paceline.service.internal.RendezvousRank;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.hash.RendezvousRank;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

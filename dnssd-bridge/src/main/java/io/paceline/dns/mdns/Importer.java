@@ -1,9 +1,9 @@
 package io.paceline.dns.mdns;
 
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.GossipCatalog;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.OwnedThreads;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.paceline.dns.mdns;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceView;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceView;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;

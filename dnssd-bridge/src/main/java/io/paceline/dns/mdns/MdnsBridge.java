@@ -2,11 +2,11 @@ package io.paceline.dns.mdns;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.dns.internal.Labels;
 import io.paceline.dns.mdns.Publications.LocalNode;
 import io.paceline.gossip.GossipCatalog;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceCatalog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

@@ -1,7 +1,7 @@
 package io.paceline.dns.mdns;
 
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.internal.Arguments;
+import io.paceline.validation.Arguments;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.paceline.dns.mdns;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.catalog.Bytes;
+import io.paceline.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

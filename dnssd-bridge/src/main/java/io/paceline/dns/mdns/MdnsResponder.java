@@ -2,7 +2,7 @@ package io.paceline.dns.mdns;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -2,8 +2,8 @@ package io.paceline.dns.mdns;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.dns.internal.Labels;
-import io.paceline.service.Bytes;
 import java.util.List;
 import org.xbill.DNS.Name;
 

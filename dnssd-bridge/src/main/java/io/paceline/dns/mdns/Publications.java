@@ -1,22 +1,22 @@
 package io.paceline.dns.mdns;
 
-import static io.paceline.service.internal.MirroredInstances.isMirrored;
+import static io.paceline.catalog.snapshot.MirroredInstances.isMirrored;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.dns.internal.InstanceName;
 import io.paceline.dns.internal.IpAddress;
 import io.paceline.dns.internal.Labels;
 import io.paceline.dns.internal.ServiceType;
 import io.paceline.dns.internal.SrvRecords;
 import io.paceline.dns.internal.TxtRecords;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.MemberNode;
 import java.net.InetAddress;
 import java.text.Normalizer;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package io.paceline.dns.mdns;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.dns.mdns.Publications.LocalNode;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.OwnedThreads;
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Selector;

@@ -1,12 +1,12 @@
 package io.paceline.dns.mdns;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 
 /** Snapshots of a catalog with just some instances. */
 final class Catalogs {

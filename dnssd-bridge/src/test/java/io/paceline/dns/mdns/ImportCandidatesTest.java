@@ -2,8 +2,8 @@ package io.paceline.dns.mdns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.MirroredInstances;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MirroredInstances;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.paceline.dns.mdns;
 
-import static io.paceline.testing.FakeDatacenters.web;
+import static io.paceline.testing.fakes.FakeDatacenters.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceInstance;
-import io.paceline.testing.FakeDatacenters;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.testing.fakes.FakeDatacenters;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

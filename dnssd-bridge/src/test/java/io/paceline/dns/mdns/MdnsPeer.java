@@ -3,10 +3,10 @@ package io.paceline.dns.mdns;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

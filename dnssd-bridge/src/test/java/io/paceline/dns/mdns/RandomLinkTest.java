@@ -6,9 +6,9 @@ import static io.paceline.dns.mdns.VirtualLink.source;
 import static io.paceline.dns.mdns.VirtualLink.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.mdns.VirtualLink.Host;
 import io.paceline.dns.mdns.VirtualLink.Sent;
-import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -9,9 +9,9 @@ import static io.paceline.dns.mdns.VirtualLink.web;
 import static io.paceline.dns.mdns.VirtualLink.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.mdns.VirtualLink.Host;
 import io.paceline.dns.mdns.VirtualLink.Sent;
-import io.paceline.service.ServiceInstance;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;

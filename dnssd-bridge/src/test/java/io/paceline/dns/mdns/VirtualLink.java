@@ -3,9 +3,9 @@ package io.paceline.dns.mdns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.NetUtil;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.mdns.Publications.LocalNode;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

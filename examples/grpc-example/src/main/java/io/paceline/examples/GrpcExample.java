@@ -6,10 +6,10 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.grpc.PacelineNameResolverProvider;
-import io.paceline.service.ServiceInstance;
 import java.io.IOException;
 
 /** Two gRPC servers, each registered by a node, and a channel that calls them by name. */

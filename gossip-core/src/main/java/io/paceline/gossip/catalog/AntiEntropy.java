@@ -1,11 +1,11 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.catalog.CatalogMessage.Digest;
 import io.paceline.gossip.catalog.CatalogMessage.LogState;
 import io.paceline.gossip.catalog.CatalogMessage.Request;
 import io.paceline.gossip.catalog.CatalogMessage.Summary;
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.ratelimit.TokenBucket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

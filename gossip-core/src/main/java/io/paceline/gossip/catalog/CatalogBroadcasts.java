@@ -1,8 +1,8 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.swim.DeadlineQueue;
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.ratelimit.TokenBucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;

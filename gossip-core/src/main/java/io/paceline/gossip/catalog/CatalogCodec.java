@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.catalog.CatalogMessage.Blocks;
 import io.paceline.gossip.catalog.CatalogMessage.Digest;
 import io.paceline.gossip.catalog.CatalogMessage.Fragment;
@@ -12,7 +13,6 @@ import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

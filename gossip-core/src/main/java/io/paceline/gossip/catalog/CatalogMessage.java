@@ -1,6 +1,6 @@
 package io.paceline.gossip.catalog;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.List;
 
 /** The messages of the catalog. Each is one-way: a response is a separate message. */

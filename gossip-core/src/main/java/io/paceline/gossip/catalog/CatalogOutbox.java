@@ -1,7 +1,7 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Bytes;
 
 /**
  * The catalog's output. Calls come in order, on the engine's thread, and must never re-enter the

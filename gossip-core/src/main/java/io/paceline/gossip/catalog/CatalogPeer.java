@@ -1,8 +1,8 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.Suspicion;
 import java.util.Map;
 
 /**

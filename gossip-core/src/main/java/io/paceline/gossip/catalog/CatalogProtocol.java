@@ -1,5 +1,8 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.catalog.CatalogMessage.Blocks;
 import io.paceline.gossip.catalog.CatalogMessage.Digest;
 import io.paceline.gossip.catalog.CatalogMessage.Fragment;
@@ -11,9 +14,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceInstance;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

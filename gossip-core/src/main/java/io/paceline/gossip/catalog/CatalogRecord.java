@@ -1,8 +1,8 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
 import org.jspecify.annotations.Nullable;
 
 /**

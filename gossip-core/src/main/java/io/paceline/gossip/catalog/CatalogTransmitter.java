@@ -1,7 +1,7 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.swim.Counters;
-import io.paceline.service.Bytes;
 import java.util.List;
 
 /**

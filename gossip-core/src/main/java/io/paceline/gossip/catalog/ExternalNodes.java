@@ -1,9 +1,9 @@
 package io.paceline.gossip.catalog;
 
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.NodeRecord;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeRecord;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.catalog.CatalogMessage.Fragment;
 import io.paceline.gossip.catalog.CatalogMessage.FragmentAck;
 import io.paceline.gossip.wire.FieldNames;
@@ -7,7 +8,6 @@ import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 
 /** The fields of a {@link Fragment} and of its ack. */
 final class FragmentCodec {

@@ -1,8 +1,8 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.catalog.CatalogMessage.Fragment;
 import io.paceline.gossip.catalog.CatalogMessage.FragmentAck;
-import io.paceline.service.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -1,9 +1,9 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.catalog.CatalogMessage.Fragment;
 import io.paceline.gossip.catalog.CatalogMessage.FragmentAck;
 import io.paceline.gossip.swim.Counters;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

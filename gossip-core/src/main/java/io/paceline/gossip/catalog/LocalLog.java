@@ -1,9 +1,9 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
-import io.paceline.service.CheckReport;
-import io.paceline.service.ServiceInstance;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.catalog;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.StableHash;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.hash.StableHash;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Suspicion;
+import io.paceline.collect.SortedTree;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Suspicion;
-import io.paceline.service.internal.SortedTree;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;

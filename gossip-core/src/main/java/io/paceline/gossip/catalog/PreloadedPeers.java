@@ -1,7 +1,7 @@
 package io.paceline.gossip.catalog;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.List;
 
 /** The catalog's peers and nodes of a converged cluster, shared by simulated engines. Immutable. */

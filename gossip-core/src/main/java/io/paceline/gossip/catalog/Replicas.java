@@ -1,7 +1,7 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.swim.Counters;
-import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

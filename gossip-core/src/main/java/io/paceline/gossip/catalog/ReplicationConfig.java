@@ -1,6 +1,6 @@
 package io.paceline.gossip.catalog;
 
-import io.paceline.service.internal.Arguments;
+import io.paceline.validation.Arguments;
 import java.time.Duration;
 
 /**

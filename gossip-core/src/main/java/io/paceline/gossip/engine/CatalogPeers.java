@@ -1,11 +1,11 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.catalog.CatalogPeer;
 import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.Suspicion;
 import java.util.Map;
 import java.util.regex.Pattern;
 

@@ -1,11 +1,11 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.catalog.CatalogOutbox;
 import io.paceline.gossip.catalog.CatalogPeer;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.SwimProtocol;
-import io.paceline.service.Bytes;
-import io.paceline.service.Transport;
 
 /** Sends the catalog's messages as user messages of the SWIM layer. */
 final class CatalogSender implements CatalogOutbox {

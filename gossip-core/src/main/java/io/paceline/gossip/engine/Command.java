@@ -1,11 +1,11 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.QueryRequest;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.KeyOperation;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.OrderedMap;
 import java.util.List;
 import java.util.Map;
 

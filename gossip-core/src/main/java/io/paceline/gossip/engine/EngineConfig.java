@@ -1,10 +1,10 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.service.internal.OrderedMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

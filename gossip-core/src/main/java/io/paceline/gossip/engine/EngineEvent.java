@@ -1,12 +1,12 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.QueryProgress;
 import io.paceline.gossip.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.KeyResponses;
 import io.paceline.gossip.serf.ReceivedQuery;
-import io.paceline.service.Transport;
 
 /** An event that the engine reports to its owner, in order. */
 public sealed interface EngineEvent {

@@ -1,10 +1,10 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.catalog.CatalogCounter;
 import io.paceline.gossip.serf.SerfDrop;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.SwimCounter;
-import io.paceline.service.internal.OrderedMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

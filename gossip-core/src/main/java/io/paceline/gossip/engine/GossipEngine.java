@@ -1,5 +1,7 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Message;
@@ -7,8 +9,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SuspicionRecord;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

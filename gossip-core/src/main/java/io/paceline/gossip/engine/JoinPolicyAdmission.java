@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.Alive;
@@ -9,7 +10,6 @@ import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.swim.AdmissionPolicy;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;

@@ -1,5 +1,8 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.message.Coordinate;
@@ -14,9 +17,6 @@ import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SuspicionRecord;
 import io.paceline.gossip.swim.SwimProtocol;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

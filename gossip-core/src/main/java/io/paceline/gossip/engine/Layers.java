@@ -1,5 +1,8 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.catalog.CatalogPeer;
 import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.message.PeerAddress;
@@ -8,9 +11,6 @@ import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.PacketBuilder;
 import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.service.Bytes;
-import io.paceline.service.Suspicion;
-import io.paceline.service.Transport;
 
 /**
  * Forwards SWIM's events to the Serf layer, which knows members by their tags, and to the catalog,

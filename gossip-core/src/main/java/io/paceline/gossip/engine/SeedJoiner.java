@@ -1,11 +1,11 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.gossip.swim.SwimProtocol;
-import io.paceline.service.HostAndPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

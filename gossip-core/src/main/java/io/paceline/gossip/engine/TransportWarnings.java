@@ -1,7 +1,7 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Transport;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.internal;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
-import io.paceline.service.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

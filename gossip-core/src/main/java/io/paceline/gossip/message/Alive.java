@@ -1,6 +1,6 @@
 package io.paceline.gossip.message;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 
 /**
  * Announces that a member is alive, with its address and metadata.

@@ -1,6 +1,6 @@
 package io.paceline.gossip.message;
 
-import io.paceline.service.internal.OrderedMap;
+import io.paceline.collect.OrderedMap;
 import java.util.Map;
 
 /**

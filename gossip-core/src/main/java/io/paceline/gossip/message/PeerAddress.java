@@ -1,7 +1,7 @@
 package io.paceline.gossip.message;
 
-import io.paceline.service.HostAndPort;
-import io.paceline.service.internal.Arguments;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.validation.Arguments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.message;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** One member as the sender of a {@link PushPull} sees it. */

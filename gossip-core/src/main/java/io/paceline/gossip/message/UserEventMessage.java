@@ -1,6 +1,6 @@
 package io.paceline.gossip.message;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 
 /**
  * A user event on its way through the cluster.

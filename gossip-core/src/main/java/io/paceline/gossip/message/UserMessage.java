@@ -1,6 +1,6 @@
 package io.paceline.gossip.message;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 
 /**
  * Bytes for the layer above: a Serf message, or a catalog message of Paceline.

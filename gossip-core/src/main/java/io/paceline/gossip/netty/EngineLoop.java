@@ -1,11 +1,11 @@
 package io.paceline.gossip.netty;
 
 import io.netty.channel.EventLoop;
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.engine.GossipEngine;
-import io.paceline.service.CatalogSnapshot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.netty;
 
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import org.jspecify.annotations.Nullable;
 
 /** A throwable that is safe to log: the same stack trace, with possibly remote text escaped. */

@@ -1,6 +1,6 @@
 package io.paceline.gossip.netty;
 
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,7 @@
 package io.paceline.gossip.netty;
 
 import io.netty.channel.Channel;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.Outbox;
@@ -8,7 +9,6 @@ import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.internal.SharedThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

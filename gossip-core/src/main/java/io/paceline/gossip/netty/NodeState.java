@@ -1,7 +1,7 @@
 package io.paceline.gossip.netty;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.gossip.Member;
-import io.paceline.service.CatalogSnapshot;
 import java.util.List;
 import java.util.Set;
 

@@ -1,11 +1,11 @@
 package io.paceline.gossip.netty;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.paceline.gossip.netty;
 
+import io.paceline.catalog.HostAndPort;
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.internal.DisplayText;
-import io.paceline.service.internal.OwnedThreads;
+import io.paceline.validation.DisplayText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;

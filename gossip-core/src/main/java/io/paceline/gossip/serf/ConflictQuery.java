@@ -1,12 +1,12 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.collect.SortedTree;
 import io.paceline.gossip.message.Coordinate;
-import io.paceline.service.internal.SortedTree;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Iterator;

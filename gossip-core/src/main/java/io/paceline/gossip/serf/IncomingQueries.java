@@ -1,9 +1,9 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
-import io.paceline.service.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,6 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.JoinIntent;
 import io.paceline.gossip.message.LeaveIntent;
@@ -8,7 +9,6 @@ import io.paceline.gossip.swim.BroadcastQueue.Broadcast;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.MemberNames;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

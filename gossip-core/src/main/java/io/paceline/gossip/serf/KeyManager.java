@@ -1,6 +1,6 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.QueryProgress;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.QueryProgress.Responded;
@@ -9,7 +10,6 @@ import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

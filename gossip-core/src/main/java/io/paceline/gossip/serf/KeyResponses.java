@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.message.KeyResponse;
-import io.paceline.service.internal.OrderedMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,10 +1,10 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.collect.SortedTree;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.service.internal.SortedTree;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.snapshot.Difference;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.VersionRange;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.internal.Difference;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

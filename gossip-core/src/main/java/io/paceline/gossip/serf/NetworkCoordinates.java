@@ -1,10 +1,10 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

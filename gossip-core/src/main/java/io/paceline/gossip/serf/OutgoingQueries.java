@@ -1,12 +1,12 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.QueryProgress;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.QueryResponse;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
-import io.paceline.service.Bytes;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

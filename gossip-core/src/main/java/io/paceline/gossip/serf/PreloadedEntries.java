@@ -1,8 +1,8 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.collect.SortedTree;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.swim.SwimMember;
-import io.paceline.service.internal.SortedTree;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

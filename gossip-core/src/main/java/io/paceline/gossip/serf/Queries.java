@@ -1,12 +1,12 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.QueryRequest;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.QueryResponse;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;

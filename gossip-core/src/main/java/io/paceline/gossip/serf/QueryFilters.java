@@ -1,10 +1,10 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.QueryRequest;
 import io.paceline.gossip.message.QueryFilter;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

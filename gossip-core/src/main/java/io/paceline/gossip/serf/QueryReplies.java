@@ -1,5 +1,6 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.QueryMessage;
@@ -10,7 +11,6 @@ import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.util.random.RandomGenerator;
 
 /**

@@ -1,5 +1,6 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.QueryRequest;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.QueryMessage;
@@ -7,7 +8,6 @@ import io.paceline.gossip.message.QueryResponse;
 import io.paceline.gossip.message.SerfMessage;
 import io.paceline.gossip.message.UserEventMessage;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 
 /**
  * Validates an application's events, queries and responses on the caller's thread. Each method

@@ -1,11 +1,11 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.swim.BroadcastQueue;
 import io.paceline.gossip.swim.BroadcastQueue.Broadcast;
 import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.PacketBuilder;
-import io.paceline.service.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

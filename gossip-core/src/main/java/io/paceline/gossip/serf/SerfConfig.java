@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.gossip.swim.SwimConfig;
-import io.paceline.service.internal.Arguments;
+import io.paceline.validation.Arguments;
 import java.time.Duration;
 
 /**

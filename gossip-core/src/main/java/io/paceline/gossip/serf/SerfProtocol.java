@@ -1,5 +1,6 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.QueryRequest;
@@ -23,7 +24,6 @@ import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.UserEvent;
 import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.SerfState.EventsAt;
 import io.paceline.gossip.message.UserEventMessage;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.util.List;
 
 /**

@@ -1,13 +1,13 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Nack;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.ratelimit.TokenBucket;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.service.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.collect.SortedTree;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.service.internal.SortedTree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
-import io.paceline.service.Transport;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -1,12 +1,12 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.ratelimit.TokenBucket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

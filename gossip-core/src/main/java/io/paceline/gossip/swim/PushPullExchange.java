@@ -1,5 +1,7 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.ErrorMessage;
@@ -9,8 +11,6 @@ import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.service.Bytes;
-import io.paceline.service.Transport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

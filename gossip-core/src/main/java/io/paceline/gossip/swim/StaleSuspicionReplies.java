@@ -2,7 +2,7 @@ package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.internal.TokenBucket;
+import io.paceline.ratelimit.TokenBucket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

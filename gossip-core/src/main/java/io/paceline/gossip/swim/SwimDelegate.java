@@ -1,8 +1,8 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Bytes;
-import io.paceline.service.Transport;
 
 /**
  * The layer above SWIM: Serf and the service catalog. Called on the engine's thread at the end of a

@@ -1,5 +1,6 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
@@ -7,7 +8,6 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 
 /**
  * What is known of a member at one moment. Immutable: a change replaces it.

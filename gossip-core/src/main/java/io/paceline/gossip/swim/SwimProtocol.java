@@ -1,5 +1,7 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
@@ -14,8 +16,6 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
-import io.paceline.service.Transport;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** What the Serf layer needs of {@link SwimProtocol}. */

@@ -1,8 +1,8 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

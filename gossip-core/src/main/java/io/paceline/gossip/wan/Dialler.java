@@ -1,9 +1,9 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.WanMessage.Gateway;
 import io.paceline.gossip.wan.WanMessage.Hello;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.internal.StableHash;
+import io.paceline.hash.StableHash;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

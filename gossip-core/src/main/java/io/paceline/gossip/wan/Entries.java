@@ -1,7 +1,7 @@
 package io.paceline.gossip.wan;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.StableHash;
+import io.paceline.catalog.Bytes;
+import io.paceline.hash.StableHash;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

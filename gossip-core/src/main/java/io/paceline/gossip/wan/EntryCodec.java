@@ -1,15 +1,15 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.catalog.RecordCodec;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Suspicion;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.WanConfig;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceFilter;
-import io.paceline.service.ServiceView;
-import io.paceline.service.internal.SnapshotBuilder;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.WanConfig;
-import io.paceline.service.RemoteDatacenter;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

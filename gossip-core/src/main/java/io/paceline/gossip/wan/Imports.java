@@ -2,10 +2,10 @@ package io.paceline.gossip.wan;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.wan.WanMessage.Gateway;
 import io.paceline.gossip.wan.WanMessage.Route;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.RemoteDatacenter;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

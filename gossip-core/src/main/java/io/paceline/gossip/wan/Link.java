@@ -2,11 +2,11 @@ package io.paceline.gossip.wan;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.WanStatus;
 import io.paceline.gossip.wan.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.WanMessage.Hello;
 import io.paceline.gossip.wan.WanMessage.Route;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

@@ -1,5 +1,9 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.collect.Multiset;
+import io.paceline.collect.SortedTree;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.WanConfig;
@@ -7,11 +11,7 @@ import io.paceline.gossip.WanStatus;
 import io.paceline.gossip.catalog.CatalogPeer;
 import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.wan.WanMessage.Gateway;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.internal.Difference;
-import io.paceline.service.internal.Multiset;
-import io.paceline.service.internal.SortedTree;
-import io.paceline.service.internal.StableHash;
+import io.paceline.hash.StableHash;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.paceline.gossip.wan;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wan.WanMessage.Subscribe;
 import io.paceline.gossip.wan.WanMessage.Update;
-import io.paceline.service.Bytes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wan.WanMessage.Subscribe;
 import io.paceline.gossip.wan.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.WanMessage.Update;
-import io.paceline.service.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wan.WanMessage.Gateway;
 import io.paceline.gossip.wan.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.WanMessage.Hello;
@@ -13,7 +14,6 @@ import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

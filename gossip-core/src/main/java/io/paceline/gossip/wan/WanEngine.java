@@ -1,5 +1,8 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.WanStatus;
@@ -13,9 +16,6 @@ import io.paceline.gossip.wan.WanMessage.Subscribe;
 import io.paceline.gossip.wan.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.WanMessage.Update;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.RemoteDatacenter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

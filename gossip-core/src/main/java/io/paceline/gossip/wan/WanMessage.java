@@ -1,7 +1,7 @@
 package io.paceline.gossip.wan;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.HostAndPort;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
 import java.util.List;
 import java.util.Map;
 

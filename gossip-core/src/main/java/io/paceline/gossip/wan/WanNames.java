@@ -1,7 +1,7 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.WireLimits;
-import io.paceline.service.Bytes;
 
 /** The names of datacenters, members and services in messages. */
 public final class WanNames {

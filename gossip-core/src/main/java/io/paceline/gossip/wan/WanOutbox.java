@@ -1,6 +1,6 @@
 package io.paceline.gossip.wan;
 
-import io.paceline.service.HostAndPort;
+import io.paceline.catalog.HostAndPort;
 
 /** The output of a {@link WanEngine}. Calls must never re-enter the engine. */
 public interface WanOutbox {

@@ -1,7 +1,7 @@
 package io.paceline.gossip.wan;
 
 import io.paceline.gossip.WanConfig;
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

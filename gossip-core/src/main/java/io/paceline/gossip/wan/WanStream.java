@@ -1,6 +1,6 @@
 package io.paceline.gossip.wan;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 
 /** An authenticated, ordered stream of messages. Calls must never re-enter the engine. */
 public interface WanStream {

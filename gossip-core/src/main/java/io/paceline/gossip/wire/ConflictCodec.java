@@ -1,8 +1,8 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Vector;
-import io.paceline.service.Bytes;
 
 /**
  * The network coordinate in an ack's payload. Keys are written in order.

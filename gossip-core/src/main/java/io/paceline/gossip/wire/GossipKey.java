@@ -1,6 +1,6 @@
 package io.paceline.gossip.wire;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import javax.crypto.spec.SecretKeySpec;
 
 /** One AES key, in the form that the cipher takes. Never printed. */

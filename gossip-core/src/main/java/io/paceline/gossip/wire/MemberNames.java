@@ -1,7 +1,7 @@
 package io.paceline.gossip.wire;
 
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 

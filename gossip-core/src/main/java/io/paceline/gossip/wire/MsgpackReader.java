@@ -2,8 +2,8 @@ package io.paceline.gossip.wire;
 
 import static io.paceline.gossip.wire.MsgpackFormat.*;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

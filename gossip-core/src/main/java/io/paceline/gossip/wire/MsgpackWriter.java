@@ -2,7 +2,7 @@ package io.paceline.gossip.wire;
 
 import static io.paceline.gossip.wire.MsgpackFormat.*;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.Arrays;
 
 /**

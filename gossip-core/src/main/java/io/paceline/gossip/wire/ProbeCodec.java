@@ -1,11 +1,11 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Nack;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 

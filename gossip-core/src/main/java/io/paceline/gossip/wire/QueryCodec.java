@@ -1,8 +1,8 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.QueryResponse;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

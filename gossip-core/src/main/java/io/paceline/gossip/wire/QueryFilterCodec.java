@@ -1,8 +1,8 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.QueryFilter;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 

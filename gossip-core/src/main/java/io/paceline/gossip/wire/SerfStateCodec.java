@@ -1,10 +1,10 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.SerfState.Event;
 import io.paceline.gossip.message.SerfState.EventsAt;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.paceline.gossip.wire;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.OrderedMap;
+import io.paceline.catalog.Bytes;
+import io.paceline.collect.OrderedMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.UserEventMessage;
-import io.paceline.service.Bytes;
 
 /** The body of a user event. Keys are written in order. */
 final class UserEventCodec {

@@ -3,10 +3,10 @@ package io.paceline.gossip.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.catalog.VirtualCatalogs.Node;
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

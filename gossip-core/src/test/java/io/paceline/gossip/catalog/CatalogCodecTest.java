@@ -4,6 +4,8 @@ import static io.paceline.gossip.catalog.DecodedMessages.withRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.catalog.CatalogMessage.Blocks;
 import io.paceline.gossip.catalog.CatalogMessage.Digest;
 import io.paceline.gossip.catalog.CatalogMessage.LogState;
@@ -11,8 +13,6 @@ import io.paceline.gossip.catalog.CatalogMessage.Request;
 import io.paceline.gossip.catalog.CatalogMessage.Summary;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;

@@ -2,8 +2,8 @@ package io.paceline.gossip.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.catalog.VirtualCatalogs.Node;
-import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,11 +2,11 @@ package io.paceline.gossip.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.catalog.CatalogMessage.Blocks;
 import io.paceline.gossip.catalog.CatalogMessage.LogState;
 import io.paceline.gossip.catalog.CatalogMessage.Request;
 import io.paceline.gossip.catalog.VirtualCatalogs.Node;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

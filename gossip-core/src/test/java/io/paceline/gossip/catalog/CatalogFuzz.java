@@ -1,8 +1,8 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.wire.FuzzRules;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

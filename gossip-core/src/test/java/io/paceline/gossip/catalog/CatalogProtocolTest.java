@@ -2,11 +2,11 @@ package io.paceline.gossip.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.catalog.CatalogMessage.Blocks;
 import io.paceline.gossip.catalog.VirtualCatalogs.Node;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.catalog;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.catalog.CatalogMessage.Blocks;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes as a member to which all records are new. The codec alone leaves them encoded. */

@@ -2,12 +2,12 @@ package io.paceline.gossip.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.gossip.catalog.VirtualCatalogs.Node;
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.NodeRecord;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

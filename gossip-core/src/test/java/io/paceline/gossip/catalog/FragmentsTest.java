@@ -2,10 +2,10 @@ package io.paceline.gossip.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.catalog.CatalogMessage.Fragment;
 import io.paceline.gossip.catalog.VirtualCatalogs.Node;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.paceline.gossip.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

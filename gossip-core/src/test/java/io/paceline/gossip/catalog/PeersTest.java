@@ -2,9 +2,9 @@ package io.paceline.gossip.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.Suspicion;
 import java.net.InetAddress;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,14 @@
 package io.paceline.gossip.catalog;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Transport;
-import io.paceline.service.TxtAttributes;
-import io.paceline.service.TxtAttributes.Attribute;
-import io.paceline.service.Weights;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.TxtAttributes.Attribute;
+import io.paceline.catalog.Weights;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,15 +2,15 @@ package io.paceline.gossip.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.ServiceView;
-import io.paceline.service.Suspicion;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

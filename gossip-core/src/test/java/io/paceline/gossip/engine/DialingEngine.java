@@ -1,5 +1,6 @@
 package io.paceline.gossip.engine;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
@@ -14,7 +15,6 @@ import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.wire.MessageCodec;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

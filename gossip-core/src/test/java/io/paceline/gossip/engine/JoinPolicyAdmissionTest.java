@@ -2,6 +2,7 @@ package io.paceline.gossip.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.Cidr;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
@@ -11,7 +12,6 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

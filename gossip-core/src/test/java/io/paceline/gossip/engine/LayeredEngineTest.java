@@ -3,11 +3,11 @@ package io.paceline.gossip.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Suspicion;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

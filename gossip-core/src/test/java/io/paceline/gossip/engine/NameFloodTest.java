@@ -2,11 +2,11 @@ package io.paceline.gossip.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

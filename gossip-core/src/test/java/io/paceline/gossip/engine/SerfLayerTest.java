@@ -2,6 +2,7 @@ package io.paceline.gossip.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.QueryRequest;
@@ -12,7 +13,6 @@ import io.paceline.gossip.engine.EngineEvent.UserEventReceived;
 import io.paceline.gossip.serf.KeyOperation;
 import io.paceline.gossip.serf.KeyResponses;
 import io.paceline.gossip.serf.ReceivedQuery;
-import io.paceline.service.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package io.paceline.gossip.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

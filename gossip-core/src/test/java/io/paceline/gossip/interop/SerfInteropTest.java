@@ -4,6 +4,7 @@ import static io.paceline.gossip.interop.MixedCluster.awaitStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
@@ -11,7 +12,6 @@ import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Bytes;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.nio.charset.StandardCharsets;

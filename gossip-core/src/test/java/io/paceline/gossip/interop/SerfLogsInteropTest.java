@@ -3,10 +3,10 @@ package io.paceline.gossip.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.GossipTuning;
-import io.paceline.service.ServiceInstance;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Subscription;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.KeyringReport;
 import io.paceline.gossip.MemberStatus;
@@ -15,8 +17,6 @@ import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.UserEvent;
-import io.paceline.service.Bytes;
-import io.paceline.service.Subscription;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

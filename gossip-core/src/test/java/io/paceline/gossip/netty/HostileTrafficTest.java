@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
@@ -16,7 +17,6 @@ import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;

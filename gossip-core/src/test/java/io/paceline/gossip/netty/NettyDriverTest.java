@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.Ack;
@@ -16,7 +17,6 @@ import io.paceline.gossip.netty.RecordingEngine.Packet;
 import io.paceline.gossip.netty.RecordingEngine.Resolved;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramPacket;

@@ -3,6 +3,7 @@ package io.paceline.gossip.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.ErrorMessage;
 import io.paceline.gossip.message.Message;
@@ -23,7 +24,6 @@ import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.StreamDecoder;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -3,10 +3,10 @@ package io.paceline.gossip.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

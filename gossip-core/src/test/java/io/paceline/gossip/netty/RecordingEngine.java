@@ -1,5 +1,8 @@
 package io.paceline.gossip.netty;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.engine.Command;
@@ -14,9 +17,6 @@ import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SuspicionRecord;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.CatalogWatches;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.UserMessage;
@@ -11,7 +12,6 @@ import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.paceline.gossip.serf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.QueryResponse;
@@ -9,7 +10,6 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

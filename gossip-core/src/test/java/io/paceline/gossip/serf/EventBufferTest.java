@@ -2,9 +2,9 @@ package io.paceline.gossip.serf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.UserEventMessage;
 import io.paceline.gossip.serf.EventBuffer.Verdict;
-import io.paceline.service.Bytes;
 import org.junit.jupiter.api.Test;
 
 class EventBufferTest {

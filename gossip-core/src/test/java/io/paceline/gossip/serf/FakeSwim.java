@@ -1,5 +1,6 @@
 package io.paceline.gossip.serf;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
@@ -8,7 +9,6 @@ import io.paceline.gossip.swim.PingOutcome;
 import io.paceline.gossip.swim.SwimDelegate;
 import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -217,8 +217,8 @@ class IntentsTest {
 
   @Test
   void user_state_that_is_not_serfs_is_counted_and_changes_nothing() {
-    a.serf.mergeState(a.nowNanos, io.paceline.service.Bytes.utf8("c"), false);
-    a.serf.mergeState(a.nowNanos, io.paceline.service.Bytes.EMPTY, false);
+    a.serf.mergeState(a.nowNanos, io.paceline.catalog.Bytes.utf8("c"), false);
+    a.serf.mergeState(a.nowNanos, io.paceline.catalog.Bytes.EMPTY, false);
     assertThat(a.serf.drops().count(SerfDrop.MALFORMED)).isPositive();
   }
 

@@ -2,6 +2,7 @@ package io.paceline.gossip.serf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.KeyRequest;
 import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.QueryMessage;
@@ -9,7 +10,6 @@ import io.paceline.gossip.message.QueryResponse;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;

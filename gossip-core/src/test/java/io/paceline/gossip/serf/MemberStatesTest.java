@@ -2,6 +2,7 @@ package io.paceline.gossip.serf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.JoinIntent;
@@ -9,7 +10,6 @@ import io.paceline.gossip.message.LeaveIntent;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

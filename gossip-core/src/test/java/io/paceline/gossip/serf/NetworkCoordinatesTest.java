@@ -2,12 +2,12 @@ package io.paceline.gossip.serf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Vector;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
-import io.paceline.service.Bytes;
 import io.paceline.testing.Allocation;
 import java.time.Duration;
 import java.util.Iterator;

@@ -3,6 +3,7 @@ package io.paceline.gossip.serf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.QueryProgress.Acknowledged;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.QueryProgress.Responded;
@@ -16,7 +17,6 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.serf.RecordingSerfEvents.Progress;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

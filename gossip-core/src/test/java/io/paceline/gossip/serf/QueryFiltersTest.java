@@ -2,11 +2,11 @@ package io.paceline.gossip.serf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.QueryFilter;
 import io.paceline.gossip.message.QueryFilter.Nodes;
 import io.paceline.gossip.message.QueryFilter.Tag;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

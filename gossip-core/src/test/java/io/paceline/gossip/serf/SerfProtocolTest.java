@@ -2,10 +2,10 @@ package io.paceline.gossip.serf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.JoinIntent;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.UserEventMessage;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -3,6 +3,7 @@ package io.paceline.gossip.serf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.UserEvent;
 import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.SerfState.Event;
@@ -10,7 +11,6 @@ import io.paceline.gossip.message.SerfState.EventsAt;
 import io.paceline.gossip.message.UserEventMessage;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.SerfCodec;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static io.paceline.gossip.swim.TestEngine.C;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
@@ -12,7 +13,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import org.junit.jupiter.api.Test;
 
 /** When a member may return at another address (wire reference, section 6.7). */

@@ -6,6 +6,7 @@ import static io.paceline.gossip.swim.TestEngine.C;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.ErrorMessage;
@@ -15,7 +16,6 @@ import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,12 +3,12 @@ package io.paceline.gossip.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.paceline.gossip.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;
@@ -11,7 +12,6 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

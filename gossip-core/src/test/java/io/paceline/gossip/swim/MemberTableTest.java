@@ -2,9 +2,9 @@ package io.paceline.gossip.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

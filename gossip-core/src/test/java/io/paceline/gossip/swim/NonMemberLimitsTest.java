@@ -7,6 +7,7 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.IndirectPing;
@@ -15,7 +16,6 @@ import io.paceline.gossip.message.Nack;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

@@ -4,6 +4,7 @@ import static io.paceline.gossip.swim.TestEngine.B;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Message;
@@ -12,7 +13,6 @@ import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.UserMessage;
-import io.paceline.service.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

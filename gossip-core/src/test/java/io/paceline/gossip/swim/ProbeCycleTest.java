@@ -7,6 +7,7 @@ import static io.paceline.gossip.swim.TestEngine.D;
 import static io.paceline.gossip.swim.TestEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Nack;
@@ -14,7 +15,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.service.Bytes;
 import org.junit.jupiter.api.Test;
 
 /** The failure detector's round (wire reference, section 6.3), with LAN timing. */

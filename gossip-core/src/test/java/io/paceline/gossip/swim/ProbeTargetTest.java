@@ -7,11 +7,11 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Message;
@@ -7,7 +8,6 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

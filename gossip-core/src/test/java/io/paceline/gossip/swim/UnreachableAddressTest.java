@@ -4,11 +4,11 @@ import static io.paceline.gossip.swim.TestEngine.B;
 import static io.paceline.gossip.swim.TestEngine.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Ping;
-import io.paceline.service.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -7,6 +7,7 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
@@ -18,7 +19,6 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,5 +1,8 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.wan.WanMessage.Heartbeat;
@@ -9,9 +12,6 @@ import io.paceline.gossip.wan.WanMessage.Route;
 import io.paceline.gossip.wan.WanMessage.Subscribe;
 import io.paceline.gossip.wan.WanMessage.Update;
 import io.paceline.gossip.wire.FuzzRules;
-import io.paceline.service.Bytes;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.internal.SnapshotBuilder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -2,11 +2,11 @@ package io.paceline.gossip.wan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.collect.SortedTree;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.wan.WanMessage.Gateway;
-import io.paceline.service.internal.SortedTree;
 import io.paceline.testing.Allocation;
 import java.util.List;
 import org.junit.jupiter.api.Test;

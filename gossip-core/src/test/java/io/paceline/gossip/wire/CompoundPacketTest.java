@@ -6,11 +6,11 @@ import static io.paceline.gossip.wire.Packets.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Nack;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

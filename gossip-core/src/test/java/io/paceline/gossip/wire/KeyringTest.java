@@ -3,7 +3,7 @@ package io.paceline.gossip.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

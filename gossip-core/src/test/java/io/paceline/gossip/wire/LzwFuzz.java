@@ -1,6 +1,6 @@
 package io.paceline.gossip.wire;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 
 /** Fuzz target: compressed bytes, and bytes to compress. */
 public final class LzwFuzz {

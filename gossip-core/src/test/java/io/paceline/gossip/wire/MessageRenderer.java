@@ -5,6 +5,7 @@ import static io.paceline.gossip.wire.SerfRenderer.ip;
 import static io.paceline.gossip.wire.SerfRenderer.number;
 import static io.paceline.gossip.wire.SerfRenderer.object;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
@@ -19,7 +20,6 @@ import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -6,6 +6,7 @@ import static io.paceline.gossip.wire.Packets.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.ErrorMessage;
@@ -16,7 +17,6 @@ import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.HexFormat;

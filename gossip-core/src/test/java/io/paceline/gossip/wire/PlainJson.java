@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,5 +1,6 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
@@ -23,7 +24,6 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.UserEventMessage;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.message.Versions;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

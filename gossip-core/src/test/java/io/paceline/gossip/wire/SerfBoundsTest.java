@@ -3,6 +3,7 @@ package io.paceline.gossip.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.SerfMessage;
@@ -10,7 +11,6 @@ import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.SerfState.Event;
 import io.paceline.gossip.message.SerfState.EventsAt;
 import io.paceline.gossip.message.UserEventMessage;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.LinkedHashMap;

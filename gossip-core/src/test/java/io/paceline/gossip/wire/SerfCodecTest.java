@@ -3,6 +3,7 @@ package io.paceline.gossip.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.KeyResponse;
@@ -13,7 +14,6 @@ import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.Vector;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.JoinIntent;
@@ -14,7 +15,6 @@ import io.paceline.gossip.message.SerfMessage;
 import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.UserEventMessage;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,6 +3,7 @@ package io.paceline.gossip.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.ErrorMessage;
 import io.paceline.gossip.message.Message;
@@ -15,7 +16,6 @@ import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.UserMessage;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.service.Bytes;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;

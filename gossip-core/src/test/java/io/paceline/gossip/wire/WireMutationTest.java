@@ -2,6 +2,7 @@ package io.paceline.gossip.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Message;
@@ -10,7 +11,6 @@ import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.QueryResponse;
 import io.paceline.gossip.message.SerfMessage;
 import io.paceline.gossip.message.UserMessage;
-import io.paceline.service.Bytes;
 import io.paceline.testing.Allocation;
 import java.util.Arrays;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.paceline.gossip.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.SerfMessage;
-import io.paceline.service.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

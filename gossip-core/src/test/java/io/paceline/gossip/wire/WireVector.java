@@ -3,7 +3,7 @@ package io.paceline.gossip.wire;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;

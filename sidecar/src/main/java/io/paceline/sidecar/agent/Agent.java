@@ -1,5 +1,9 @@
 package io.paceline.sidecar.agent;
 
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.mdns.MdnsBridge;
@@ -9,10 +13,6 @@ import io.paceline.gossip.Metric;
 import io.paceline.gossip.internal.GossipSecurity;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.Faults;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.internal.Futures;
-import io.paceline.service.internal.LinkedCatalog;
-import io.paceline.service.internal.SharedThreads;
 import io.paceline.sidecar.api.HttpApi;
 import io.paceline.sidecar.api.LocalAgent;
 import io.paceline.sidecar.api.MemberServiceCatalog;

@@ -1,5 +1,6 @@
 package io.paceline.sidecar.agent;
 
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.CatalogMirror;
 import io.paceline.consul.ConsulCatalog;
@@ -16,7 +17,6 @@ import io.paceline.consul.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Metric;
-import io.paceline.service.ServiceCatalog;
 import io.paceline.sidecar.api.PassThrough;
 import io.paceline.sidecar.api.SessionNode;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.service.checks.ServiceRegistry;
-import io.paceline.service.internal.Futures;
-import io.paceline.service.internal.OwnedThreads;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.OwnedThreads;
 import io.paceline.sidecar.api.Registration;
 import java.nio.file.Path;
 import java.util.ArrayList;

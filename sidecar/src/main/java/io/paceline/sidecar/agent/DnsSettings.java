@@ -1,5 +1,7 @@
 package io.paceline.sidecar.agent;
 
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.dns.ClientLimits;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsTlsConfig;
@@ -8,8 +10,6 @@ import io.paceline.dns.ResponseConfig;
 import io.paceline.dns.SelectionConfig;
 import io.paceline.dns.TtlConfig;
 import io.paceline.dns.UpdateConfig;
-import io.paceline.service.selection.Locality;
-import io.paceline.service.selection.RoundTrips;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

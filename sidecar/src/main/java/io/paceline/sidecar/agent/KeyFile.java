@@ -1,7 +1,7 @@
 package io.paceline.sidecar.agent;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.KeyringFile;
-import io.paceline.service.Bytes;
 import java.nio.file.Path;
 import java.util.List;
 

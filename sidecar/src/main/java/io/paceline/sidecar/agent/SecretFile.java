@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.service.internal.FileProblem;
+import io.paceline.files.FileProblem;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.service.internal.FileProblem;
+import io.paceline.files.FileProblem;
 import io.paceline.sidecar.api.DefinitionFile;
 import io.paceline.sidecar.api.Registration;
 import io.paceline.sidecar.checks.CheckTargets;

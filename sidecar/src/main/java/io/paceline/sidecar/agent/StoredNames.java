@@ -2,7 +2,7 @@ package io.paceline.sidecar.agent;
 
 import com.google.gson.Gson;
 import io.paceline.consul.ServiceNameStore;
-import io.paceline.service.internal.AtomicFile;
+import io.paceline.files.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

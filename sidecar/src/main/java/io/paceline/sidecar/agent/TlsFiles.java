@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.service.internal.PemTls;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

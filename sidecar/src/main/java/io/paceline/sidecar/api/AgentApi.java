@@ -1,8 +1,8 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.Member;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.ServiceInstance;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.NodeEntry;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;

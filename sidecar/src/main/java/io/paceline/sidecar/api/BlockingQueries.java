@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceCatalog;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.sidecar.api.HttpResponseCache.Response;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;

@@ -1,11 +1,11 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceFilter;
-import io.paceline.service.internal.Failover;
-import io.paceline.service.selection.RoundTrips;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.failover.Failover;
+import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import java.util.Collection;

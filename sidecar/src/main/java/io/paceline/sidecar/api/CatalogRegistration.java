@@ -2,12 +2,12 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.service.Bytes;
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.RegistryDraft;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpProblem;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.JsonObject;
-import io.paceline.service.Bytes;
-import io.paceline.service.CheckReport;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.RegisteredService;
-import io.paceline.service.checks.RegistryDraft;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.Member;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.internal.SnapshotBuilder;
 import io.paceline.sidecar.http.HttpStream;
 import java.util.Collections;
 import java.util.Iterator;

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.Difference;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.serf.Members;
-import io.paceline.service.Bytes;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.internal.Difference;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceCatalog;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;

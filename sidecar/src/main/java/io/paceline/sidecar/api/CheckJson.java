@@ -2,10 +2,10 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.HealthCheck;
-import io.paceline.service.checks.RegisteredCheck;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpProblem;
 import java.time.Duration;

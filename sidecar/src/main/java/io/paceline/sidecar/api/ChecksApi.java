@@ -2,12 +2,12 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.checks.CheckResult;
-import io.paceline.service.checks.RegisteredCheck;
-import io.paceline.service.checks.RegisteredService;
-import io.paceline.service.checks.RegistryDraft;
-import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceFilter;
-import io.paceline.service.selection.Locality;
-import io.paceline.service.selection.SelectionContext;
-import io.paceline.service.selection.SelectionPolicy;
-import io.paceline.service.selection.Selector;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.selection.Selector;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;

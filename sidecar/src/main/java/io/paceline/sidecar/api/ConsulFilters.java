@@ -1,10 +1,10 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
 import io.paceline.gossip.Member;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Weights;
 import io.paceline.sidecar.filter.FilterException;
 import io.paceline.sidecar.filter.FilterSchema;
 import io.paceline.sidecar.http.HttpCall;

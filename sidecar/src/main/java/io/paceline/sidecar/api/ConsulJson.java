@@ -1,16 +1,16 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.Weights;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.catalog.CatalogProtocol;
-import io.paceline.service.Bytes;
-import io.paceline.service.CheckReport;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.TxtAttributes;
-import io.paceline.service.Weights;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -226,7 +226,7 @@ final class ConsulJson {
     if (!instance.attributes().isEmpty()) {
       attributes(out, prefix + "Attributes", instance.attributes());
     }
-    if (instance.transport() != io.paceline.service.Transport.TCP) {
+    if (instance.transport() != io.paceline.catalog.Transport.TCP) {
       out.name(prefix + "Transport").value(instance.transport().label());
     }
     preferences(out, prefix, instance);

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.RemoteDatacenter;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import java.util.Optional;

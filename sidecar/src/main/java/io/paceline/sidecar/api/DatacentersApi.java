@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.WanStatus;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceView;
 import io.paceline.sidecar.http.Router;
 import java.io.IOException;
 import java.time.Duration;

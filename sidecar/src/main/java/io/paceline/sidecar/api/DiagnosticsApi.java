@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.internal.SharedThreads;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceView;
-import io.paceline.service.internal.Difference;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Difference;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.UserEvent;
-import io.paceline.service.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.serf.BoundedPattern;
-import io.paceline.service.ServiceInstance;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CheckReport;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.RegisteredService;
-import io.paceline.service.checks.RegistryDraft;
-import io.paceline.service.internal.NodeChecks;
-import io.paceline.service.internal.NodeRecord;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.sidecar.api.CatalogRegistration.Result;
 import io.paceline.sidecar.http.HttpProblem;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.SharedThreads;
+import io.paceline.catalog.Bytes;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.sidecar.http.HttpReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceFilter;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpHandler;
 import io.paceline.sidecar.http.HttpProblem;

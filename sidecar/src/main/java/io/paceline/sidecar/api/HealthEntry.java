@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.ServiceEntry;
+import io.paceline.catalog.ServiceEntry;
 import java.util.List;
 
 /** An instance with all checks that determine its health. */

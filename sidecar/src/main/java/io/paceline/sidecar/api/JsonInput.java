@@ -8,7 +8,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import io.paceline.sidecar.http.HttpProblem;
 import java.io.EOFException;
 import java.io.IOException;

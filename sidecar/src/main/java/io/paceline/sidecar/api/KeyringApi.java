@@ -2,10 +2,10 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.JsonObject;
 import com.google.gson.stream.JsonWriter;
+import io.paceline.concurrent.Futures;
 import io.paceline.gossip.ClusterKeyring;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.KeyringReport;
-import io.paceline.service.internal.Futures;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;

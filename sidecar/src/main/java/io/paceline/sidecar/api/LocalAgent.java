@@ -1,13 +1,13 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.Metric;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.ServiceRegistry;
-import io.paceline.service.selection.RoundTrips;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

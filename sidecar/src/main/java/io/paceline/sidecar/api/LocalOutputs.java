@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CheckReport;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.MemberNode;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MemberNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

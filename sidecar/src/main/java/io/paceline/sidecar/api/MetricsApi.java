@@ -1,8 +1,8 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.Metric;
-import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;

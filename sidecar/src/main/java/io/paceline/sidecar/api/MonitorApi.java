@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
-import io.paceline.service.ServiceCatalog;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.io.IOException;

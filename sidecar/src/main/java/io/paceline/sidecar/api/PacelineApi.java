@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;

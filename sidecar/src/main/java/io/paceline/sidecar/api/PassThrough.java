@@ -1,10 +1,10 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.consul.ConsulException;
 import io.paceline.consul.ConsulProxy;
 import io.paceline.consul.ConsulToken;
 import io.paceline.consul.ForwardedRequest;
-import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.internal.Difference;
-import io.paceline.service.internal.Multiset;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.collect.Multiset;
 import java.util.Collection;
 import java.util.List;
 

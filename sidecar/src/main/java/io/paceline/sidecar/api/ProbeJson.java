@@ -2,10 +2,10 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.JsonElement;
 import io.netty.util.NetUtil;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.CheckTls;
-import io.paceline.service.checks.HealthCheck;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.CheckTls;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpProblem;
 import java.net.InetAddress;

@@ -1,11 +1,11 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.JsonObject;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.HealthCheck;
-import io.paceline.service.checks.RegisteredCheck;
-import io.paceline.service.checks.RegisteredService;
-import io.paceline.service.checks.RegistryDraft;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

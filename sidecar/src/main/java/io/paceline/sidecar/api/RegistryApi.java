@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.ServiceRegistry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpProblem;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.consul.ResponseReader;
-import io.paceline.service.Bytes;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.HttpStream;
 import java.io.IOException;

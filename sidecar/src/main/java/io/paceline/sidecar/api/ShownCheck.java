@@ -1,10 +1,10 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.NodeChecks;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeChecks;
 import java.util.List;
 
 /**

@@ -1,15 +1,15 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.serf.Members;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.CheckReport;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.RegisteredCheck;
-import io.paceline.service.checks.ServiceRegistry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.LocalAddress;
-import io.paceline.service.HostAndPort;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.consul.ConsulAddress;
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.consul.ConsulAddress;
-import io.paceline.service.internal.DisplayText;
-import io.paceline.service.internal.PemTls;
 import io.paceline.sidecar.agent.KeyFileException;
 import io.paceline.sidecar.agent.SecretFile;
+import io.paceline.tls.PemTls;
+import io.paceline.validation.DisplayText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.service.internal.FileProblem;
+import io.paceline.files.FileProblem;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;

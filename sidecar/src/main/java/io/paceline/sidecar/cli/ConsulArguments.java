@@ -7,7 +7,7 @@ import io.paceline.consul.ConsulTls;
 import io.paceline.consul.ConsulToken;
 import io.paceline.consul.ReadConsistency;
 import io.paceline.consul.SharedServices;
-import io.paceline.service.internal.FileProblem;
+import io.paceline.files.FileProblem;
 import io.paceline.sidecar.agent.ConsulSettings;
 import io.paceline.sidecar.agent.ConsulSettings.AnswerSource;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.files.FileProblem;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.FileProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;

@@ -3,7 +3,7 @@ package io.paceline.sidecar.cli;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.paceline.service.HostAndPort;
+import io.paceline.catalog.HostAndPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

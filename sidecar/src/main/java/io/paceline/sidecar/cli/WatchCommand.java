@@ -2,7 +2,7 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

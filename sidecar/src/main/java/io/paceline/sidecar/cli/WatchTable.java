@@ -1,7 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonObject;
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.http;
 
-import io.paceline.service.internal.Multiset;
+import io.paceline.collect.Multiset;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.http;
 
 import io.netty.util.NetUtil;
-import io.paceline.service.HostAndPort;
+import io.paceline.catalog.HostAndPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.http;
 
-import io.paceline.service.internal.PemTls;
+import io.paceline.tls.PemTls;
 import java.util.Optional;
 
 /**

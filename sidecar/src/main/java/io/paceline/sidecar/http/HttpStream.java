@@ -1,6 +1,6 @@
 package io.paceline.sidecar.http;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

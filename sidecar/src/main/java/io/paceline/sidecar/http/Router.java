@@ -1,6 +1,6 @@
 package io.paceline.sidecar.http;
 
-import io.paceline.service.internal.Futures;
+import io.paceline.concurrent.Futures;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

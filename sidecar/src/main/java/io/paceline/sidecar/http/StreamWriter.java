@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 
 /**
  * Writes a streaming response in chunks (RFC 9112 section 7.1) while the socket is writable. The

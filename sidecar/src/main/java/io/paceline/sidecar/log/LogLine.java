@@ -1,7 +1,7 @@
 package io.paceline.sidecar.log;
 
 import com.google.gson.JsonObject;
-import io.paceline.service.internal.DisplayText;
+import io.paceline.validation.DisplayText;
 import java.time.Instant;
 import java.util.Locale;
 import org.slf4j.event.Level;

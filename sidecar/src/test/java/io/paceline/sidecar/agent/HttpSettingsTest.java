@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.netty.Faults;
-import io.paceline.service.internal.PemTls;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.cli.PacelineCommand;
 import io.paceline.sidecar.http.HttpReply;
@@ -12,6 +11,7 @@ import io.paceline.sidecar.http.HttpServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Secrets;
 import io.paceline.testing.TestCa;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.paceline.service.HealthStatus;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.sidecar.http.HttpReply;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpStream;
 import io.paceline.sidecar.http.Router;

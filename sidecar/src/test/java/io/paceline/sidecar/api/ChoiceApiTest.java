@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.offset;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.sidecar.http.HttpReply;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CheckReport;
-import io.paceline.service.HealthStatus;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Weights;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

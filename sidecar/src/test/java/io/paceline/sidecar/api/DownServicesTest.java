@@ -2,10 +2,10 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.sidecar.api.DownServices.Down;
 import java.time.Duration;
 import java.time.Instant;

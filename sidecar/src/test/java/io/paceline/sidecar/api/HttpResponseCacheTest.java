@@ -2,8 +2,8 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.NodeEntry;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.sidecar.http.HttpReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.api;
 
-import static io.paceline.service.HealthStatus.CRITICAL;
-import static io.paceline.service.HealthStatus.PASSING;
-import static io.paceline.testing.FakeDatacenters.web;
+import static io.paceline.catalog.HealthStatus.CRITICAL;
+import static io.paceline.catalog.HealthStatus.PASSING;
+import static io.paceline.testing.fakes.FakeDatacenters.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.sidecar.http.HttpReply;
-import io.paceline.testing.FakeDatacenters;
+import io.paceline.testing.fakes.FakeDatacenters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;

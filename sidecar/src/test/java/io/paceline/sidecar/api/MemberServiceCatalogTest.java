@@ -2,13 +2,13 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.collect.SortedTree;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.catalog.CatalogProtocol;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.ServiceView;
-import io.paceline.service.internal.SnapshotBuilder;
-import io.paceline.service.internal.SortedTree;
 import io.paceline.sidecar.http.HttpReply;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.internal.DisplayText;
+import io.paceline.catalog.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
+import io.paceline.validation.DisplayText;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;

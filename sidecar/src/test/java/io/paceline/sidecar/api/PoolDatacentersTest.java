@@ -2,9 +2,9 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import org.junit.jupiter.api.Test;
 
 class PoolDatacentersTest {

@@ -3,10 +3,10 @@ package io.paceline.sidecar.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Transport;
-import io.paceline.service.Weights;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.Weights;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpProblem;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.paceline.sidecar.api;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.service.Bytes;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.checks.ServiceRegistry;
-import io.paceline.service.selection.RoundTrips;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;

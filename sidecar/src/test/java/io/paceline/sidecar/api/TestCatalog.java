@@ -1,14 +1,14 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.ServiceCatalog.ServiceListener;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Subscription;
-import io.paceline.service.internal.CatalogWatches;
-import io.paceline.service.internal.SnapshotBuilder;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceCatalog.ServiceListener;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.watch.CatalogWatches;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 

@@ -2,10 +2,10 @@ package io.paceline.sidecar.cli;
 
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.GossipTuning;
-import io.paceline.service.ServiceInstance;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.agent.AgentConfig;
 import io.paceline.testing.DelayingUdpProxy;

@@ -2,7 +2,7 @@ package io.paceline.sidecar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import io.paceline.sidecar.agent.KeyFile;
 import java.io.IOException;
 import java.io.PrintWriter;

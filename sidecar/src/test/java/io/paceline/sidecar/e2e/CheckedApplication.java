@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import io.paceline.testing.SelfSigned;
 import java.io.IOException;
 import java.net.DatagramSocket;

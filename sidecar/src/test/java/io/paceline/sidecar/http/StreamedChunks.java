@@ -1,6 +1,6 @@
 package io.paceline.sidecar.http;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 

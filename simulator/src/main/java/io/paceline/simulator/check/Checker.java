@@ -1,10 +1,10 @@
 package io.paceline.simulator.check;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.Message;
-import io.paceline.service.CatalogSnapshot;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.List;

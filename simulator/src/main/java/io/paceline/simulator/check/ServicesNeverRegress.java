@@ -1,11 +1,11 @@
 package io.paceline.simulator.check;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.engine.Command;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.ServiceView;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.ArrayList;

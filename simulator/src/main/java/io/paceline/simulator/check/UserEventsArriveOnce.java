@@ -1,9 +1,9 @@
 package io.paceline.simulator.check;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.UserEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
-import io.paceline.service.Bytes;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.paceline.simulator.scale;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.engine.Command;
-import io.paceline.service.ServiceInstance;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;

@@ -1,9 +1,9 @@
 package io.paceline.simulator.scenario;
 
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.MemberStatus;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.service.ServiceEntry;
 import io.paceline.simulator.VirtualNode;
 import java.time.Duration;
 import java.util.List;

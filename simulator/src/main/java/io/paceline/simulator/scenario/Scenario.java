@@ -1,8 +1,8 @@
 package io.paceline.simulator.scenario;
 
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.engine.Command;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.Transport;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;

@@ -1,8 +1,8 @@
 package io.paceline.simulator.swarm;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.engine.Command;
-import io.paceline.service.Bytes;
-import io.paceline.service.ServiceInstance;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

@@ -1,6 +1,6 @@
 package io.paceline.simulator.wan;
 
-import io.paceline.service.ServiceInstance;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.simulator.check.InvariantViolation;
 import java.util.List;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package io.paceline.simulator.wan;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.engine.Command;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

@@ -2,9 +2,9 @@ package io.paceline.simulator.wan;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.wan.WanLimits;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.RemoteDatacenter;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.time.Duration;

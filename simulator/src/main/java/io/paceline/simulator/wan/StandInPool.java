@@ -1,13 +1,13 @@
 package io.paceline.simulator.wan;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.wan.WanLimits;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.ServiceEntry;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.internal.SnapshotBuilder;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

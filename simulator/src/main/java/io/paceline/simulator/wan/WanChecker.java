@@ -1,6 +1,6 @@
 package io.paceline.simulator.wan;
 
-import io.paceline.service.RemoteDatacenter;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.simulator.check.Checker;
 import java.util.List;
 

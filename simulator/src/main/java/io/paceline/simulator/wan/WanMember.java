@@ -2,6 +2,9 @@ package io.paceline.simulator.wan;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.WanStatus;
@@ -9,9 +12,6 @@ import io.paceline.gossip.wan.Pool;
 import io.paceline.gossip.wan.WanEngine;
 import io.paceline.gossip.wan.WanOutbox;
 import io.paceline.gossip.wan.WanStream;
-import io.paceline.service.CatalogSnapshot;
-import io.paceline.service.HostAndPort;
-import io.paceline.service.RemoteDatacenter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.paceline.simulator.wan;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.WanStream;
-import io.paceline.service.Bytes;
-import io.paceline.service.HostAndPort;
 import io.paceline.simulator.Simulation;
 import java.time.Duration;
 import java.util.ArrayDeque;

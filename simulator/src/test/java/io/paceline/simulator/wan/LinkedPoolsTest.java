@@ -2,12 +2,12 @@ package io.paceline.simulator.wan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.WanStatus;
 import io.paceline.gossip.engine.Command;
-import io.paceline.service.NodeEntry;
-import io.paceline.service.RemoteDatacenter;
-import io.paceline.service.ServiceInstance;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;

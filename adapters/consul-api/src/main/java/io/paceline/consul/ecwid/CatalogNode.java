@@ -1,14 +1,14 @@
 package io.paceline.consul.ecwid;
 
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryOwner;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.RegistrationConfig;
-import io.paceline.service.ServiceCatalog;
-import io.paceline.service.ServiceInstance;
-import io.paceline.service.checks.RegisteredService;
-import io.paceline.service.checks.RegistryOwner;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

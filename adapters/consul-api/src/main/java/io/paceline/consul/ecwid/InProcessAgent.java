@@ -2,12 +2,12 @@ package io.paceline.consul.ecwid;
 
 import com.ecwid.consul.json.GsonFactory;
 import com.ecwid.consul.v1.agent.model.Self;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.registry.LocalRegistry;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulProxy;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.RegistrationConfig;
-import io.paceline.service.Bytes;
-import io.paceline.service.checks.LocalRegistry;
 import io.paceline.sidecar.api.PassThrough;
 import io.paceline.sidecar.api.RegistryApi;
 import io.paceline.sidecar.checks.CheckTargets;

@@ -2,7 +2,7 @@ package io.paceline.consul.ecwid;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paceline.service.Bytes;
+import io.paceline.catalog.Bytes;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.paceline.spring.consul;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
-import io.paceline.service.Bytes;
 import io.paceline.sidecar.agent.AgentConfig;
 import io.paceline.sidecar.agent.AgentVersion;
 import io.paceline.sidecar.api.HttpApi;

@@ -1,0 +1,53 @@
+package io.paceline.catalog;
+
+import io.paceline.catalog.failover.Failover;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * A whole catalog at one moment. Immutable: a reader that holds one sees a consistent state as long
+ * as it likes. Names are compared without regard to ASCII letter case, as in DNS and in Consul.
+ *
+ * <p>Only {@link #remotes}, {@link #remote} and {@link #preferred} show linked datacenters.
+ */
+public interface CatalogSnapshot {
+  /** Increases with every change of the catalog; 0 is the initial, empty catalog. */
+  long version();
+
+  /** The view of one service; a view without entries if it has no visible instance. */
+  ServiceView service(String name);
+
+  /** All services with at least one visible instance, ordered by name. */
+  Collection<ServiceView> services();
+
+  /** A visible node by its name. */
+  Optional<NodeEntry> node(String name);
+
+  /** All visible nodes, ordered by name. */
+  Collection<NodeEntry> nodes();
+
+  /** The linked datacenters with what is imported from them, in failover order. */
+  default List<RemoteDatacenter> remotes() {
+    return List.of();
+  }
+
+  /** A linked datacenter by its name. */
+  default Optional<RemoteDatacenter> remote(String datacenter) {
+    return remotes().stream().filter(one -> one.name().equalsIgnoreCase(datacenter)).findFirst();
+  }
+
+  /**
+   * The view of a service in the datacenter that should get its traffic: the local one while an
+   * instance is passing there, else the nearest one with such an instance. Failing that, instances
+   * with a warning count, then stale ones, then draining ones.
+   *
+   * @param filter the instances that count; the view contains the others too
+   */
+  default ServiceView preferred(String name, Predicate<? super ServiceEntry> filter) {
+    ServiceView local = service(name);
+    RemoteDatacenter target = Failover.target(local.entries(), remotes(), name, filter);
+    return target == null ? local : target.catalog().service(name);
+  }
+}

@@ -1,0 +1,177 @@
+package io.paceline.catalog;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.validation.Arguments;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An address as it is written in options, settings and files: a host with an optional port. This is
+ * the only parser of such text, so the same forms work everywhere:
+ *
+ * <pre>
+ * db-1           db-1:7946
+ * 10.0.0.1       10.0.0.1:7946
+ * 2001:db8::1    [2001:db8::1]:7946    [2001:db8::1]
+ * fe80::1%eth0   [fe80::1%eth0]:7946   (with a zone, RFC 4007 section 11)
+ * :7946          this host
+ * </pre>
+ *
+ * <p>Nothing is resolved here.
+ */
+public final class HostAndPort {
+  private static final int PORT_MAX = 65_535;
+
+  private static final String OCTET = "(25[0-5]|2[0-4]\\d|1?\\d?\\d)";
+  private static final Pattern IPV4 = Pattern.compile("(" + OCTET + "\\.){3}" + OCTET);
+  private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
+  private static final Pattern IPV6 = Pattern.compile("([0-9a-fA-F:.]+)(%[\\w.-]+)?");
+  private static final Pattern PORT = Pattern.compile("\\d{1,5}");
+  private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,252}");
+
+  private final String host;
+  private final int port;
+
+  private HostAndPort(String host, int port) {
+    this.host = requireNonNull(host, "host");
+    this.port = Arguments.uint16("port", port);
+  }
+
+  /**
+   * A host, without brackets, and a port. The host is not validated.
+   *
+   * @throws IllegalArgumentException unless the port is 0 to 65535
+   */
+  public static HostAndPort of(String host, int port) {
+    return new HostAndPort(host, port);
+  }
+
+  /**
+   * Reads the address of a peer or server to connect to. A port alone stands for {@code localhost}.
+   *
+   * @param defaultPort the port if none is written
+   * @throws IllegalArgumentException naming the text and what is wrong with it
+   */
+  public static HostAndPort parse(String text, int defaultPort) {
+    HostAndPort parsed = split(text, defaultPort);
+    if (parsed.port == 0) {
+      throw invalid(text, "its port must be 1 to " + PORT_MAX);
+    }
+    if (parsed.host.isEmpty()) {
+      return new HostAndPort("localhost", parsed.port);
+    }
+    requireHost(text, parsed.host);
+    return parsed;
+  }
+
+  /**
+   * Reads an address of this host to listen on. In place of the host there may be a block of
+   * addresses, {@code 10.0.0.0/8} or {@code [fd00::/8]:7946}. A port alone stands for all addresses
+   * of this host; {@link #host} is empty then. Port 0 stands for any free port.
+   *
+   * @param defaultPort the port if none is written
+   * @throws IllegalArgumentException naming the text and what is wrong with it
+   */
+  public static HostAndPort parseLocal(String text, int defaultPort) {
+    HostAndPort parsed = split(text, defaultPort);
+    if (!parsed.host.isEmpty()) {
+      int slash = parsed.host.indexOf('/');
+      requireHost(text, slash < 0 ? parsed.host : parsed.host.substring(0, slash));
+    }
+    return parsed;
+  }
+
+  private static HostAndPort split(String text, int defaultPort) {
+    int colon = text.indexOf(':');
+    int end = text.length(); // of the host
+    if (text.startsWith("[")) {
+      end = text.indexOf(']') + 1;
+      if (colon < 0 || colon >= end) {
+        throw invalid(text, "only an IPv6 address is written in brackets");
+      }
+    } else if (colon >= 0 && colon == text.lastIndexOf(':')) {
+      end = colon;
+    } // else there is no port: two colons without brackets are an IPv6 address
+    if (text.isEmpty()) {
+      throw invalid(text, "it is empty");
+    }
+    String host = text.startsWith("[") ? text.substring(1, end - 1) : text.substring(0, end);
+    return new HostAndPort(host, end == text.length() ? defaultPort : port(text, end));
+  }
+
+  /** Parses the port after the colon at this index. */
+  private static int port(String text, int colon) {
+    String digits = text.substring(colon + 1);
+    if (text.charAt(colon) == ':' && PORT.matcher(digits).matches()) {
+      int port = Integer.parseInt(digits);
+      if (port <= PORT_MAX) {
+        return port;
+      }
+    }
+    throw invalid(text, "its port must be a number up to " + PORT_MAX);
+  }
+
+  private static void requireHost(String text, String host) {
+    if (host.indexOf(':') >= 0) {
+      requireIpv6(text, host);
+    } else if (NUMBERS.matcher(host).matches() && !IPV4.matcher(host).matches()) {
+      boolean port = host.equals(text) && host.indexOf('.') < 0;
+      throw invalid(text, port ? "a port alone is written :" + host : "it is not an IPv4 address");
+    } else if (!NAME.matcher(host).matches()) {
+      throw invalid(text, "it must be HOST or HOST:PORT");
+    }
+  }
+
+  private static void requireIpv6(String text, String host) {
+    var address = IPV6.matcher(host);
+    try {
+      if (address.matches()) {
+        // in brackets, even a malformed literal causes no DNS lookup
+        InetAddress unused = InetAddress.getByName("[" + address.group(1) + "]");
+        return;
+      }
+    } catch (UnknownHostException e) {
+      // described below
+    }
+    throw invalid(text, "it is not an IPv6 address");
+  }
+
+  private static IllegalArgumentException invalid(String text, String what) {
+    return new IllegalArgumentException("address \"" + text + "\" cannot be used: " + what);
+  }
+
+  /** A name or an IP address, without brackets; see also {@link #parseLocal}. */
+  public String host() {
+    return host;
+  }
+
+  /** The port, 0 to 65535. */
+  public int port() {
+    return port;
+  }
+
+  /** Whether the host is an IP address, so that there is no name to resolve. */
+  public boolean isIpAddress() {
+    return host.indexOf(':') >= 0 || IPV4.matcher(host).matches();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof HostAndPort that && host.equals(that.host) && port == that.port;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(host, port);
+  }
+
+  /** {@code db-1:7946} or {@code [2001:db8::1]:7946}. */
+  @Override
+  public String toString() {
+    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+  }
+}

@@ -1,0 +1,68 @@
+package io.paceline.catalog;
+
+import java.net.BindException;
+import java.net.InetSocketAddress;
+
+/** A server could not bind its address. The message says which server, why, and what to do. */
+public final class ListenException extends BindException {
+  private static final long serialVersionUID = 1L;
+  private static final int UNPRIVILEGED_PORT_MIN = 1024;
+
+  /** The protocol of a server. */
+  public enum Protocol {
+    /** The gossip port. */
+    GOSSIP,
+    /** The DNS port. */
+    DNS,
+    /** The HTTP port. */
+    HTTP,
+    /** The port for other datacenters. */
+    WAN,
+    /** The port of DNS over TLS. */
+    DNS_OVER_TLS
+  }
+
+  private final Protocol protocol;
+
+  /** Explains the {@code cause} with which the bind of a resolved address failed. */
+  public ListenException(
+      Protocol protocol, Transport transport, InetSocketAddress address, Throwable cause) {
+    super(
+        "could not listen for %s on %s (%s): %s"
+            .formatted(
+                switch (protocol) {
+                  case GOSSIP -> "gossip";
+                  case DNS_OVER_TLS -> "DNS over TLS";
+                  default -> protocol;
+                },
+                text(address),
+                transport,
+                explanation(cause, address.getPort())));
+    this.protocol = protocol;
+    initCause(cause);
+  }
+
+  /** The protocol of the server that could not listen. */
+  public Protocol protocol() {
+    return protocol;
+  }
+
+  private static String text(InetSocketAddress address) {
+    return HostAndPort.of(address.getAddress().getHostAddress(), address.getPort()).toString();
+  }
+
+  /** The JDK exposes errno only as the system's text for it. */
+  private static String explanation(Throwable cause, int port) {
+    String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    if (reason.contains("in use")) {
+      return "the port is in use; stop the process that uses it, or choose another port";
+    }
+    if (reason.contains("Permission denied") && port < UNPRIVILEGED_PORT_MIN) {
+      return "ports below 1024 are privileged; grant CAP_NET_BIND_SERVICE, or choose a higher port";
+    }
+    if (reason.contains("assign requested address")) {
+      return "this host does not have that address; choose another address";
+    }
+    return reason + "; choose another address";
+  }
+}

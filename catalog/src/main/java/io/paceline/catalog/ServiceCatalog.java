@@ -1,0 +1,120 @@
+package io.paceline.catalog;
+
+import io.paceline.catalog.failover.Failover;
+import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.catalog.watch.CatalogPublisher;
+import io.paceline.concurrent.SharedThreads;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The read side of a catalog of services. Every method is safe for use by many threads and none
+ * blocks.
+ */
+public interface ServiceCatalog {
+  /** The current state: one volatile read. */
+  CatalogSnapshot snapshot();
+
+  /**
+   * How long this catalog has served stale data because its source is unreachable; zero while it is
+   * in sync. Always zero for a catalog without an external source, such as a member's.
+   */
+  default Duration staleness() {
+    return Duration.ZERO;
+  }
+
+  /**
+   * Completes when this catalog shows what the local registry had published before the call. Only a
+   * catalog that is updated by another thread has to wait. Never fails.
+   */
+  default CompletableFuture<Void> caughtUp() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Starts to import a service from the linked datacenters, as a lookup does. Wait for the result
+   * if the first lookup must already fail over.
+   *
+   * @return completes when this catalog shows the responses, after a second at most; at once if the
+   *     service is imported already or no datacenter is linked. Never fails
+   */
+  default CompletableFuture<Void> importService(String service) {
+    return LinkedCatalog.NOTHING_TO_IMPORT;
+  }
+
+  /**
+   * The instances of one service, in any health; no lock and no allocation. They are those of one
+   * datacenter: see {@link CatalogSnapshot#preferred}.
+   */
+  default ServiceView lookup(String service) {
+    importService(service);
+    return snapshot().preferred(service, Failover.ANY);
+  }
+
+  /** The instances of one service that pass a filter; see {@link ServiceFilter}. */
+  default List<ServiceEntry> lookup(String service, Predicate<? super ServiceEntry> filter) {
+    ServiceView view = lookup(service);
+    CatalogSnapshot now = snapshot();
+    // the instances that pass the filter may be in another datacenter than the others
+    return (now.remotes().isEmpty() ? view : now.preferred(service, filter)).select(filter);
+  }
+
+  /**
+   * Watches the result of {@link #lookup(String)}. The listener first receives {@link
+   * CatalogEvent.Current}, then every change in order, on the executor and one call at a time.
+   * Changes are coalesced for a slow listener. Exceptions are logged; the listener keeps receiving
+   * events.
+   */
+  Subscription watch(String service, ServiceListener listener, Executor executor);
+
+  /**
+   * Like {@link #watch(String, ServiceListener, Executor)}, on Paceline's shared daemon threads.
+   * The listener may block; that delays no other listener.
+   */
+  default Subscription watch(String service, ServiceListener listener) {
+    return watch(service, listener, SharedThreads.EXECUTOR);
+  }
+
+  /**
+   * Watches the whole catalog. The listener first gets the current snapshot, then the newest one
+   * after each change, always on the executor and one call at a time. A slow listener skips
+   * snapshots. Exceptions are logged; the listener keeps receiving snapshots.
+   */
+  Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor);
+
+  /**
+   * Like {@link #watchAll(Consumer, Executor)}, on Paceline's shared daemon threads. The listener
+   * may block; that delays no other listener.
+   */
+  default Subscription watchAll(Consumer<? super CatalogSnapshot> listener) {
+    return watchAll(listener, SharedThreads.EXECUTOR);
+  }
+
+  /**
+   * A watch as a Reactive Streams publisher. Subscribers receive no more than they request; changes
+   * are coalesced for a slow subscriber. The stream never completes. It fails if the executor
+   * rejects a task.
+   *
+   * @param executor delivers the events; must run tasks on another thread
+   */
+  default Flow.Publisher<CatalogEvent> publisher(String service, Executor executor) {
+    return new CatalogPublisher(this, service, executor);
+  }
+
+  /** Like {@link #publisher(String, Executor)}, on Paceline's shared daemon threads. */
+  default Flow.Publisher<CatalogEvent> publisher(String service) {
+    return publisher(service, SharedThreads.EXECUTOR);
+  }
+
+  /** Receives the events of a watched service. */
+  @FunctionalInterface
+  interface ServiceListener {
+    /** Called in order, one event at a time. Exceptions are logged; the watch continues. */
+    void onEvent(CatalogEvent event);
+  }
+}

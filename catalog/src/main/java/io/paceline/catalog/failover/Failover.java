@@ -1,0 +1,97 @@
+package io.paceline.catalog.failover;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule "local first, then the nearest", which every interface uses (ADR 45). It picks the first
+ * datacenter that has an instance of the best available {@link Grade}. Pure functions.
+ */
+public final class Failover {
+  /** The filter that lets every instance count. */
+  public static final Predicate<ServiceEntry> ANY = entry -> true;
+
+  /** How suitable an instance is for new work, the best first. */
+  private enum Grade {
+    PASSING,
+    WARNING,
+    /** Behind a link that is down, so clients may not reach it either. */
+    STALE,
+    DRAINING,
+    UNUSABLE;
+
+    static Grade of(ServiceEntry entry) {
+      HealthStatus health = entry.instance().health();
+      if (health == HealthStatus.CRITICAL) {
+        return UNUSABLE;
+      }
+      if (entry.instance().drainingUntil().isPresent()) {
+        return DRAINING;
+      }
+      if (entry.isStale()) {
+        return STALE;
+      }
+      return health == HealthStatus.PASSING ? PASSING : WARNING;
+    }
+  }
+
+  private Failover() {}
+
+  /**
+   * The datacenter that should get the traffic of a service; null for the local one.
+   *
+   * @param remotes in failover order
+   * @param filter the instances that count, in every datacenter
+   */
+  public static @Nullable RemoteDatacenter target(
+      List<ServiceEntry> local,
+      List<RemoteDatacenter> remotes,
+      String service,
+      Predicate<? super ServiceEntry> filter) {
+    if (remotes.isEmpty()) {
+      return null;
+    }
+    RemoteDatacenter target = null;
+    Grade best = best(local, filter);
+    for (int i = 0; i < remotes.size() && best != Grade.PASSING; i++) {
+      Grade grade = best(remotes.get(i).catalog().service(service).entries(), filter);
+      if (grade.compareTo(best) < 0) {
+        best = grade;
+        target = remotes.get(i);
+      }
+    }
+    return target;
+  }
+
+  /** Whether these local instances win in any case, so that a query need not wait for an import. */
+  public static boolean staysLocal(List<ServiceEntry> local) {
+    return best(local, ANY) == Grade.PASSING;
+  }
+
+  /** All that the linked datacenters contribute to a response about a service, for caches. */
+  public static List<?> inputs(CatalogSnapshot snapshot, String service) {
+    record Input(String datacenter, boolean stale, ServiceView view) {}
+    return snapshot.remotes().isEmpty()
+        ? List.of()
+        : snapshot.remotes().stream()
+            .map(one -> new Input(one.name(), one.isStale(), one.catalog().service(service)))
+            .toList();
+  }
+
+  private static Grade best(List<ServiceEntry> entries, Predicate<? super ServiceEntry> filter) {
+    Grade best = Grade.UNUSABLE;
+    for (int i = 0; i < entries.size() && best != Grade.PASSING; i++) {
+      Grade grade = Grade.of(entries.get(i));
+      if (grade.compareTo(best) < 0 && filter.test(entries.get(i))) {
+        best = grade;
+      }
+    }
+    return best;
+  }
+}

@@ -1,0 +1,27 @@
+package io.paceline.catalog.registry;
+
+/**
+ * The clock and threads of health checks. Scheduled and executed tasks run serially, in order, on
+ * the timer's thread. Probes run on other threads.
+ */
+interface CheckTimer extends AutoCloseable {
+  /** A scheduled task that can be cancelled. */
+  @FunctionalInterface
+  interface Pending {
+    void cancel();
+  }
+
+  long nanoTime();
+
+  /** Runs a task on the timer's thread. After {@link #close}, drops it and returns false. */
+  boolean execute(Runnable task);
+
+  /** Runs a task on the timer's thread after a delay. */
+  Pending schedule(long delayNanos, Runnable task);
+
+  /** Runs a blocking task on a worker immediately; false if all workers are busy. */
+  boolean block(Runnable task);
+
+  @Override
+  void close();
+}

@@ -1,0 +1,142 @@
+package io.paceline.catalog.registry;
+
+import io.paceline.catalog.CheckReport;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * Runs the checks of local services, indexed by service and id. It reports results and does not
+ * modify services. Confined to the timer's thread.
+ */
+final class HealthChecks {
+  /** Called on the timer's thread; must not block. */
+  interface Listener {
+    /**
+     * The status or the output of a check changed.
+     *
+     * @param urgent whether the status changed, or this is the first output of a failing check
+     */
+    void onResult(String serviceId, CheckReport result, boolean urgent);
+
+    /**
+     * A check was critical for as long as its {@link HealthCheck#deregisterAfter} allows. Called
+     * again after the same time if the check still runs.
+     */
+    void onCriticalForTooLong(String serviceId, HealthCheck check);
+  }
+
+  private final Listener listener;
+  private final CheckTimer timer;
+  private final RandomGenerator random;
+  private final Predicate<? super InetAddress> reachable;
+  private final AliasChecks aliases;
+  private final Map<String, Map<String, RunningCheck>> byService = new HashMap<>();
+
+  /**
+   * @param reachable which addresses probes may connect to
+   */
+  HealthChecks(
+      Listener listener,
+      AliasChecks aliases,
+      CheckTimer timer,
+      RandomGenerator random,
+      Predicate<? super InetAddress> reachable) {
+    this.listener = listener;
+    this.aliases = aliases;
+    this.timer = timer;
+    this.random = random;
+    this.reachable = reachable;
+  }
+
+  /**
+   * Replaces the running checks of a service. Unchanged checks keep running; a TTL that is
+   * registered again restarts, as in Consul.
+   *
+   * @param atOnce whether new probes run now instead of at a random moment of their first interval
+   */
+  void run(RegisteredService service, boolean atOnce) {
+    String id = service.key();
+    Map<String, RunningCheck> before = byService.getOrDefault(id, Map.of());
+    Map<String, RunningCheck> now = new LinkedHashMap<>();
+    for (HealthCheck check : service.checks()) {
+      RunningCheck running = before.get(check.id());
+      if (running == null || !isSame(running.check(), check)) {
+        running = start(id, check, service.result(check), atOnce);
+      }
+      now.put(check.id(), running);
+    }
+    stopAll(before, now);
+    if (now.isEmpty()) {
+      byService.remove(id);
+    } else {
+      byService.put(id, now);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // an equal but new TTL check restarts the TTL
+  private static boolean isSame(HealthCheck running, HealthCheck wanted) {
+    return running == wanted
+        || (!wanted.isTtl()
+            && wanted.definition().isPresent()
+            && wanted.definition().equals(running.definition()));
+  }
+
+  private RunningCheck start(String id, HealthCheck check, CheckReport last, boolean atOnce) {
+    RunningCheck.Listener resultListener =
+        new RunningCheck.Listener() {
+          @Override
+          public void onResult(CheckReport result, boolean urgent) {
+            listener.onResult(id, result, urgent);
+          }
+
+          @Override
+          public void onCriticalForTooLong(HealthCheck critical) {
+            listener.onCriticalForTooLong(id, critical);
+          }
+        };
+    RunningCheck started = new RunningCheck(check, last, timer, random, reachable, resultListener);
+    started.start(atOnce);
+    aliases.onStarted(id, started);
+    return started;
+  }
+
+  /** Ends all checks of a service. */
+  void stop(String serviceId) {
+    stopAll(Optional.ofNullable(byService.remove(serviceId)).orElse(Map.of()), Map.of());
+  }
+
+  /** Ends every check, and closes the sockets of those that are running. */
+  void stopAll() {
+    List.copyOf(byService.keySet()).forEach(this::stop);
+  }
+
+  private void stopAll(Map<String, RunningCheck> before, Map<String, RunningCheck> now) {
+    before.forEach(
+        (id, running) -> {
+          if (!running.equals(now.get(id))) {
+            running.stop();
+            aliases.onStopped(running);
+          }
+        });
+  }
+
+  /**
+   * The service reports to one of its TTL checks.
+   *
+   * @throws IllegalArgumentException if there is no such check
+   */
+  void report(String serviceId, String checkId, CheckResult result) {
+    RunningCheck running = byService.getOrDefault(serviceId, Map.of()).get(checkId);
+    if (running == null || !running.check().isTtl()) {
+      throw new IllegalArgumentException(
+          "service \"" + serviceId + "\" has no TTL check \"" + checkId + "\"");
+    }
+    running.report(result);
+  }
+}

@@ -1,0 +1,58 @@
+package io.paceline.catalog.registry;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.validation.DisplayText;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One line at INFO for each change of what this node registers, and of a check's status. */
+final class RegistryLog {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistry.class);
+
+  private RegistryLog() {}
+
+  /** A repeated registration logs nothing. */
+  static void onChange(
+      String key, Optional<RegisteredService> before, Optional<RegisteredService> now) {
+    if (now.isEmpty()) {
+      before.ifPresent(service -> LOG.info("deregistered {}", subject(key)));
+    } else if (before.isEmpty() && !now.get().isNode()) {
+      LOG.info("registered {}", subject(key));
+    } else {
+      ServiceInstance old = before.orElse(RegisteredService.node()).instance();
+      ServiceInstance instance = now.get().instance();
+      onlyIn(instance, old).forEach(check -> onCheck(key, check, "began", "registered"));
+      onlyIn(old, instance).forEach(check -> onCheck(key, check, "ended", "deregistered"));
+    }
+  }
+
+  private static Stream<CheckReport> onlyIn(ServiceInstance one, ServiceInstance other) {
+    return one.checks().stream().filter(check -> other.check(check.id()).isEmpty());
+  }
+
+  private static void onCheck(
+      String key, CheckReport check, String maintenanceVerb, String checkVerb) {
+    if (check.isMaintenance()) {
+      LOG.info("{} maintenance of {}", maintenanceVerb, subject(key));
+    } else {
+      LOG.info("{} check {} of {}", checkVerb, DisplayText.excerpt(check.id()), subject(key));
+    }
+  }
+
+  static void onStatus(String key, CheckReport result) {
+    String reason = result.output().isEmpty() ? "" : ": " + DisplayText.excerpt(result.output());
+    LOG.info(
+        "check {} of {} is now {}{}",
+        DisplayText.excerpt(result.id()),
+        subject(key),
+        result.status().text(),
+        reason);
+  }
+
+  private static String subject(String key) {
+    return key.equals(RegisteredService.NODE) ? "the node" : "service " + DisplayText.line(key);
+  }
+}

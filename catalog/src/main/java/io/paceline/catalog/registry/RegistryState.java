@@ -1,0 +1,107 @@
+package io.paceline.catalog.registry;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.NodeChecks;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a registry holds at one moment. Immutable.
+ *
+ * @param services by id, in the order of their first registration; the node among them if it has
+ *     checks
+ * @param checks the local checks by id; the same object until a check is added or removed
+ */
+record RegistryState(Map<String, RegisteredService> services, Map<String, RegisteredCheck> checks) {
+  static final RegistryState EMPTY = new RegistryState(Map.of(), Map.of());
+
+  /** Applies changes; an empty value removes the service. */
+  static void apply(
+      Map<String, RegisteredService> services, Map<String, Optional<RegisteredService>> changes) {
+    changes.forEach(
+        (id, now) -> now.ifPresentOrElse(s -> services.put(id, s), () -> services.remove(id)));
+  }
+
+  RegistryState with(Map<String, Optional<RegisteredService>> changes) {
+    Map<String, RegisteredService> now = new LinkedHashMap<>(services);
+    apply(now, changes);
+    boolean sameChecks =
+        changes.entrySet().stream()
+            .allMatch(
+                e ->
+                    checksOf(services.get(e.getKey())).equals(checksOf(e.getValue().orElse(null))));
+    if (sameChecks) {
+      return new RegistryState(Collections.unmodifiableMap(now), checks);
+    }
+    Map<String, RegisteredCheck> all = new LinkedHashMap<>();
+    now.forEach(
+        (id, service) ->
+            service.checks().forEach(c -> all.putIfAbsent(c.id(), RegisteredCheck.of(id, c))));
+    return new RegistryState(Collections.unmodifiableMap(now), Collections.unmodifiableMap(all));
+  }
+
+  private static List<HealthCheck> checksOf(@Nullable RegisteredService service) {
+    return service == null ? List.of() : service.checks();
+  }
+
+  /** Returns this state if the service no longer exists. */
+  RegistryState withResult(String id, CheckReport result) {
+    RegisteredService service = services.get(id);
+    if (service == null) {
+      return this;
+    }
+    Map<String, RegisteredService> now = new LinkedHashMap<>(services);
+    now.put(id, service.withResult(result));
+    return new RegistryState(Collections.unmodifiableMap(now), checks);
+  }
+
+  List<CheckReport> nodeChecks() {
+    RegisteredService node = services.get(RegisteredService.NODE);
+    return node == null ? List.of() : node.instance().checks();
+  }
+
+  /** All services as readers see them: with the checks of their node. */
+  List<ServiceInstance> shown() {
+    return shown(services.keySet());
+  }
+
+  /** The existing services with these ids; all services if the ids include the node. */
+  List<ServiceInstance> shown(Collection<String> ids) {
+    List<CheckReport> ofNode = nodeChecks().stream().map(NodeChecks::mark).toList();
+    Collection<String> wanted = ids.contains(RegisteredService.NODE) ? services.keySet() : ids;
+    return wanted.stream()
+        .map(services::get)
+        .filter(Objects::nonNull)
+        .filter(service -> !service.isNode())
+        .map(service -> shown(service.instance(), ofNode))
+        .toList();
+  }
+
+  private static ServiceInstance shown(ServiceInstance instance, List<CheckReport> ofNode) {
+    if (ofNode.isEmpty() || runsElsewhere(instance)) {
+      return instance;
+    }
+    List<CheckReport> all = new ArrayList<>(instance.checks());
+    all.addAll(ofNode);
+    return instance.toBuilder().checks(all).build();
+  }
+
+  /** The health of this node says nothing about such an instance. */
+  private static boolean runsElsewhere(ServiceInstance instance) {
+    return instance.externalNode().isPresent() || MirroredInstances.isMirrored(instance);
+  }
+
+  /** The ids that have no service. */
+  List<String> removed(Collection<String> ids) {
+    return ids.stream().filter(id -> !id.isEmpty() && !services.containsKey(id)).toList();
+  }
+}

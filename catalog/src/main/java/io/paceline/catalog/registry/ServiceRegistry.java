@@ -1,0 +1,140 @@
+package io.paceline.catalog.registry;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.SharedThreads;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Registers and changes the services of this process and their checks. Safe for use by many
+ * threads.
+ *
+ * <p>A wrong argument throws {@link NullPointerException} or {@link IllegalArgumentException} at
+ * the call.
+ *
+ * <p>A change is validated, stored if there is a data directory, and then published. Its future
+ * fails with {@link IllegalArgumentException} if it names an unknown service or does not fit in the
+ * catalog, and with {@link java.io.IOException} if it could not be stored. No member sees any part
+ * of a failed change. When the future succeeds, every reader at this node sees the change. Changes
+ * are applied in call order.
+ *
+ * <p>A data directory stores services, checks, their last results, maintenance and drain. After a
+ * restart, each check keeps its last status and runs immediately; TTLs restart. A callback cannot
+ * be stored, so its service is critical until it is registered again.
+ */
+public interface ServiceRegistry {
+  /**
+   * The services in the order of their first registration, with the newest output of each check.
+   */
+  List<ServiceInstance> registrations();
+
+  /**
+   * The local checks by id; the same object until a check is added or removed. If several checks
+   * share an id, the first is returned.
+   */
+  Map<String, RegisteredCheck> checks();
+
+  /** The last results of the checks of the node as a whole, and its maintenance. */
+  List<CheckReport> nodeChecks();
+
+  /**
+   * Runs the listener on the executor after changes of {@link #nodeChecks}. The catalog does not
+   * notice them while the node has no service. Calls may overlap if the executor has several
+   * threads.
+   */
+  Subscription watchNodeChecks(Runnable listener, Executor executor);
+
+  /** Like {@link #watchNodeChecks(Runnable, Executor)}, on Paceline's shared daemon threads. */
+  default Subscription watchNodeChecks(Runnable listener) {
+    return watchNodeChecks(listener, SharedThreads.EXECUTOR);
+  }
+
+  /**
+   * Applies several changes atomically.
+   *
+   * @param change runs on another thread, must not block, and may run again; the future fails with
+   *     what it throws
+   */
+  <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change);
+
+  /**
+   * Reports a result to a TTL check and restarts its TTL.
+   *
+   * @param id of the service; {@link RegisteredService#NODE} for the node
+   * @return completes when every reader at this node sees the status; fails with {@link
+   *     IllegalArgumentException} if there is no such check
+   */
+  CompletableFuture<Void> report(String id, String checkId, CheckResult result);
+
+  /** Registers a service without checks, or replaces the one with its id. */
+  default CompletableFuture<Void> register(ServiceInstance instance) {
+    return register(instance, List.of());
+  }
+
+  /**
+   * Registers a service, or replaces the one with its id. The node's name and the start of any
+   * warm-up are filled in. The given checks run in this process and replace the previous ones; a
+   * check with the same id keeps its last result. Status changes are broadcast immediately,
+   * output-only changes within 5 minutes.
+   *
+   * @param checks at most {@value RegisteredService#CHECKS_MAX}, with different ids
+   * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
+   *     check
+   */
+  default CompletableFuture<Void> register(ServiceInstance instance, List<HealthCheck> checks) {
+    List<HealthCheck> copy = List.copyOf(checks);
+    RegisteredService.requireValid(instance.id(), copy);
+    return change(
+        draft -> {
+          draft.register(instance, copy);
+          return null;
+        });
+  }
+
+  /**
+   * Changes a service; its checks keep running. Fails with {@link IllegalArgumentException} if no
+   * service has this id.
+   *
+   * @param change returns the new description, under the same id; see {@link #change}
+   */
+  default CompletableFuture<Void> update(String id, UnaryOperator<ServiceInstance> change) {
+    requireNonNull(id, "id");
+    requireNonNull(change, "change");
+    return change(
+        draft -> {
+          draft.update(id, change);
+          return null;
+        });
+  }
+
+  /**
+   * Marks a service as draining for this long, so that callers send it no new work. It is not
+   * deregistered automatically; deregister it when its work is done.
+   *
+   * @throws IllegalArgumentException if the time is negative
+   */
+  default CompletableFuture<Void> drain(String id, Duration time) {
+    if (time.isNegative()) {
+      throw new IllegalArgumentException("drain time (" + time + ") must not be negative");
+    }
+
+    Instant until = Instant.now().plus(time);
+    return update(id, old -> old.toBuilder().drainingUntil(until).build());
+  }
+
+  /** Removes a service and its checks; returns whether it existed. */
+  default CompletableFuture<Boolean> deregister(String id) {
+    requireNonNull(id, "id");
+    return change(draft -> draft.deregister(id));
+  }
+}

@@ -1,0 +1,77 @@
+package io.paceline.catalog.registry;
+
+import io.paceline.concurrent.OwnedThreads;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One timer thread and up to {@value #WORKERS_MAX} workers for probes; all are daemons and end when
+ * they are idle for a while. Safe for use by many threads.
+ */
+final class ThreadedTimer implements CheckTimer {
+  static final int WORKERS_MAX = 32;
+
+  private static final long IDLE_SECONDS = 30;
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private final OwnedThreads threads;
+  private final ScheduledThreadPoolExecutor timer;
+  private final ThreadPoolExecutor workers;
+
+  ThreadedTimer(String threadName) {
+    threads = new OwnedThreads(threadName);
+    timer = new ScheduledThreadPoolExecutor(1, threads);
+    timer.setRemoveOnCancelPolicy(true);
+    timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    timer.allowCoreThreadTimeOut(true);
+    timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    // no queue: behind hanging probes, the probe of a healthy service would time out
+    workers =
+        new ThreadPoolExecutor(
+            0, WORKERS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+  }
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public boolean execute(Runnable task) {
+    return offer(timer, task);
+  }
+
+  private static boolean offer(Executor executor, Runnable task) {
+    try {
+      executor.execute(task);
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public Pending schedule(long delayNanos, Runnable task) {
+    Future<?> future = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    return () -> future.cancel(false);
+  }
+
+  @Override
+  public boolean block(Runnable task) {
+    return offer(workers, task);
+  }
+
+  /** Interrupts probes; no thread is left when it returns, unless a callback ignores that. */
+  @Override
+  public void close() {
+    timer.shutdownNow();
+    workers.shutdownNow();
+    threads.join(PATIENCE);
+  }
+}

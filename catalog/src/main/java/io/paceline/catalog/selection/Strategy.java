@@ -1,0 +1,42 @@
+package io.paceline.catalog.selection;
+
+import io.paceline.hash.StableHash;
+
+/**
+ * Picks one instance of a {@link Selection}. The built-in strategies are safe for use by many
+ * threads and allocate nothing. Use one object per service, because round robin is stateful.
+ */
+@FunctionalInterface
+public interface Strategy {
+  /**
+   * Returns the index of the chosen instance.
+   *
+   * @param selection not empty
+   * @param loads what the caller observed
+   * @param key the request's routing key; only {@link #rendezvousHash} uses it
+   */
+  int choose(Selection selection, Loads loads, String key);
+
+  /** Weighted round robin: in any sequence of choices, each instance stays close to its share. */
+  static Strategy roundRobin() {
+    return new RoundRobin();
+  }
+
+  /** Weighted random selection. Best for callers that make few calls. */
+  static Strategy randomWeighted() {
+    return new RandomWeighted();
+  }
+
+  /**
+   * The less loaded of two random instances (Mitzenmacher's power of two choices), based on the
+   * calls that the caller reports; see {@link Chosen#begin}.
+   */
+  static Strategy leastLoaded() {
+    return new LeastLoaded();
+  }
+
+  /** Every caller maps the same key to the same instance while that instance is available. */
+  static Strategy rendezvousHash() {
+    return (selection, loads, key) -> selection.rendezvous(StableHash.of(key));
+  }
+}

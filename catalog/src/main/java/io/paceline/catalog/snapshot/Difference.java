@@ -1,0 +1,92 @@
+package io.paceline.catalog.snapshot;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.collect.AsciiTrie;
+import io.paceline.collect.SortedTree;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An element that differs between two versions of a sorted collection.
+ *
+ * @param before null if it was added
+ * @param after null if it was removed
+ */
+public record Difference<T>(@Nullable T before, @Nullable T after) {
+  /**
+   * The differences, in the order of both collections. Between two versions of a {@link
+   * SortedTree}, each takes O(log n) to find; other collections are read completely.
+   */
+  public static <T> List<Difference<T>> between(
+      Collection<T> before, Collection<T> after, Comparator<? super T> order) {
+    List<T> old = SortedTree.immutable(before);
+    List<T> current = SortedTree.immutable(after);
+    List<Difference<T>> differences = new ArrayList<>();
+    int o = 0;
+    int c = 0;
+    while (o < old.size() || c < current.size()) {
+      int sign =
+          o == old.size()
+              ? 1
+              : c == current.size() ? -1 : compare(old.get(o), current.get(c), order);
+      if (sign < 0) {
+        differences.add(new Difference<>(old.get(o++), null));
+      } else if (sign > 0) {
+        differences.add(new Difference<>(null, current.get(c++)));
+      } else if (!old.get(o).equals(current.get(c))) {
+        differences.add(new Difference<>(old.get(o++), current.get(c++)));
+      } else {
+        int equal = Math.max(1, SortedTree.shared(old, o, current, c));
+        o += equal;
+        c += equal;
+      }
+    }
+    return differences;
+  }
+
+  /** Most elements are shared between the versions, and need not be read. */
+  private static <T> int compare(T a, T b, Comparator<? super T> order) {
+    return a == b ? 0 : order.compare(a, b);
+  }
+
+  /** The differences between the nodes of two snapshots. */
+  public static List<Difference<NodeEntry>> ofNodes(
+      Collection<NodeEntry> before, Collection<NodeEntry> after) {
+    return between(before, after, Comparator.comparing(node -> AsciiTrie.lowerCase(node.name())));
+  }
+
+  /** The differences between the services of two snapshots. */
+  public static List<Difference<ServiceView>> ofServices(
+      Collection<ServiceView> before, Collection<ServiceView> after) {
+    return between(
+        before, after, Comparator.comparing(view -> AsciiTrie.lowerCase(view.service())));
+  }
+
+  /** The differences between the instances of two snapshots, service by service. */
+  public static Stream<Difference<ServiceEntry>> ofInstances(
+      Collection<ServiceView> before, Collection<ServiceView> after) {
+    return ofServices(before, after).stream()
+        .flatMap(service -> ofService(service.before, service.after).stream());
+  }
+
+  /** The differences between two views of a service; null stands for an empty view. */
+  public static List<Difference<ServiceEntry>> ofService(
+      @Nullable ServiceView before, @Nullable ServiceView after) {
+    return between(
+        before == null ? List.of() : before.entries(),
+        after == null ? List.of() : after.entries(),
+        ServiceView.ORDER);
+  }
+
+  /** The new element, or else the removed one. */
+  public T latest() {
+    return after != null ? after : Objects.requireNonNull(before);
+  }
+}

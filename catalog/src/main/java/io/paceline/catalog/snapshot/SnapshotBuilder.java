@@ -1,0 +1,151 @@
+package io.paceline.catalog.snapshot;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.collect.AsciiTrie;
+import io.paceline.collect.SortedTree;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Builds a sequence of snapshots from individual changes. Each snapshot shares unchanged data with
+ * its predecessor: an unchanged service keeps the same {@link ServiceView} object. A change costs
+ * O(log n), and so does finding it with {@link Difference}.
+ *
+ * <p>Not safe for use by many threads; the snapshots are.
+ */
+public final class SnapshotBuilder {
+  /** Identifies an instance and determines its position in a view. */
+  private record EntryKey(String node, String id) implements Comparable<EntryKey> {
+    @Override
+    public int compareTo(EntryKey other) {
+      int byNode = node.compareTo(other.node);
+      return byNode != 0 ? byNode : id.compareTo(other.id);
+    }
+
+    static EntryKey of(ServiceEntry entry) {
+      return new EntryKey(entry.node().name(), entry.instance().id());
+    }
+  }
+
+  /** The changes to one service since the last snapshot; an absent entry is a removal. */
+  private static final class Pending {
+    final String service;
+    final TreeMap<EntryKey, Optional<ServiceEntry>> changes = new TreeMap<>();
+    boolean replaced;
+
+    Pending(String service) {
+      this.service = service;
+    }
+  }
+
+  private final Map<String, Pending> pending = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private PersistentSnapshot last = PersistentSnapshot.EMPTY;
+  private AsciiTrie<NodeEntry> nodes = AsciiTrie.empty();
+
+  /** Adds or updates a node. The caller must update the entries that refer to it. */
+  public void putNode(NodeEntry node) {
+    NodeEntry before = nodes.get(node.name());
+    if (before == null || !before.equals(node)) {
+      nodes = nodes.with(node.name(), node);
+    }
+  }
+
+  /** Replaces all nodes by those of another builder's snapshot, and shares their memory. */
+  public void replaceNodes(CatalogSnapshot built) {
+    nodes = ((PersistentSnapshot) built).nodeMap();
+  }
+
+  /** Removes a node. The caller must remove the entries that refer to it. */
+  public void removeNode(String name) {
+    nodes = nodes.without(name);
+  }
+
+  /** Adds or updates an instance, identified by its service, node and id. */
+  public void put(ServiceEntry entry) {
+    pending(entry.instance().service()).changes.put(EntryKey.of(entry), Optional.of(entry));
+  }
+
+  /** Removes an instance, if present. */
+  public void remove(String service, String node, String id) {
+    pending(service).changes.put(new EntryKey(node, id), Optional.empty());
+  }
+
+  /** Replaces all instances of a service; the entries may be in any order. */
+  public void replace(String service, List<ServiceEntry> entries) {
+    Pending fresh = new Pending(service);
+    fresh.replaced = true;
+    entries.forEach(entry -> fresh.changes.put(EntryKey.of(entry), Optional.of(entry)));
+    pending.put(service, fresh);
+  }
+
+  /** The state after all changes so far; the same object if nothing changed. */
+  public CatalogSnapshot snapshot() {
+    AsciiTrie<ServiceView> services = last.serviceMap();
+    for (Pending change : pending.values()) {
+      services = apply(services, change);
+    }
+    pending.clear();
+    if (services != last.serviceMap() || nodes != last.nodeMap()) {
+      last = new PersistentSnapshot(last.version() + 1, services, nodes);
+    }
+    return last;
+  }
+
+  /** The services of a snapshot, with one view added or replaced. */
+  public static List<ServiceView> servicesWith(CatalogSnapshot snapshot, ServiceView view) {
+    Function<ServiceView, String> key = service -> AsciiTrie.lowerCase(service.service());
+    return SortedTree.of(snapshot.services(), key).with(key.apply(view), view).values();
+  }
+
+  /** The instances at one node, by service. It takes one search in each service. */
+  public static List<ServiceEntry> instancesAt(CatalogSnapshot snapshot, String node) {
+    EntryKey from = new EntryKey(node, "");
+    EntryKey to = new EntryKey(node + '\0', "");
+    return snapshot.services().stream()
+        .flatMap(view -> SortedTree.of(view.entries(), EntryKey::of).range(from, to).stream())
+        .toList();
+  }
+
+  private Pending pending(String service) {
+    return pending.computeIfAbsent(service, Pending::new);
+  }
+
+  private static AsciiTrie<ServiceView> apply(AsciiTrie<ServiceView> services, Pending change) {
+    ServiceView before = services.get(change.service);
+    List<ServiceEntry> old = before == null ? List.of() : before.entries();
+    if (change.replaced) {
+      old.forEach(entry -> change.changes.putIfAbsent(EntryKey.of(entry), Optional.empty()));
+    }
+    SortedTree<EntryKey, ServiceEntry> unchanged = SortedTree.of(old, EntryKey::of);
+    SortedTree<EntryKey, ServiceEntry> entries = changed(unchanged, change);
+    if (entries == unchanged) {
+      return services;
+    }
+    if (entries.size() == 0) {
+      return services.without(change.service);
+    }
+    String service = entries.values().get(0).instance().service();
+    return services.with(service, ServiceView.of(service, entries.values()));
+  }
+
+  /** An equal entry keeps its old object, so that readers can compare by reference. */
+  private static SortedTree<EntryKey, ServiceEntry> changed(
+      SortedTree<EntryKey, ServiceEntry> old, Pending change) {
+    SortedTree<EntryKey, ServiceEntry> entries = old;
+    for (Map.Entry<EntryKey, Optional<ServiceEntry>> one : change.changes.entrySet()) {
+      ServiceEntry after = one.getValue().orElse(null);
+      if (after == null) {
+        entries = entries.without(one.getKey());
+      } else if (!after.equals(old.get(one.getKey()))) {
+        entries = entries.with(one.getKey(), after);
+      }
+    }
+    return entries;
+  }
+}

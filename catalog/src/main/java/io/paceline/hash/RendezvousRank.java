@@ -1,0 +1,29 @@
+package io.paceline.hash;
+
+import java.util.Collection;
+
+/**
+ * Decides which candidate acts first, without coordination. Each candidate computes the same order
+ * for a subject from the names alone (rendezvous hashing, Thaler and Ravishankar 1998). Removing a
+ * candidate does not change the order of the others.
+ */
+public final class RendezvousRank {
+  private RendezvousRank() {}
+
+  /** How many of the candidates come before this one; 0 acts first. */
+  public static int of(String candidate, String subject, Collection<String> candidates) {
+    long own = score(subject, candidate);
+    int before = 0;
+    for (String other : candidates) {
+      int order = Long.compareUnsigned(score(subject, other), own);
+      if (order > 0 || (order == 0 && other.compareTo(candidate) < 0)) {
+        before++;
+      }
+    }
+    return before;
+  }
+
+  private static long score(String subject, String candidate) {
+    return StableHash.of(subject + '\0' + candidate);
+  }
+}

@@ -1,0 +1,108 @@
+package io.paceline.tls;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.cert.Certificate;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One version of the files of a {@link PemTls}.
+ *
+ * @param ca null for the JVM's authorities
+ * @param certificate null, like the key, for a client without a certificate
+ */
+record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable PemFile key) {
+  private static final char[] NO_PASSWORD = new char[0];
+
+  /** The JDK's default of 20,480 would let clients fill a small heap. */
+  private static final int SESSIONS_MAX = 1_024;
+
+  /** Parses the files. The exception names the invalid one. */
+  SSLContext toContext() throws IOException {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(
+          certificate == null || key == null ? null : keys(certificate, key),
+          ca == null ? null : trust(ca),
+          null);
+      context.getServerSessionContext().setSessionCacheSize(SESSIONS_MAX);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IOException("could not set up TLS with " + this + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static TrustManager[] trust(PemFile ca) throws IOException, GeneralSecurityException {
+    KeyStore trusted = emptyStore();
+    for (Certificate authority : ca.certificates()) {
+      trusted.setCertificateEntry("ca-" + trusted.size(), authority);
+    }
+    var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init(trusted);
+    return factory.getTrustManagers();
+  }
+
+  private static KeyManager[] keys(PemFile certificate, PemFile key)
+      throws IOException, GeneralSecurityException {
+    Certificate[] chain = certificate.certificates().toArray(Certificate[]::new);
+    PrivateKey privateKey = PemKey.parse(key);
+    if (!isPair(chain[0], privateKey)) {
+      throw new IOException(key + " is not the key of the first certificate in " + certificate);
+    }
+    KeyStore store = emptyStore();
+    store.setKeyEntry("own", privateKey, NO_PASSWORD, chain);
+    var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    factory.init(store, NO_PASSWORD);
+    return factory.getKeyManagers();
+  }
+
+  /** A renewal replaces one file before the other. The JDK would accept the mismatched pair. */
+  private static boolean isPair(Certificate certificate, PrivateKey key)
+      throws GeneralSecurityException {
+    Signature signature =
+        Signature.getInstance(
+            switch (key.getAlgorithm()) {
+              case "EC" -> "SHA256withECDSA";
+              case "RSA" -> "SHA256withRSA";
+              default -> key.getAlgorithm();
+            });
+    try {
+      signature.initSign(key);
+      signature.update(certificate.getEncoded());
+      byte[] signed = signature.sign();
+      signature.initVerify(certificate.getPublicKey());
+      signature.update(certificate.getEncoded());
+      return signature.verify(signed);
+    } catch (InvalidKeyException | SignatureException e) {
+      return false; // another algorithm or key size
+    }
+  }
+
+  /** It stays in memory. PKCS #12 would spend 10,000 rounds of hashing on the empty password. */
+  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, NO_PASSWORD);
+    return store;
+  }
+
+  @Override
+  public String toString() {
+    return Stream.of(ca, certificate, key)
+        .filter(Objects::nonNull)
+        .map(String::valueOf)
+        .collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,81 @@
+package io.paceline.validation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.Bytes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The argument checks of builders and values. They throw {@link IllegalArgumentException}, and
+ * return the value to store.
+ */
+public final class Arguments {
+  private static final int NAME_BYTES_MAX = 255;
+
+  private Arguments() {}
+
+  /** Throws with the setting, value and rule unless valid. */
+  public static void require(boolean valid, String what, Object value, String rule) {
+    if (!valid) {
+      throw new IllegalArgumentException(what + " (" + value + ") must " + rule);
+    }
+  }
+
+  /** A number above 0. */
+  public static int positive(String what, int value) {
+    require(value > 0, what, value, "be positive");
+    return value;
+  }
+
+  /** A duration above 0. */
+  public static Duration positive(String what, Duration value) {
+    require(!value.isNegative() && !value.isZero(), what, value, "be positive");
+    return value;
+  }
+
+  /** A number from 0 to 65535. */
+  public static int uint16(String what, int value) {
+    if (value < 0 || value > 65_535) {
+      throw new IllegalArgumentException(what + " (" + value + ") must be 0 to 65535");
+    }
+    return value;
+  }
+
+  /** A name of 1 to 255 bytes without control characters. */
+  public static String name(String what, String name) {
+    int bytes = Bytes.utf8(requireNonNull(name, what)).size();
+    if (bytes == 0 || bytes > NAME_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          what + " must have 1 to " + NAME_BYTES_MAX + " bytes, has " + bytes);
+    }
+    for (int i = 0; i < name.length(); i++) {
+      if (Character.isISOControl(name.charAt(i))) {
+        throw new IllegalArgumentException(what + " must not contain control characters");
+      }
+    }
+    return name;
+  }
+
+  /** The text, unless it is empty. */
+  public static Optional<String> unlessEmpty(String what, String text) {
+    return requireNonNull(text, what).isEmpty() ? Optional.empty() : Optional.of(text);
+  }
+
+  /** A duration of 0 or more. */
+  public static Duration notNegative(String what, Duration value) {
+    require(!value.isNegative(), what, value, "not be negative");
+    return value;
+  }
+
+  /** Truncates to the precision of the wire format, so that a replica equals its original. */
+  public static Instant epochMillis(String what, Instant time) {
+    try {
+      return Instant.ofEpochMilli(time.toEpochMilli());
+    } catch (ArithmeticException e) {
+      throw new IllegalArgumentException(
+          what + " (" + time + ") must fit 64 bits of milliseconds", e);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * The model of services and nodes, the read side of a catalog, the registry of local services, and
+ * the selection of an instance. Start with {@link io.paceline.catalog.ServiceCatalog}.
+ */
+// Our other modules are compiled later. AutoValue has no module descriptor.
+@SuppressWarnings({"module", "requires-automatic"})
+module io.paceline.catalog {
+  requires static auto.value.annotations;
+  requires transitive org.jspecify;
+  requires org.slf4j;
+
+  exports io.paceline.catalog;
+  exports io.paceline.catalog.registry;
+  exports io.paceline.catalog.selection;
+
+  // Not API.
+  exports io.paceline.catalog.failover to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.catalog.snapshot to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.catalog.watch to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.collect to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.concurrent to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.files to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.hash to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.ratelimit to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.tls to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.validation to
+      io.paceline.consul,
+      io.paceline.dns,
+      io.paceline.gossip;
+}

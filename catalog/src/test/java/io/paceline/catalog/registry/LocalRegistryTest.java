@@ -1,0 +1,367 @@
+package io.paceline.catalog.registry;
+
+import static io.paceline.catalog.registry.FakeRegistryOwner.ROOM;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** What readers see of a registry, and what its disk holds; the time is virtual. */
+class LocalRegistryTest {
+  private static final Duration TTL = Duration.ofMinutes(1);
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  private final VirtualTimer timer = new VirtualTimer();
+  private FakeRegistryOwner owner = new FakeRegistryOwner();
+  private LocalRegistry registry = start();
+
+  private LocalRegistry start() {
+    return new LocalRegistry("a", owner, address -> true, timer, new Random(1), () -> 1L);
+  }
+
+  /** The process is killed, and a new one finds what is on the disk. */
+  private void restart() {
+    Map<String, RegisteredService> disk = owner.disk;
+    owner = new FakeRegistryOwner();
+    owner.disk = disk;
+    registry = start();
+    done(registry.restore(disk));
+  }
+
+  private <T> T done(CompletableFuture<T> future) {
+    timer.pass(Duration.ZERO);
+    return future.join();
+  }
+
+  private void register(String id, HealthCheck... checks) {
+    done(registry.register(ServiceInstance.builder(id).build(), List.of(checks)));
+  }
+
+  private static HealthCheck ttl(String id) {
+    return HealthCheck.ttl(TTL).id(id).build();
+  }
+
+  private void report(String service, String check, CheckResult result) {
+    done(registry.report(service, check, result));
+  }
+
+  private ServiceInstance shown(String id) {
+    return Objects.requireNonNull(owner.shown.get(id));
+  }
+
+  private HealthStatus health(String id) {
+    return shown(id).health();
+  }
+
+  private void changeNode(java.util.function.Consumer<RegistryDraft> change) {
+    done(
+        registry.change(
+            draft -> {
+              change.accept(draft);
+              return true;
+            }));
+  }
+
+  // Health.
+
+  @Test
+  void an_update_fills_in_the_node() {
+    register("web");
+    done(registry.update("web", old -> ServiceInstance.builder("web").port(81).build()));
+    assertThat(owner.shown)
+        .containsValue(ServiceInstance.builder("web").node("a").port(81).build());
+  }
+
+  @Test
+  void a_service_is_as_healthy_as_its_worst_check() {
+    register("web", ttl("a"), ttl("b"));
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+    report("web", "a", CheckResult.passing("ok"));
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+    report("web", "b", CheckResult.warning("slow"));
+    assertThat(health("web")).isEqualTo(HealthStatus.WARNING);
+  }
+
+  @Test
+  void a_check_keeps_its_status_when_its_service_is_registered_again() {
+    register("web", ttl("a"), ttl("b"));
+    report("web", "a", CheckResult.passing("ok"));
+    register("web", ttl("a"));
+    assertThat(shown("web").checks())
+        .containsExactly(
+            CheckReport.builder("a", HealthStatus.PASSING)
+                .name("")
+                .type("ttl")
+                .output("ok")
+                .build());
+    assertThat(registry.checks()).containsOnlyKeys("a");
+  }
+
+  @Test
+  void a_check_of_the_node_counts_for_services_of_before_and_after() {
+    register("before");
+    changeNode(draft -> draft.putCheck(RegisteredService.NODE, ttl("disk")));
+    register("after");
+    assertThat(health("before")).isEqualTo(HealthStatus.CRITICAL);
+    assertThat(health("after")).isEqualTo(HealthStatus.CRITICAL);
+    report(RegisteredService.NODE, "disk", CheckResult.PASSING);
+    assertThat(health("before")).isEqualTo(HealthStatus.PASSING);
+    assertThat(health("after")).isEqualTo(HealthStatus.PASSING);
+    changeNode(draft -> draft.removeCheck(RegisteredService.NODE, "disk"));
+    assertThat(shown("before").checks()).isEmpty();
+  }
+
+  @Test
+  void maintenance_goes_on_over_a_registration_and_ends_without_trace() {
+    register("web");
+    changeNode(draft -> draft.beginMaintenance("web", "upgrade"));
+    register("web");
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+    assertThat(shown("web").checks()).extracting(CheckReport::notes).containsExactly("upgrade");
+    changeNode(draft -> draft.endMaintenance("web"));
+    assertThat(shown("web").checks()).isEmpty();
+  }
+
+  @Test
+  void a_service_that_is_critical_for_too_long_goes_with_its_checks() {
+    register("web", ttl("a").toBuilder().deregisterAfter(TTL).build());
+    timer.pass(TTL.multipliedBy(3));
+    assertThat(owner.shown).isEmpty();
+    assertThat(registry.checks()).isEmpty();
+    assertThat(timer.waiting()).isZero();
+  }
+
+  @Test
+  void listener_of_node_checks_needs_no_executor() {
+    CompletableFuture<Integer> seen = new CompletableFuture<>();
+    registry.watchNodeChecks(() -> seen.complete(registry.nodeChecks().size()));
+    changeNode(draft -> draft.putCheck(RegisteredService.NODE, ttl("disk")));
+    assertThat(seen).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(1);
+  }
+
+  // Outputs.
+
+  private static String output(ServiceInstance instance) {
+    return instance.checks().get(0).output();
+  }
+
+  @Test
+  void a_new_output_is_shown_here_at_once_and_published_and_stored_every_five_minutes() {
+    register("web", ttl("a"));
+    report("web", "a", CheckResult.passing("0"));
+    timer.pass(INTERVAL);
+    int writes = owner.writes;
+    List<String> published = new ArrayList<>();
+    for (int i = 1; i <= 70; i++) {
+      report("web", "a", CheckResult.passing("" + i));
+      assertThat(output(registry.registrations().get(0))).isEqualTo("" + i);
+      timer.pass(INTERVAL);
+      published.add(output(shown("web")));
+    }
+    assertThat(published.stream().distinct()).containsExactly("0", "30", "60");
+    assertThat(owner.writes).isEqualTo(writes + 2);
+    registry.close();
+    assertThat(owner.disk.values()).extracting(s -> output(s.instance())).containsExactly("70");
+  }
+
+  @Test
+  void a_repeated_registration_neither_publishes_an_output_nor_writes_and_restarts_the_ttl() {
+    register("web", ttl("a"));
+    report("web", "a", CheckResult.passing("first"));
+    report("web", "a", CheckResult.passing("second"));
+    timer.pass(TTL.minusSeconds(1));
+    int writes = owner.writes;
+    register("web", ttl("a"));
+    timer.pass(TTL.minusSeconds(1));
+    assertThat(output(shown("web"))).isEqualTo("first");
+    assertThat(owner.writes).isEqualTo(writes);
+  }
+
+  // All or nothing.
+
+  @Test
+  @SuppressWarnings("NullAway")
+  void wrong_arguments_throw_at_the_call() {
+    ServiceInstance web = ServiceInstance.builder("web").build();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> registry.register(web, List.of(ttl("a"), ttl("a"))))
+        .withMessageContaining("two checks");
+    assertThatIllegalArgumentException().isThrownBy(() -> registry.drain("web", TTL.negated()));
+    assertThatNullPointerException().isThrownBy(() -> registry.register(null));
+    assertThatNullPointerException().isThrownBy(() -> registry.deregister(null));
+    assertThatNullPointerException().isThrownBy(() -> registry.update("web", null));
+    assertThatNullPointerException().isThrownBy(() -> registry.report("web", "a", null));
+    assertThatNullPointerException().isThrownBy(() -> registry.change(null));
+  }
+
+  @Test
+  void registration_uses_the_checks_that_the_list_had_at_the_call() {
+    List<HealthCheck> checks = new ArrayList<>(List.of(ttl("a")));
+    CompletableFuture<Void> registered =
+        registry.register(ServiceInstance.builder("web").build(), checks);
+    checks.clear();
+    done(registered);
+    assertThat(registry.checks()).containsOnlyKeys("a");
+  }
+
+  @Test
+  void changes_that_a_close_interrupts_fail_and_are_not_on_the_disk() {
+    owner.written = new CompletableFuture<>();
+    CompletableFuture<Void> storing = registry.register(ServiceInstance.builder("web").build());
+    timer.pass(Duration.ZERO);
+    CompletableFuture<Void> queued = registry.register(ServiceInstance.builder("db").build());
+    owner.written = CompletableFuture.completedFuture(null);
+    registry.close();
+    assertThatThrownBy(storing::join).hasMessageContaining("closed");
+    assertThatThrownBy(queued::join).hasMessageContaining("closed");
+    assertThat(owner.disk).isEmpty();
+  }
+
+  @Test
+  void a_change_that_fails_half_way_changes_nothing() {
+    register("web");
+    CompletableFuture<Boolean> change =
+        registry.change(
+            draft -> {
+              draft.deregister("web");
+              draft.register(ServiceInstance.builder("db").build(), List.of());
+              return draft.removeCheck("web", draft.service("web").orElseThrow().key());
+            });
+    assertThatThrownBy(() -> done(change)).hasMessageContaining("No value present");
+    assertThat(owner.shown).containsOnlyKeys("web");
+    assertThat(owner.disk).containsOnlyKeys("web");
+  }
+
+  @Test
+  void what_cannot_be_stored_is_not_published_and_its_checks_do_not_run() {
+    owner.full = true;
+    assertThatThrownBy(() -> register("web", ttl("a"))).hasCauseInstanceOf(IOException.class);
+    assertThat(owner.shown).isEmpty();
+    assertThat(registry.registrations()).isEmpty();
+    assertThat(timer.waiting()).isZero();
+    owner.full = false;
+    register("web", ttl("a"));
+    assertThat(owner.shown).containsOnlyKeys("web");
+  }
+
+  @Test
+  void a_change_without_room_fails_alone_among_those_that_are_stored_together() {
+    List<CompletableFuture<Void>> changes = new ArrayList<>();
+    for (int i = 0; i < ROOM; i++) {
+      changes.add(registry.register(ServiceInstance.builder("s" + i).build()));
+    }
+    CompletableFuture<Void> tooMany = registry.register(ServiceInstance.builder("more").build());
+    CompletableFuture<Void> last = registry.register(ServiceInstance.builder("s0").port(1).build());
+    assertThatThrownBy(() -> done(tooMany)).hasMessageContaining("no room");
+    changes.forEach(this::done);
+    done(last);
+    assertThat(owner.shown).hasSize(ROOM).doesNotContainKey("more");
+    assertThat(shown("s0").port()).isEqualTo(1);
+    assertThat(owner.writes).isLessThan(ROOM);
+  }
+
+  @Test
+  void a_full_disk_hides_no_result_and_gets_it_later() {
+    register("web", ttl("a"));
+    owner.full = true;
+    report("web", "a", CheckResult.PASSING);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+    timer.pass(INTERVAL);
+    owner.full = false;
+    timer.pass(INTERVAL);
+    restart();
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  void a_change_whose_room_was_taken_while_it_was_stored_is_undone() {
+    owner.roomTaken = true;
+    assertThatThrownBy(() -> register("web", ttl("a"))).hasMessageContaining("no room");
+    assertThat(registry.registrations()).isEmpty();
+    timer.pass(INTERVAL);
+    assertThat(owner.disk).isEmpty();
+  }
+
+  // Restarts.
+
+  @Test
+  void after_a_restart_each_check_has_its_last_status_and_a_ttl_begins_again() {
+    register("web", ttl("a"));
+    report("web", "a", CheckResult.passing("ok"));
+    timer.pass(TTL.minusSeconds(1));
+    restart();
+    assertThat(shown("web").check("a").orElseThrow().output()).isEqualTo("ok");
+    timer.pass(TTL.minusSeconds(1));
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+    report("web", "a", CheckResult.warning("slow"));
+    assertThat(health("web")).isEqualTo(HealthStatus.WARNING);
+    timer.pass(TTL);
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void after_a_restart_a_probe_runs_at_once() {
+    register(
+        "web", HealthCheck.tcp("no-such-host.invalid", 1).initially(HealthStatus.PASSING).build());
+    restart();
+    timer.pass(Duration.ZERO);
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void maintenance_drain_and_checks_of_the_node_survive_a_restart() {
+    register("web");
+    changeNode(draft -> draft.beginMaintenance("web", "upgrade"));
+    changeNode(draft -> draft.beginMaintenance(RegisteredService.NODE, "disk"));
+    changeNode(draft -> draft.putCheck(RegisteredService.NODE, ttl("n")));
+    done(registry.drain("web", TTL));
+    ServiceInstance before = shown("web");
+    restart();
+    assertThat(shown("web")).isEqualTo(before);
+    assertThat(before.checks())
+        .extracting(CheckReport::notes)
+        .containsExactly("upgrade", "disk", "");
+    changeNode(draft -> draft.endMaintenance(RegisteredService.NODE));
+    assertThat(registry.nodeChecks()).extracting(CheckReport::id).containsExactly("n");
+  }
+
+  @Test
+  void number_of_checks_is_bounded() {
+    register("web");
+    for (int i = 0; i < RegisteredService.NODE_CHECKS_MAX; i++) {
+      String id = "n" + i;
+      changeNode(draft -> draft.putCheck(RegisteredService.NODE, ttl(id)));
+    }
+    assertThatThrownBy(
+            () -> changeNode(draft -> draft.putCheck(RegisteredService.NODE, ttl("one more"))))
+        .hasMessageContaining("the node has 25 checks, at most 24 are allowed");
+    HealthCheck large = HealthCheck.http("http://a/", Map.of("X", "x".repeat(9_000))).build();
+    assertThatThrownBy(() -> register("web", large)).hasMessageContaining("at most 8192");
+  }
+
+  @Test
+  void an_alias_follows_a_local_service_although_the_catalog_does_not_change() {
+    register("db", ttl("a"));
+    report("db", "a", CheckResult.PASSING);
+    register("web", HealthCheck.alias("", "db").id("alias").build());
+    timer.pass(INTERVAL);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+
+    report("db", "a", CheckResult.critical("down"));
+    timer.pass(INTERVAL);
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+  }
+}

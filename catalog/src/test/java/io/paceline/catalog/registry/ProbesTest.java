@@ -1,0 +1,323 @@
+package io.paceline.catalog.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.testing.Ports;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** TCP, UDP and HTTP probes against real sockets. */
+class ProbesTest {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+  private static final Duration LONG = Duration.ofSeconds(20);
+  private static final Duration SHORT = Duration.ofMillis(50);
+
+  private final List<AutoCloseable> toClose = new ArrayList<>();
+  private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable closeable : toClose) {
+      closeable.close();
+    }
+  }
+
+  // TCP.
+
+  @Test
+  void a_tcp_check_passes_if_the_port_is_open() throws Exception {
+    int port = silentServer().getLocalPort();
+    CheckResult result = execute(HealthCheck.tcp("127.0.0.1", port).build(), LONG);
+    assertThat(result.status()).isEqualTo(HealthStatus.PASSING);
+    assertThat(result.output()).isEqualTo("TCP connect 127.0.0.1:" + port + ": accepted");
+  }
+
+  @Test
+  void a_tcp_check_is_critical_if_the_port_is_closed() throws Exception {
+    int port = Ports.free();
+    assertThatThrownBy(() -> execute(HealthCheck.tcp("127.0.0.1", port).build(), LONG))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("refused");
+  }
+
+  @Test
+  void a_name_that_does_not_resolve_is_critical() {
+    assertThatThrownBy(() -> execute(HealthCheck.tcp("no-such-host.invalid", 80).build(), LONG))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void nothing_is_sent_to_a_host_that_checks_may_not_reach() throws Exception {
+    int port = server(200, Map.of());
+    for (HealthCheck check :
+        List.of(
+            HealthCheck.tcp("localhost", port).build(),
+            HealthCheck.udp("localhost", port).build(),
+            HealthCheck.h2ping("localhost", port).build(),
+            HealthCheck.grpc("localhost", port, "").build(),
+            HealthCheck.http("http://localhost:" + port + "/healthz").build())) {
+      assertThatThrownBy(() -> execute(check, LONG, address -> false))
+          .isInstanceOf(IOException.class)
+          .hasMessage("localhost is not an address that checks may reach");
+    }
+    assertThat(requests).isEmpty();
+    assertThat(execute(HealthCheck.tcp("localhost", port).build(), LONG).status())
+        .isEqualTo(HealthStatus.PASSING);
+  }
+
+  // UDP.
+
+  @Test
+  void a_udp_check_passes_on_silence_and_fails_on_a_closed_port() throws Exception {
+    HealthCheck check;
+    try (DatagramSocket silent = new DatagramSocket(0, LOOPBACK)) {
+      check = HealthCheck.udp("127.0.0.1", silent.getLocalPort()).build();
+      assertThat(execute(check, SHORT).status()).isEqualTo(HealthStatus.PASSING);
+    }
+    assertThat(execute(check, LONG).status()).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  // HTTP.
+
+  @Test
+  void only_307_and_308_keep_method_and_body_and_headers_stay_at_their_host() throws Exception {
+    int last = server(200, Map.of());
+    int second = server(302, Map.of("Location", "http://localhost:" + last + "/c"));
+    int first = server(307, Map.of("Location", url(second, "/b")));
+    HealthCheck check =
+        HealthCheck.http(url(first, "/a"), Map.of("X-Token", "t"))
+            .request("PATCH", "{ä}")
+            .followRedirects(true)
+            .build();
+    assertThat(execute(check, LONG).status()).isEqualTo(HealthStatus.PASSING);
+    assertThat(requests).containsExactly("PATCH /a t{ä}", "PATCH /b t{ä}", "GET /c");
+  }
+
+  @Test
+  void a_redirect_leads_only_to_addresses_that_checks_may_reach() throws Exception {
+    int port = server(302, Map.of("Location", "http://127.0.0.2/internal"));
+    HealthCheck check = HealthCheck.http(url(port, "/")).followRedirects(true).build();
+    assertThatThrownBy(() -> execute(check, LONG, LOOPBACK::equals))
+        .hasMessage("127.0.0.2 is not an address that checks may reach");
+  }
+
+  @Test
+  void a_loop_of_redirects_ends() throws Exception {
+    HealthCheck check =
+        HealthCheck.http(url(server(301, Map.of("Location", "again")), ""))
+            .followRedirects(true)
+            .build();
+    assertThat(execute(check, LONG).output()).endsWith("more than 10 redirects");
+    assertThat(requests).hasSize(11).startsWith("GET /", "GET /again");
+  }
+
+  @Test
+  void interim_responses_are_skipped_up_to_a_limit() throws Exception {
+    String hints = "HTTP/1.1 103 Early Hints\r\n\r\n";
+    int few = server(hints + "HTTP/1.0 200\n\n").getLocalPort();
+    int endless = server(hints.repeat(3_000)).getLocalPort();
+    assertThat(execute(HealthCheck.http(url(few, "/")).build(), LONG).output()).endsWith(": 200");
+    assertThatThrownBy(() -> execute(HealthCheck.http(url(endless, "/")).build(), LONG))
+        .hasMessageContaining("exceed 65536 bytes");
+  }
+
+  @Test
+  void a_request_has_the_given_host_and_the_credentials_of_its_url() {
+    HttpProbe probe =
+        (HttpProbe)
+            HealthCheck.http("http://a:b@my_app/", Map.of("host", "shop", "Content-Length", "9"))
+                .build()
+                .source();
+    assertThat(Bytes.wrap(probe.request().toBytes()).utf8())
+        .contains("Host: shop\r\n", "Authorization: Basic YTpi\r\n")
+        .doesNotContain("Content-Length");
+    assertThat(probe.request().target()).hasToString("my_app:80");
+  }
+
+  @Test
+  void neither_method_nor_headers_can_add_lines_to_a_request() {
+    assertThatThrownBy(() -> HealthCheck.http("http://a/").request("GET /\r\n", "").build())
+        .hasMessageContaining("invalid HTTP method");
+    assertThatThrownBy(() -> HealthCheck.http("http://a/", Map.of("A: b\nC", "d")).build())
+        .hasMessageContaining("invalid HTTP header name");
+    assertThatThrownBy(() -> HealthCheck.http("http://a/", Map.of("A", "b\nC: d")).build())
+        .hasMessageContaining("control characters");
+  }
+
+  @Test
+  void an_http_check_passes_by_2xx_warns_by_429_and_all_else_is_critical() throws Exception {
+    assertThat(statusOf(200)).isEqualTo(HealthStatus.PASSING);
+    assertThat(statusOf(204)).isEqualTo(HealthStatus.PASSING);
+    assertThat(statusOf(429)).isEqualTo(HealthStatus.WARNING);
+    assertThat(statusOf(404)).isEqualTo(HealthStatus.CRITICAL);
+    assertThat(statusOf(500)).isEqualTo(HealthStatus.CRITICAL);
+    assertThat(statusOf(401)).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  private HealthStatus statusOf(int code) throws Exception {
+    return execute(HealthCheck.http(url(server(code, Map.of()), "/healthz")).build(), LONG)
+        .status();
+  }
+
+  @Test
+  void a_redirect_is_not_followed_by_default() throws Exception {
+    int elsewhere = server(200, Map.of());
+    int port = server(302, Map.of("Location", url(elsewhere, "/internal")));
+    CheckResult result = execute(HealthCheck.http(url(port, "/healthz")).build(), LONG);
+    assertThat(result.status()).isEqualTo(HealthStatus.CRITICAL);
+    assertThat(result.output()).endsWith("/healthz: 302");
+    assertThat(requests).containsExactly("GET /healthz");
+  }
+
+  @Test
+  void headers_are_sent_and_the_output_omits_headers_credentials_and_query() throws Exception {
+    int port = server(200, Map.of());
+    String url = "http://user:secret@127.0.0.1:" + port + "/healthz?token=secret";
+    HealthCheck check = HealthCheck.http(url, Map.of("X-Token", "secret")).build();
+    CheckResult result = execute(check, LONG);
+    assertThat(requests).containsExactly("GET /healthz?token=secret secret");
+    assertThat(result.output()).isEqualTo("HTTP GET http://127.0.0.1:" + port + "/healthz: 200");
+    assertThat(check.toString()).doesNotContain("secret");
+  }
+
+  @Test
+  void a_server_that_accepts_and_says_nothing_times_out() throws Exception {
+    int port = silentServer().getLocalPort();
+    assertThatThrownBy(() -> execute(HealthCheck.http(url(port, "/")).build(), SHORT))
+        .isInstanceOf(SocketTimeoutException.class);
+  }
+
+  @Test
+  void a_non_http_response_is_critical() throws Exception {
+    int port = server("SSH-2.0-OpenSSH_9.6\r\n").getLocalPort();
+    assertThatThrownBy(() -> execute(HealthCheck.http(url(port, "/")).build(), LONG))
+        .hasMessage("the server sent no HTTP response");
+  }
+
+  @Test
+  void an_aborted_run_ends_although_its_server_stays_silent() throws Exception {
+    ServerSocket server = silentServer();
+    ProbeRun run = new ProbeRun(LONG, address -> true);
+    CountDownLatch connected = new CountDownLatch(1);
+    Thread acceptor =
+        new Thread(
+            () -> {
+              try (Socket accepted = server.accept()) {
+                accepted.getInputStream().read(); // the request has begun
+                connected.countDown();
+                accepted.getInputStream().transferTo(java.io.OutputStream.nullOutputStream());
+              } catch (IOException e) {
+                connected.countDown();
+              }
+            });
+    acceptor.start();
+    Thread looking =
+        new Thread(
+            () -> {
+              try {
+                HealthCheck check =
+                    HealthCheck.grpc("127.0.0.1", server.getLocalPort(), "").build();
+                run.execute((Probe) check.source());
+              } catch (Exception e) {
+                requests.add("aborted");
+              }
+            });
+    looking.start();
+    connected.await();
+    run.abort();
+    looking.join(20_000);
+    assertThat(requests).containsExactly("aborted");
+    acceptor.join(20_000);
+  }
+
+  static CheckResult execute(HealthCheck check, Duration timeout) throws Exception {
+    return execute(check, timeout, address -> true);
+  }
+
+  private static CheckResult execute(
+      HealthCheck check, Duration timeout, Predicate<InetAddress> reachable) throws Exception {
+    return new ProbeRun(timeout, reachable).execute((Probe) check.source());
+  }
+
+  private static String url(int port, String path) {
+    return "http://127.0.0.1:" + port + path;
+  }
+
+  /** A server that responds to every request with this status code. */
+  private int server(int code, Map<String, String> headers) throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          String token = exchange.getRequestHeaders().getFirst("X-Token");
+          requests.add(
+              exchange.getRequestMethod()
+                  + " "
+                  + exchange.getRequestURI()
+                  + (token == null ? "" : " " + token)
+                  + Bytes.wrap(exchange.getRequestBody().readAllBytes()).utf8());
+          headers.forEach((key, value) -> exchange.getResponseHeaders().add(key, value));
+          exchange.sendResponseHeaders(code, -1);
+          exchange.close();
+        });
+    server.start();
+    toClose.add(() -> server.stop(0));
+    return server.getAddress().getPort();
+  }
+
+  /** Its backlog accepts connections; they are never read. */
+  private ServerSocket silentServer() throws IOException {
+    ServerSocket server = new ServerSocket(0, 10, LOOPBACK);
+    toClose.add(server);
+    return server;
+  }
+
+  /** A server that sends a greeting to its first client and closes. */
+  private ServerSocket server(String greeting) throws IOException {
+    ServerSocket server = silentServer();
+    Thread thread =
+        new Thread(
+            () -> {
+              try {
+                while (true) {
+                  try (Socket accepted = server.accept()) {
+                    accepted.getOutputStream().write(greeting.getBytes(StandardCharsets.US_ASCII));
+                    accepted.shutdownOutput();
+                    accepted.getInputStream().transferTo(java.io.OutputStream.nullOutputStream());
+                  }
+                }
+              } catch (IOException e) {
+                // the test is over
+              }
+            });
+    thread.setDaemon(true);
+    thread.start();
+    return server;
+  }
+
+  @Test
+  void the_error_for_an_unescaped_password_does_not_quote_it() {
+    assertThatThrownBy(() -> HealthCheck.http("http://user:secret/1@localhost/").build())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageNotContaining("secret");
+  }
+}

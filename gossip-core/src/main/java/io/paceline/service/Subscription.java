@@ -1,8 +1,0 @@
-package io.paceline.service;
-
-/** A running watch, listener or handler. Safe for use by many threads. */
-public interface Subscription extends AutoCloseable {
-  /** Stops the delivery of events. Idempotent; does not wait for a call that is in progress. */
-  @Override
-  void close();
-}

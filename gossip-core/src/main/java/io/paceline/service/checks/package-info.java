@@ -1,8 +1,0 @@
-/**
- * Health checks that run in the process that owns a service: TTL, HTTP, TCP, gRPC and callbacks.
- * Only the owner checks its instances; peers trust its results.
- */
-@NullMarked
-package io.paceline.service.checks;
-
-import org.jspecify.annotations.NullMarked;

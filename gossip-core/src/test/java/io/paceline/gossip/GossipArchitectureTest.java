@@ -1,0 +1,179 @@
+package io.paceline.gossip;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import io.paceline.gossip.wire.Keyring;
+import io.paceline.gossip.wire.MessageCodec;
+import io.paceline.gossip.wire.PacketCodec;
+import io.paceline.gossip.wire.StreamCodec;
+import io.paceline.gossip.wire.StreamDecoder;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** The protocol engines are deterministic, and only the transport knows sockets. */
+@AnalyzeClasses(packages = "io.paceline.gossip", importOptions = DoNotIncludeTests.class)
+final class GossipArchitectureTest {
+  /** Packages with injected time and randomness, so that runs are reproducible. */
+  private static final String[] ENGINE = {
+    "io.paceline.gossip.message",
+    "io.paceline.gossip.swim",
+    "io.paceline.gossip.serf",
+    "io.paceline.gossip.catalog",
+    "io.paceline.gossip.engine",
+    "io.paceline.gossip.wan"
+  };
+
+  @ArchTest
+  static final ArchRule engineDoesNotKnowPacketsStreamsOrEncryption =
+      noClasses()
+          .that()
+          .resideInAnyPackage(ENGINE)
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(
+              PacketCodec.class,
+              StreamCodec.class,
+              StreamDecoder.class,
+              MessageCodec.class,
+              Keyring.class);
+
+  @ArchTest
+  static final ArchRule onlyNettyPackageKnowsNettysTransport =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.paceline.gossip.netty..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..");
+
+  @ArchTest
+  static final ArchRule nothingBelowKnowsGossipNode =
+      noClasses()
+          .that()
+          .resideInAnyPackage("io.paceline.service..", "io.paceline.gossip.*..")
+          .should()
+          .dependOnClassesThat()
+          .haveFullyQualifiedName("io.paceline.gossip.GossipNode");
+
+  @ArchTest
+  static final ArchRule engineHasNoSocketThreadLockOrClockOfItsOwn =
+      noClasses()
+          .that()
+          .resideInAnyPackage(ENGINE)
+          .should()
+          .dependOnClassesThat(
+              resideInAnyPackage("io.netty.channel..", "java.nio.channels..", "java.nio.file..")
+                  .or(concurrency())
+                  .or(
+                      named(
+                          "java.time.Clock",
+                          "java.time.InstantSource",
+                          "java.net.Socket",
+                          "java.net.DatagramSocket",
+                          "java.lang.Thread",
+                          "java.util.Timer",
+                          "java.util.Random",
+                          "java.util.SplittableRandom",
+                          "java.security.SecureRandom")));
+
+  @ArchTest
+  static final ArchRule engineUsesNoSystemClockOrRandom =
+      noClasses()
+          .that()
+          .resideInAnyPackage(ENGINE)
+          .should()
+          .callMethodWhere(
+              call(System.class, "nanoTime|currentTimeMillis")
+                  .or(call(Math.class, "random"))
+                  .or(call(UUID.class, "randomUUID"))
+                  .or(call(java.time.Instant.class, "now"))
+                  .or(call(java.util.random.RandomGenerator.class, "of|getDefault"))
+                  .or(
+                      call(Collections.class, "shuffle")
+                          .and(DescribedPredicate.not(withParameters(2)))));
+
+  /** Their iteration order differs between JVM runs, unless they have only one element. */
+  @ArchTest
+  static final ArchRule engineHasNoCollectionOfUnrepeatableOrder =
+      noClasses()
+          .that()
+          .resideInAnyPackage(ENGINE)
+          .should()
+          .callMethodWhere(
+              call(Set.class, "of")
+                  .and(withParameters(2))
+                  .or(call(Map.class, "of").and(withParameters(4)))
+                  .or(call(Set.class, "copyOf"))
+                  .or(call(Map.class, "copyOf|ofEntries")));
+
+  @ArchTest
+  static final ArchRule engineIsNotSynchronized =
+      noMethods()
+          .that()
+          .areDeclaredInClassesThat()
+          .resideInAnyPackage(ENGINE)
+          .should()
+          .haveModifier(JavaModifier.SYNCHRONIZED);
+
+  /** On fewer than three cores, the default executor starts a thread for each task. */
+  @ArchTest
+  static final ArchRule futuresDoNotUseTheDefaultExecutor =
+      noClasses()
+          .should()
+          .callMethodWhere(
+              call(CompletableFuture.class, ".*(Async|Executor)")
+                  .or(call(CompletionStage.class, ".*Async"))
+                  .and(withoutExecutor()));
+
+  private static DescribedPredicate<JavaCall<?>> withoutExecutor() {
+    return DescribedPredicate.describe(
+        "without an executor",
+        call ->
+            call.getTarget().getRawParameterTypes().stream()
+                .noneMatch(type -> type.isEquivalentTo(Executor.class)));
+  }
+
+  private static DescribedPredicate<JavaClass> concurrency() {
+    return resideInAnyPackage("java.util.concurrent..")
+        .and(DescribedPredicate.not(named(TimeUnit.class.getName())))
+        .as("java.util.concurrent but TimeUnit");
+  }
+
+  private static DescribedPredicate<JavaClass> named(String... names) {
+    List<String> wanted = List.of(names);
+    return DescribedPredicate.describe(
+        "one of " + wanted, found -> wanted.contains(found.getName()));
+  }
+
+  private static DescribedPredicate<JavaCall<?>> call(Class<?> type, String methods) {
+    return DescribedPredicate.describe(
+        type.getSimpleName() + "." + methods,
+        call -> call.getTargetOwner().isEquivalentTo(type) && call.getName().matches(methods));
+  }
+
+  private static DescribedPredicate<JavaCall<?>> withParameters(int atLeast) {
+    return DescribedPredicate.describe(
+        "with " + atLeast + " or more parameters",
+        call -> {
+          List<JavaClass> types = call.getTarget().getRawParameterTypes();
+          return types.size() >= atLeast || (!types.isEmpty() && types.get(0).isArray());
+        });
+  }
+}

@@ -1,0 +1,144 @@
+package io.paceline.testing.fakes;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RemoteCatalogs;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.watch.CatalogWatches;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+
+/**
+ * A local catalog (dc1) and linked datacenters that a test fills. A datacenter's instance of a
+ * service is on the node {@code n} at 10.0.0.N for dcN. Changed by one thread.
+ */
+public final class FakeDatacenters implements RemoteCatalogs {
+  private record Remote(
+      String name,
+      CatalogSnapshot catalog,
+      boolean isStale,
+      Duration roundTrip,
+      int members,
+      List<String> gateways,
+      List<String> via)
+      implements RemoteDatacenter {}
+
+  /** The names of all imports so far. */
+  public final Set<String> imported = ConcurrentHashMap.newKeySet();
+
+  /** The names of the open subscriptions. */
+  public final List<String> retained = new CopyOnWriteArrayList<>();
+
+  private final Map<String, SnapshotBuilder> builders = new TreeMap<>();
+  private final Set<String> stale = new HashSet<>();
+  private final List<Runnable> listeners = new ArrayList<>();
+  private final CatalogWatches local = new CatalogWatches();
+  private volatile List<RemoteDatacenter> remotes = List.of();
+  private volatile CompletableFuture<Void> imports = CompletableFuture.completedFuture(null);
+
+  /** The production catalog over these sources. */
+  public final ServiceCatalog catalog = LinkedCatalog.of(local, this);
+
+  /** An instance of {@code web}. */
+  public static ServiceInstance.Builder web(HealthStatus health) {
+    return ServiceInstance.builder("web")
+        .port(80)
+        .checks(List.of(CheckReport.builder("c", health).build()));
+  }
+
+  /** Adds or replaces an instance. Datacenters are linked in the order of their names. */
+  public FakeDatacenters put(String datacenter, ServiceInstance.Builder instance) {
+    NodeEntry node =
+        NodeEntry.builder("n", "10.0.0." + datacenter.substring(2), datacenter).build();
+    builder(datacenter).putNode(node);
+    builder(datacenter).put(ServiceEntry.of(instance.build(), node));
+    return publish();
+  }
+
+  public FakeDatacenters remove(String datacenter, String service) {
+    builder(datacenter).replace(service, List.of());
+    return publish();
+  }
+
+  public FakeDatacenters cut(String datacenter) {
+    stale.add(datacenter);
+    return publish();
+  }
+
+  public FakeDatacenters expire(String datacenter) {
+    builders.remove(datacenter);
+    return publish();
+  }
+
+  /** Links a datacenter; imports are pending until the test completes the result. */
+  public CompletableFuture<Void> linkSlowly(String datacenter) {
+    imports = new CompletableFuture<>();
+    builder(datacenter);
+    publish();
+    return imports;
+  }
+
+  private SnapshotBuilder builder(String datacenter) {
+    return builders.computeIfAbsent(datacenter, name -> new SnapshotBuilder());
+  }
+
+  private FakeDatacenters publish() {
+    local.publish(builder("dc1").snapshot());
+    remotes = builders.keySet().stream().skip(1).map(this::remote).toList();
+    listeners.forEach(Runnable::run);
+    return this;
+  }
+
+  private RemoteDatacenter remote(String name) {
+    return new Remote(
+        name,
+        builder(name).snapshot(),
+        stale.contains(name),
+        Duration.ZERO,
+        1,
+        List.of(),
+        List.of());
+  }
+
+  @Override
+  public List<RemoteDatacenter> datacenters() {
+    return remotes;
+  }
+
+  @Override
+  public CompletableFuture<Void> importService(String service) {
+    imported.add(service);
+    return imports;
+  }
+
+  @Override
+  public Subscription retain(String service) {
+    retained.add(service);
+    return () -> retained.remove(service);
+  }
+
+  @Override
+  public Subscription watch(Runnable listener, Executor executor) {
+    Runnable call = () -> executor.execute(listener);
+    listeners.add(call);
+    call.run();
+    return () -> listeners.remove(call);
+  }
+}

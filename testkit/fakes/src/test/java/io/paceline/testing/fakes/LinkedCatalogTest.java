@@ -1,0 +1,138 @@
+package io.paceline.testing.fakes;
+
+import static io.paceline.catalog.HealthStatus.CRITICAL;
+import static io.paceline.catalog.HealthStatus.PASSING;
+import static io.paceline.testing.fakes.FakeDatacenters.web;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.selection.ServiceChooser;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LinkedCatalogTest {
+  private final FakeDatacenters world = new FakeDatacenters();
+  private final ServiceCatalog catalog = world.catalog;
+
+  private static List<String> places(List<ServiceEntry> entries) {
+    return entries.stream()
+        .map(e -> e.node().datacenter() + (e.isStale() ? " stale" : ""))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PASSING PASSING PASSING, dc1",
+    "none PASSING PASSING, dc2",
+    "CRITICAL CRITICAL PASSING, dc3",
+    "WARNING WARNING PASSING, dc3",
+    "WARNING WARNING none, dc1",
+    "CRITICAL WARNING WARNING, dc2",
+    "CRITICAL CRITICAL none, dc1",
+    "draining PASSING none, dc2",
+    "draining draining none, dc1",
+    "none stale WARNING, dc3",
+    "WARNING stale none, dc1",
+    "CRITICAL stale none, dc2 stale"
+  })
+  void lookup_shows_the_first_datacenter_with_the_best_instance(String states, String expected) {
+    int number = 1;
+    for (String state : states.split(" ", -1)) {
+      String datacenter = "dc" + number++;
+      switch (state) {
+        case "none" -> world.remove(datacenter, "web");
+        case "stale" -> world.put(datacenter, web(PASSING)).cut(datacenter);
+        case "draining" ->
+            world.put(datacenter, web(PASSING).drainingUntil(Instant.now().plusSeconds(600)));
+        default -> world.put(datacenter, web(HealthStatus.valueOf(state)));
+      }
+    }
+
+    assertThat(places(catalog.lookup("web").entries())).containsExactly(expected);
+    assertThat(world.imported).containsExactly("web");
+  }
+
+  @Test
+  void without_a_link_nothing_is_imported() {
+    world.put("dc1", web(CRITICAL));
+
+    assertThat(catalog.lookup("web")).isSameAs(catalog.snapshot().service("web"));
+    assertThat(world.imported).isEmpty();
+  }
+
+  @Test
+  void imports_are_not_among_the_local_services_and_nodes() {
+    world.put("dc2", web(PASSING));
+
+    assertThat(catalog.snapshot().service("web").entries()).isEmpty();
+    assertThat(catalog.snapshot().services()).isEmpty();
+    assertThat(catalog.snapshot().nodes()).isEmpty();
+    assertThat(catalog.snapshot().remote("DC2")).isPresent();
+  }
+
+  @Test
+  void version_grows_even_when_the_last_link_expires() {
+    List<Long> versions = new ArrayList<>();
+    catalog.watchAll(snapshot -> versions.add(snapshot.version()), Runnable::run);
+
+    world.put("dc1", web(PASSING)).put("dc2", web(PASSING)).cut("dc2").expire("dc2");
+
+    assertThat(versions).hasSize(5).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void stale_view_keeps_its_identity_while_others_change() {
+    world.put("dc2", web(PASSING)).cut("dc2");
+    ServiceView before = catalog.lookup("web");
+
+    world.put("dc3", ServiceInstance.builder("db"));
+
+    assertThat(catalog.lookup("web")).isSameAs(before);
+  }
+
+  @Test
+  void watch_follows_the_failover_and_retains_the_import() {
+    world.put("dc1", web(PASSING));
+    List<ServiceEntry> seen = new ArrayList<>();
+    Subscription watch =
+        catalog.watch(
+            "web",
+            event -> {
+              if (event instanceof CatalogEvent.Change change) {
+                seen.add(change.entry());
+              }
+            },
+            Runnable::run);
+
+    world.put("dc2", web(PASSING)).remove("dc1", "web").cut("dc2").put("dc1", web(PASSING));
+
+    assertThat(places(seen)).containsExactly("dc2", "dc2 stale", "dc1");
+    assertThat(world.retained).containsExactly("web");
+    watch.close();
+    assertThat(world.retained).isEmpty();
+  }
+
+  @Test
+  void only_instances_that_pass_the_filter_keep_traffic_local() {
+    ServiceChooser chooser =
+        ServiceChooser.builder(catalog, "web").filter(ServiceFilter.tag("v2")).build();
+    world.put("dc1", web(PASSING)).put("dc2", web(PASSING).tags(List.of("v2")));
+    assertThat(places(chooser.selection().entries())).containsExactly("dc2");
+    assertThat(world.imported).containsExactly("web");
+    assertThat(places(catalog.lookup("web", ServiceFilter.tag("v2")))).containsExactly("dc2");
+
+    world.put("dc1", web(PASSING).tags(List.of("v2")));
+    assertThat(places(chooser.selection().entries())).containsExactly("dc1");
+  }
+}

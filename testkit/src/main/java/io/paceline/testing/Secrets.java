@@ -1,0 +1,21 @@
+package io.paceline.testing;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Files with keys or tokens, which the agent rejects if other users may read them. */
+public final class Secrets {
+  private Secrets() {}
+
+  /** Writes a file that only its owner may read, on systems that have POSIX permissions. */
+  public static Path write(Path file, String content) throws IOException {
+    if (!Files.exists(file)
+        && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+    return Files.writeString(file, content);
+  }
+}
