@@ -33,7 +33,7 @@
     <module>dnssd-bridge</module>
     <module>consul-agentless</module>
     <module>sidecar</module>
-    <module>simulator</module>
+    <module>tools/simulator</module>
     <module>adapters/paceline-bom</module>
     <module>adapters/consul-api</module>
     <module>adapters/grpc-resolver</module>
@@ -46,7 +46,7 @@
     <module>examples</module>
     <module>examples/grpc-example</module>
     <module>examples/spring-cloud-example</module>
-    <module>benchmarks</module>
+    <module>tools/benchmarks</module>
   </modules>
 
   <properties>

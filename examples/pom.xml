@@ -63,11 +63,6 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>simulator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
       <artifactId>testkit</artifactId>
       <scope>test</scope>
     </dependency>

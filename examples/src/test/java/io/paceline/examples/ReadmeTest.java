@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,7 +19,12 @@ import org.junit.jupiter.api.Test;
  */
 class ReadmeTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-  private static final Path PACKAGE = Path.of("java", "io", "paceline", "examples");
+  private static final List<String> SOURCES =
+      List.of(
+          "examples/src",
+          "examples/grpc-example/src",
+          "examples/spring-cloud-example/src",
+          "tools/simulator/src");
   private static final Pattern SNIPPET =
       Pattern.compile("(?:<!-- (\\w+)#(\\w+) -->\\s*)?```java\\R(.*?)```", Pattern.DOTALL);
 
@@ -40,7 +46,7 @@ class ReadmeTest {
 
   private static List<Path> readmes() throws IOException {
     List<Path> readmes = new ArrayList<>(List.of(ROOT.resolve("README.md")));
-    for (Path folder : List.of(ROOT, ROOT.resolve("adapters"))) {
+    for (Path folder : List.of(ROOT, ROOT.resolve("adapters"), ROOT.resolve("tools"))) {
       try (Stream<Path> modules = Files.list(folder)) {
         modules
             .map(module -> module.resolve("README.md"))
@@ -54,17 +60,17 @@ class ReadmeTest {
     return readmes;
   }
 
-  /** An example is a program, or a test such as a user would write, here or in a module below. */
+  /** An example is a program, or a test such as a user would write with the simulator. */
   private static Path source(String example) throws IOException {
-    Path file = PACKAGE.resolve(example + ".java");
-    try (Stream<Path> modules = Files.list(Path.of(""))) {
-      return Stream.concat(Stream.of(Path.of("")), modules)
-          .flatMap(module -> Stream.of(module.resolve("src/main"), module.resolve("src/test")))
-          .map(sources -> sources.resolve(file))
-          .filter(Files::exists)
-          .findFirst()
-          .orElseThrow(() -> new AssertionError("there is no example " + example));
+    for (String folder : SOURCES) {
+      try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
+        Optional<Path> source = files.filter(file -> file.endsWith(example + ".java")).findFirst();
+        if (source.isPresent()) {
+          return source.get();
+        }
+      }
     }
+    throw new AssertionError("there is no example " + example);
   }
 
   private static String region(String example, String name) throws IOException {

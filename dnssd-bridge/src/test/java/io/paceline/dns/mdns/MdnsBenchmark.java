@@ -22,7 +22,9 @@ import javax.jmdns.ServiceInfo;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** Our responder and JmDNS as publishers, seen by a real Avahi: {@code benchmarks/mdns/run}. */
+/**
+ * Our responder and JmDNS as publishers, seen by a real Avahi: {@code tools/benchmarks/mdns/run}.
+ */
 final class MdnsBenchmark {
   private static final long SEED = 1;
 

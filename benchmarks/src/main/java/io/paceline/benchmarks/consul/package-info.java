@@ -1,5 +1,0 @@
-/** The processes that {@code benchmarks/consul/run} compares with Consul's own agents. */
-@NullMarked
-package io.paceline.benchmarks.consul;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,92 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.paceline</groupId>
+    <artifactId>paceline-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>benchmarks</artifactId>
+  <name>Paceline benchmarks</name>
+  <description>JMH benchmarks, and scripts that measure Paceline and its rivals side by side</description>
+
+  <properties>
+    <module.name>io.paceline.benchmarks</module.name>
+    <!-- No module depends on this one. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <cyclonedx.skip>true</cyclonedx.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>gossip-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>dnssd-bridge</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>consul-agentless</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>sidecar</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>simulator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.openjdk.jmh</groupId>
+      <artifactId>jmh-core</artifactId>
+    </dependency>
+    <dependency>
+      <!-- javac needs the annotations that gson's class files refer to. -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- The *IT tests start the packaged sidecar. -->
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>packaged-jar</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path>
+              <groupId>org.openjdk.jmh</groupId>
+              <artifactId>jmh-generator-annprocess</artifactId>
+              <version>${jmh.version}</version>
+            </path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

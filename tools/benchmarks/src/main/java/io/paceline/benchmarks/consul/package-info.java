@@ -1,0 +1,5 @@
+/** The processes that {@code tools/benchmarks/consul/run} compares with Consul's own agents. */
+@NullMarked
+package io.paceline.benchmarks.consul;
+
+import org.jspecify.annotations.NullMarked;

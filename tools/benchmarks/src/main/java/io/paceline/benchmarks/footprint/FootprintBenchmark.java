@@ -1,0 +1,188 @@
+package io.paceline.benchmarks.footprint;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Starts each system several times into a cluster of 30 members with 100 services, and reads from
+ * /proc the idle resource use of the last process. Run it by {@code
+ * tools/benchmarks/footprint/run}.
+ */
+public final class FootprintBenchmark {
+  private static final int MEMBERS = 30;
+  private static final int SERVICES = 100;
+  private static final int STARTS = 7;
+
+  /** Until sixty agents that have just started leave the processors to the next. */
+  private static final int SETTLE_SECONDS = 30;
+
+  /** Until a JVM has compiled what a quiet member does over and over. */
+  private static final int REST_SECONDS = 180;
+
+  private static final int IDLE_SECONDS = 30;
+
+  private static final String SEED = "127.71.0.1";
+  private static final String CONSUL_SEED = "127.72.0.1";
+
+  private final Path work =
+      Files.createTempDirectory(Path.of("tools/benchmarks/target"), "footprint");
+  private final List<Process> running = new ArrayList<>();
+
+  private FootprintBenchmark() throws IOException {}
+
+  /** Takes the launcher, the jar, {@code consul} and {@code serf}. */
+  public static void main(String[] programs) throws IOException, InterruptedException {
+    FootprintBenchmark benchmark = new FootprintBenchmark();
+    try {
+      benchmark.run(programs[0], programs[1], programs[2], programs[3]);
+    } finally {
+      benchmark.running.forEach(Process::destroyForcibly);
+    }
+  }
+
+  private void run(String launcher, String jar, String consul, String serf)
+      throws IOException, InterruptedException {
+    startPaceline(launcher, serf);
+    startConsul(consul);
+    Thread.sleep(SETTLE_SECONDS * 1000L);
+    System.out.printf("%d members, %d services; load %s%n%n", MEMBERS, SERVICES, load());
+    System.out.println("| | start to first answer, ms | resident MB | private MB | idle CPU % |");
+    System.out.println("|---|---|---|---|---|");
+    List<Process> idleProcesses = new ArrayList<>();
+    List<MeasuredProgram> systems =
+        List.of(
+            paceline("Paceline's launcher", "127.71.1.1", List.of(launcher)),
+            paceline("java -jar", "127.71.1.2", List.of("java", "-jar", jar)),
+            new MeasuredProgram(
+                "Consul client", "127.72.1.1", true, consulAgent(consul, "127.72.1.1")),
+            new MeasuredProgram("serf", "127.71.1.3", false, serfAgent(serf, "127.71.1.3")));
+    List<long[]> starts = new ArrayList<>();
+    for (MeasuredProgram system : systems) {
+      long[] nanos = new long[STARTS];
+      Process last = start(system, nanos, 0);
+      for (int i = 1; i < STARTS; i++) {
+        last.destroyForcibly().waitFor();
+        last = start(system, nanos, i);
+      }
+      Arrays.sort(nanos);
+      starts.add(nanos);
+      idleProcesses.add(last);
+    }
+    Thread.sleep(REST_SECONDS * 1000L);
+    long[] before = idleProcesses.stream().mapToLong(FootprintBenchmark::processorNanos).toArray();
+    Thread.sleep(IDLE_SECONDS * 1000L);
+    for (int i = 0; i < systems.size(); i++) {
+      Process process = idleProcesses.get(i);
+      double idle = (processorNanos(process) - before[i]) / 1e7 / IDLE_SECONDS;
+      System.out.printf(
+          Locale.ROOT,
+          "| %s | %d (%d to %d) | %.1f | %.1f | %.2f |%n",
+          systems.get(i).name(),
+          starts.get(i)[STARTS / 2] / 1_000_000,
+          starts.get(i)[0] / 1_000_000,
+          starts.get(i)[STARTS - 1] / 1_000_000,
+          kilobytes(process, "Rss:") / 1024.0,
+          kilobytes(process, "Anonymous:") / 1024.0,
+          idle);
+    }
+    System.out.printf("%nload at the end %s%n", load());
+  }
+
+  private Process start(MeasuredProgram system, long[] nanos, int trial)
+      throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    Process process = spawn(system.command());
+    system.awaitAnswer(process);
+    nanos[trial] = System.nanoTime() - began;
+    return process;
+  }
+
+  // ---- the two clusters ----
+
+  /** One Paceline with all services, and Serf agents, which cost little. */
+  private void startPaceline(String launcher, String serf)
+      throws IOException, InterruptedException {
+    Path services = Files.createDirectory(work.resolve("services"));
+    StringBuilder definitions = new StringBuilder("services:\n");
+    for (int i = 0; i < SERVICES; i++) {
+      definitions.append("  - {name: s").append(i).append(", port: 80}\n");
+    }
+    Files.writeString(services.resolve("all.yaml"), definitions);
+    MeasuredProgram seed = paceline("seed", SEED, List.of(launcher));
+    List<String> command = new ArrayList<>(seed.command());
+    command.addAll(List.of("--service-dir", services.toString()));
+    seed.awaitAnswer(spawn(command));
+    for (int i = 2; i < MEMBERS; i++) {
+      spawn(serfAgent(serf, "127.71.0." + i));
+    }
+  }
+
+  private void startConsul(String consul) throws IOException, InterruptedException {
+    List<String> server = new ArrayList<>(consulAgent(consul, CONSUL_SEED));
+    server.addAll(List.of("-server", "-bootstrap-expect=1"));
+    new MeasuredProgram("server", CONSUL_SEED, true, server).awaitAnswer(spawn(server));
+    for (int i = 2; i < MEMBERS; i++) {
+      String ip = "127.72.0." + i;
+      List<String> client = consulAgent(consul, ip);
+      new MeasuredProgram("client", ip, true, client).awaitAnswer(spawn(client));
+    }
+  }
+
+  private static MeasuredProgram paceline(String name, String ip, List<String> program) {
+    List<String> command = new ArrayList<>(program);
+    command.addAll(List.of("agent", "--node=" + ip, "--bind=" + ip + ":7946"));
+    command.addAll(List.of("--dns=" + ip + ":8600", "--http=" + ip + ":8500"));
+    if (!ip.equals(SEED)) {
+      command.add("--join=" + SEED);
+    }
+    return new MeasuredProgram(name, ip, true, command);
+  }
+
+  private static List<String> serfAgent(String serf, String ip) {
+    return List.of(
+        serf, "agent", "-node=" + ip, "-bind=" + ip, "-rpc-addr=" + ip + ":7373", "-join=" + SEED);
+  }
+
+  private List<String> consulAgent(String consul, String ip) {
+    return List.of(
+        consul,
+        "agent",
+        "-node=n" + ip.replace('.', '-'),
+        "-bind=" + ip,
+        "-client=" + ip,
+        "-data-dir=" + work.resolve("consul-" + ip),
+        "-retry-join=" + CONSUL_SEED,
+        "-hcl=connect{enabled=false}");
+  }
+
+  private Process spawn(List<String> command) throws IOException {
+    File nowhere = new File("/dev/null");
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(nowhere).start();
+    running.add(process);
+    return process;
+  }
+
+  // ---- what /proc says ----
+
+  private static long kilobytes(Process process, String field) throws IOException {
+    return Files.readAllLines(Path.of("/proc", "" + process.pid(), "smaps_rollup")).stream()
+        .filter(line -> line.startsWith(field))
+        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+        .sum();
+  }
+
+  private static long processorNanos(Process process) {
+    return process.info().totalCpuDuration().orElseThrow().toNanos();
+  }
+
+  private static String load() throws IOException {
+    return Files.readString(Path.of("/proc/loadavg")).split(" ")[0];
+  }
+}

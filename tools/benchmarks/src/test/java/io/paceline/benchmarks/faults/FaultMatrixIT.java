@@ -1,0 +1,85 @@
+package io.paceline.benchmarks.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.testing.Interop;
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A few rows of the matrix, once each, with the packaged sidecar in one cluster. */
+@Interop
+class FaultMatrixIT {
+  private static final int NODES = 4;
+
+  @TempDir Path logs;
+
+  @Test
+  void a_cluster_tolerates_a_cut_link_and_detects_a_crash_and_a_moved_member() throws Exception {
+    Network network = network(NODES);
+    try (AgentCluster cluster = new AgentCluster(sidecar(), "local", network, NODES, logs)) {
+      assertThat(cluster.settle()).as("the cluster forms").isTrue();
+      for (Row row :
+          List.of(
+              HoldRow.oneWayCut(Duration.ofSeconds(8)),
+              new CrashRow(),
+              new RestartRow(false, true))) {
+        Outcome outcome = row.run(cluster, new SplittableRandom(1));
+        assertThat(outcome.asExpected()).as(row.name() + ": " + outcome).isTrue();
+        assertThat(cluster.settle()).as("healed after " + row.name()).isTrue();
+      }
+      requireServicesWithoutUdp(network, cluster);
+    }
+  }
+
+  /** With WAN timing, so that the result does not depend on how fast this machine starts a JVM. */
+  @Test
+  void a_rolling_restart_leaves_no_dns_response_without_a_healthy_instance() throws Exception {
+    RealProgram.DIG.path();
+    int nodes = GaplessRestartRow.OBSERVERS + 2;
+    try (AgentCluster cluster = new AgentCluster(sidecar(), "wan", network(nodes), nodes, logs)) {
+      assertThat(cluster.settle()).as("the cluster forms").isTrue();
+      Outcome outcome = new GaplessRestartRow().run(cluster, new SplittableRandom(1));
+      assertThat(outcome.asExpected()).as("%s", outcome).isTrue();
+    }
+  }
+
+  private static AgentKind sidecar() {
+    Path jar = Path.of("../../sidecar/target/paceline.jar").toAbsolutePath();
+    assertThat(jar).as("made in the package phase").exists();
+    return AgentKind.paceline(jar.toString(), Optional.empty());
+  }
+
+  /** A firewall that drops UDP: a service gets from that member to the others, and from them. */
+  private static void requireServicesWithoutUdp(Network network, AgentCluster cluster)
+      throws IOException {
+    network.blockUdp(List.of(0), cluster.others(0));
+    network.blockUdp(cluster.others(0), List.of(0));
+    register(network, 0, "from-blocked");
+    register(network, 1, "to-blocked");
+    new AgentHttp(network, 1).awaitPassing("from-blocked");
+    new AgentHttp(network, 0).awaitPassing("to-blocked");
+  }
+
+  private static void register(Network network, int member, String service) throws IOException {
+    String body = "{\"Name\":\"" + service + "\",\"Port\":80}";
+    new AgentHttp(network, member).put("/v1/agent/service/register", body);
+  }
+
+  private static Network network(int nodes) throws IOException {
+    RealProgram.IP.path();
+    RealProgram.IPTABLES.path();
+    RealProgram.CURL.path();
+    assertThat(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))
+        .as("network namespaces need root")
+        .isEqualTo(0);
+    return new Network("plft" + ProcessHandle.current().pid(), nodes);
+  }
+}

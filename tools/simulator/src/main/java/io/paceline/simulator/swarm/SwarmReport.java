@@ -1,0 +1,72 @@
+package io.paceline.simulator.swarm;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How one seed's run ended.
+ *
+ * @param datacenters how many pools it has
+ * @param nodes how many nodes each pool has
+ * @param duration how much virtual time was asked for
+ * @param plan what was drawn for it
+ * @param virtualTime how long it ran
+ * @param agreedAfter how long after the repair all views were equal
+ * @param failure the violated invariant, or null
+ */
+public record SwarmReport(
+    long seed,
+    int datacenters,
+    int nodes,
+    Duration duration,
+    String plan,
+    Duration virtualTime,
+    Duration agreedAfter,
+    long events,
+    long traceHash,
+    @Nullable Throwable failure) {
+
+  public boolean passed() {
+    return failure == null;
+  }
+
+  /** The command that replays this run. */
+  public String replayCommand() {
+    return "java -jar tools/simulator/target/simulator.jar --seed "
+        + seed
+        + (datacenters > 1 ? " --datacenters " + datacenters : "")
+        + " --nodes "
+        + nodes
+        + " --duration "
+        + duration.toSeconds()
+        + "s --trace-hash";
+  }
+
+  /** The human-readable report. */
+  public String text() {
+    if (failure == null) {
+      return String.format(
+          Locale.ROOT,
+          "seed %d passed: %d events in %d virtual seconds, agreement %.1f s after the repair",
+          seed,
+          events,
+          virtualTime.toSeconds(),
+          agreedAfter.toMillis() / 1e3);
+    }
+    StringWriter text = new StringWriter();
+    text.append("seed " + seed + " FAILED: " + failure.getMessage() + "\n");
+    if (failure.getCause() != null) {
+      failure.getCause().printStackTrace(new PrintWriter(text));
+    }
+    text.append("  drawn:  " + plan + "\n  replay: " + replayCommand());
+    return text.toString();
+  }
+
+  /** The hash as 16 hexadecimal digits. */
+  public String traceHashText() {
+    return String.format(Locale.ROOT, "%016x", traceHash);
+  }
+}
