@@ -29,6 +29,7 @@
 
   <modules>
     <module>catalog</module>
+    <module>tls</module>
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
     <module>consul-agentless</module>

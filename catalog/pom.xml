@@ -48,11 +48,5 @@
       <artifactId>reactive-streams-tck-flow</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- For io.paceline.testing.TestCa. -->
-      <groupId>io.netty</groupId>
-      <artifactId>netty-pkitesting</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

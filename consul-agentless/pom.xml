@@ -22,6 +22,10 @@
       <artifactId>gossip-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>tls</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.httpcomponents</groupId>
       <artifactId>httpclient</artifactId>
     </dependency>

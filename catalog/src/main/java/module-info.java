@@ -37,16 +37,13 @@ module io.paceline.catalog {
   exports io.paceline.files to
       io.paceline.consul,
       io.paceline.dns,
-      io.paceline.gossip;
+      io.paceline.gossip,
+      io.paceline.tls;
   exports io.paceline.hash to
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip;
   exports io.paceline.ratelimit to
-      io.paceline.consul,
-      io.paceline.dns,
-      io.paceline.gossip;
-  exports io.paceline.tls to
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip;

@@ -6,6 +6,7 @@
 module io.paceline.consul {
   requires static auto.value.annotations;
   requires transitive io.paceline.gossip;
+  requires io.paceline.tls;
   requires com.github.benmanes.caffeine;
   requires com.google.gson;
   requires jdk.net;

@@ -6,6 +6,7 @@
 module io.paceline.dns {
   requires static auto.value.annotations;
   requires transitive io.paceline.gossip;
+  requires io.paceline.tls;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.common;
