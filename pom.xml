@@ -508,7 +508,6 @@
             <forkCount>${test.processes}</forkCount>
             <argLine>${test.jvm.options} ${argLine}</argLine>
             <useModulePath>false</useModulePath>
-            <trimStackTrace>false</trimStackTrace>
             <!-- io.paceline.testing.TestOutput prints a line for each class. -->
             <printSummary>false</printSummary>
             <environmentVariables>
@@ -528,7 +527,6 @@
             <forkCount>${test.processes}</forkCount>
             <argLine>${test.jvm.options} ${argLine}</argLine>
             <useModulePath>false</useModulePath>
-            <trimStackTrace>false</trimStackTrace>
             <!-- io.paceline.testing.TestOutput prints a line for each class. -->
             <printSummary>false</printSummary>
             <environmentVariables>
@@ -693,8 +691,8 @@
 
     <profile>
       <!--
-        mvn verify -Plint: the static checks, without tests. javac reads all sources again with Error Prone, NullAway and lint, and
-        writes no classes. Error Prone and the formatter use javac's internals (opened in .mvn/jvm.config), and need JDK 17 to 25.
+        mvn verify -Plint: the static checks, without tests. javac compiles everything with Error Prone, NullAway and lint.
+        Error Prone and the formatter use javac's internals (opened in .mvn/jvm.config), and need JDK 17 to 25.
       -->
       <id>lint</id>
       <properties>
@@ -703,47 +701,53 @@
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
+            <!-- The compiler would skip a module whose classes are up to date. -->
+            <artifactId>maven-clean-plugin</artifactId>
             <executions>
               <execution>
-                <id>checks</id>
-                <phase>prepare-package</phase>
+                <phase>initialize</phase>
                 <goals>
-                  <goal>compile</goal>
-                  <goal>testCompile</goal>
+                  <goal>clean</goal>
                 </goals>
-                <configuration>
-                  <!-- Forces a full pass: a source modified up to 23 days before its class was built counts as stale. -->
-                  <staleMillis>-2000000000</staleMillis>
-                  <proc>none</proc>
-                  <showWarnings>true</showWarnings>
-                  <failOnWarning>${failOnWarnings}</failOnWarning>
-                  <compilerArgs combine.children="append">
-                    <arg>-Xlint:all</arg>
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>--should-stop=ifNoError=FLOW</arg>
-                    <!--
-                      Off: EnumOrdinal (a wire enum is declared in the order of its codes), FutureReturnValueIgnored (nearly every
-                      write on a Netty channel), StringSplitter (its remedy is Guava).
-                    -->
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paceline</arg>
-                  </compilerArgs>
-                  <annotationProcessorPaths combine.children="append">
-                    <path>
-                      <groupId>com.google.errorprone</groupId>
-                      <artifactId>error_prone_core</artifactId>
-                      <version>${errorprone.version}</version>
-                    </path>
-                    <path>
-                      <groupId>com.uber.nullaway</groupId>
-                      <artifactId>nullaway</artifactId>
-                      <version>${nullaway.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
-                </configuration>
               </execution>
             </executions>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>classes/**,test-classes/**,generated-*/**</includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <failOnWarning>${failOnWarnings}</failOnWarning>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <!--
+                  Off: EnumOrdinal (a wire enum is declared in the order of its codes), FutureReturnValueIgnored (nearly every
+                  write on a Netty channel), StringSplitter (its remedy is Guava).
+                -->
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paceline</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
           </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>

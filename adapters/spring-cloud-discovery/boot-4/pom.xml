@@ -93,13 +93,11 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The sources are checked in their own module. -->
-            <id>checks</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
+        <configuration>
+          <!-- The sources are checked in their own module. -->
+          <failOnWarning>false</failOnWarning>
+          <compilerArgs combine.self="override" />
+        </configuration>
       </plugin>
     </plugins>
   </build>
