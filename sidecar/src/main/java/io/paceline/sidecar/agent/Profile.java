@@ -1,9 +1,7 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.gossip.ClusterForecast;
 import io.paceline.gossip.GossipConfig;
 import java.util.Locale;
-import java.util.Map;
 
 /** The timing of failure detection and gossip. It must be the same on all members. */
 public enum Profile {
@@ -22,12 +20,6 @@ public enum Profile {
       }
     }
     throw new IllegalArgumentException("profile must be lan, wan or local, not \"" + text + "\"");
-  }
-
-  /** Estimates for a cluster with this profile and member names as long as typical host names. */
-  public ClusterForecast forecast(int members) {
-    Map<String, String> tags = Map.of("dc", AgentConfig.DEFAULT_DATACENTER);
-    return ClusterForecast.of(config("host-1234.example").tags(tags).build(), members);
   }
 
   GossipConfig.Builder config(String node) {

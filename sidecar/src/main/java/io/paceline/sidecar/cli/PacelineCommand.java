@@ -77,7 +77,6 @@ public final class PacelineCommand implements Runnable {
             new QueryCommand(),
             new WhyCommand(),
             new RttCommand(),
-            new PlanCommand(),
             new TagsCommand(),
             new KeysCommand(),
             new ForceLeaveCommand(),

@@ -46,7 +46,6 @@ class PacelineCommandTest {
         "tags",
         "rtt",
         "why",
-        "plan",
         "force-leave",
         "validate",
         "version"

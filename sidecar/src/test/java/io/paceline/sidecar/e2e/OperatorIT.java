@@ -124,17 +124,6 @@ class OperatorIT {
   }
 
   @Test
-  void plan_uses_the_running_cluster_or_a_given_size() {
-    assertThat(succeed(InProcessCommand.run(a, "plan"))).startsWith("2 members, ");
-    String json = succeed(InProcessCommand.run(a, "plan", "--members", "1000", "--json"));
-    double seconds =
-        JsonParser.parseString(json).getAsJsonObject().get("FailureKnownSeconds").getAsDouble();
-    assertThat(seconds).isBetween(13.0, 15.0); // 4 × log10(1000) s of suspicion, and the probes
-    assertThat(json).contains("\"MembersHeapBytes\"");
-    assertThat(InProcessCommand.run(a, "plan", "--members", "1").exitCode()).isEqualTo(2);
-  }
-
-  @Test
   void query_is_acknowledged_by_the_targeted_members() {
     String all = succeed(InProcessCommand.run(a, "query", "uptime", "--timeout", "1s"));
     assertThat(all).contains("acknowledged by 2 members");

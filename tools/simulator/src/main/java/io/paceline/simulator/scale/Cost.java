@@ -1,6 +1,5 @@
 package io.paceline.simulator.scale;
 
-import io.paceline.gossip.wire.IpOverhead;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.Traffic;
 import java.lang.management.ManagementFactory;
@@ -13,6 +12,11 @@ import java.time.Duration;
  * @param cpuMicros of the simulation's thread: with the virtual network, without garbage collection
  */
 record Cost(double packets, double bytes, double cpuMicros) {
+  private static final int PACKET_HEADER_BYTES = 28;
+
+  /** TCP segments without payload: handshake, teardown and acknowledgements. */
+  private static final int STREAM_MESSAGE_HEADER_BYTES = 8 * 40;
+
   /** Runs the simulation for the duration. */
   static Cost measure(Simulation simulation, Traffic traffic, int members, Duration duration) {
     Cost before = total(traffic);
@@ -26,10 +30,12 @@ record Cost(double packets, double bytes, double cpuMicros) {
   }
 
   private static Cost total(Traffic traffic) {
+    long headers =
+        traffic.packets() * PACKET_HEADER_BYTES
+            + traffic.streamMessages() * STREAM_MESSAGE_HEADER_BYTES;
     return new Cost(
         (double) traffic.packets(),
-        (double) traffic.bytes()
-            + IpOverhead.bytes((double) traffic.packets(), (double) traffic.streamMessages()),
+        (double) (traffic.bytes() + headers),
         ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e3);
   }
 }

@@ -2,8 +2,6 @@ package io.paceline.simulator.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.ClusterForecast;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimMath;
@@ -60,9 +58,8 @@ class DetectionTimeTest {
             + all.get(SEEDS - 1).toMillis()
             + " ms");
     assertThat(percentile98(all)).isLessThan(bound());
-    ClusterForecast forecast = ClusterForecast.of(GossipConfig.lan("n0").build(), NODES);
-    assertThat(all.get(SEEDS / 2)).isCloseTo(forecast.failureKnownMedian(), MARGIN);
-    assertThat(all.get(SEEDS * 95 / 100)).isCloseTo(forecast.failureKnown95(), MARGIN);
+    assertThat(all.get(SEEDS / 2)).isCloseTo(Duration.ofMillis(5_600), MARGIN);
+    assertThat(all.get(SEEDS * 95 / 100)).isCloseTo(Duration.ofMillis(6_600), MARGIN);
     assertThat(all.get(0)).isGreaterThan(Duration.ofSeconds(4)); // no suspicion is shorter
   }
 
