@@ -15,8 +15,9 @@ module io.paceline.catalog {
 
   // Not API.
   exports io.paceline.catalog.failover to
-      io.paceline.consul,
-      io.paceline.dns,
+      io.paceline.gossip;
+  exports io.paceline.catalog.local to
+      io.paceline.consulapi,
       io.paceline.gossip;
   exports io.paceline.catalog.snapshot to
       io.paceline.consul,

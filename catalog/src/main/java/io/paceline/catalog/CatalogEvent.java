@@ -2,6 +2,8 @@ package io.paceline.catalog;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.collect.SortedTree;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,23 @@ import org.jspecify.annotations.Nullable;
 public sealed interface CatalogEvent {
   /** The service's name, as passed to the watch. */
   String service();
+
+  /**
+   * The changes that lead from one state of a service to another, for implementations of a catalog.
+   * Both lists and the result are in {@link ServiceView#ORDER}.
+   */
+  static List<Change> between(String service, List<ServiceEntry> before, List<ServiceEntry> after) {
+    return SortedTree.differences(
+        before, after, ServiceView.ORDER, (old, now) -> change(service, old, now));
+  }
+
+  private static Change change(
+      String service, @Nullable ServiceEntry before, @Nullable ServiceEntry after) {
+    if (after == null) {
+      return Deregistered.of(service, requireNonNull(before));
+    }
+    return before == null ? Registered.of(service, after) : Updated.of(service, after);
+  }
 
   /** The full state, which replaces any previous state. */
   final class Current implements CatalogEvent {

@@ -1,6 +1,5 @@
 package io.paceline.catalog;
 
-import io.paceline.catalog.failover.Failover;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

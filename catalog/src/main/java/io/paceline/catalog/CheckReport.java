@@ -2,7 +2,6 @@ package io.paceline.catalog;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.snapshot.NodeChecks;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 public final class CheckReport {
   /** Longer outputs are truncated, because each record is replicated to every peer. */
   public static final int OUTPUT_BYTES_MAX = 512;
+
+  /** Precedes the type of a node check; see {@link #isNodeCheck}. */
+  public static final String NODE_TYPE_PREFIX = "node/";
+
+  private static final String MAINTENANCE = "maintenance";
 
   private final String id;
   private final String name;
@@ -96,12 +100,12 @@ public final class CheckReport {
    * each service of its node, with the type prefix {@code node/}.
    */
   public boolean isNodeCheck() {
-    return type.startsWith(NodeChecks.TYPE_PREFIX);
+    return type.startsWith(NODE_TYPE_PREFIX);
   }
 
   /** Whether it marks its service, or its node, as under maintenance. */
   public boolean isMaintenance() {
-    return NodeChecks.unmark(this).type.equals("maintenance");
+    return type.equals(MAINTENANCE) || type.equals(NODE_TYPE_PREFIX + MAINTENANCE);
   }
 
   /** Cuts at a code point, so that the text stays valid UTF-8. */
@@ -183,7 +187,7 @@ public final class CheckReport {
       return this;
     }
 
-    /** Truncated to {@value Check#OUTPUT_BYTES_MAX} bytes of UTF-8; empty by default. */
+    /** Truncated to {@value CheckReport#OUTPUT_BYTES_MAX} bytes of UTF-8; empty by default. */
     public Builder output(String value) {
       output = truncate(value);
       return this;

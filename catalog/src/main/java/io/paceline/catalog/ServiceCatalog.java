@@ -1,8 +1,8 @@
 package io.paceline.catalog;
 
-import io.paceline.catalog.failover.Failover;
-import io.paceline.catalog.failover.LinkedCatalog;
-import io.paceline.catalog.watch.CatalogPublisher;
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ public interface ServiceCatalog {
    * catalog that is updated by another thread has to wait. Never fails.
    */
   default CompletableFuture<Void> caughtUp() {
-    return CompletableFuture.completedFuture(null);
+    return Futures.DONE;
   }
 
   /**
@@ -44,7 +44,7 @@ public interface ServiceCatalog {
    *     service is imported already or no datacenter is linked. Never fails
    */
   default CompletableFuture<Void> importService(String service) {
-    return LinkedCatalog.NOTHING_TO_IMPORT;
+    return Futures.DONE;
   }
 
   /**
@@ -103,7 +103,10 @@ public interface ServiceCatalog {
    * @param executor delivers the events; must run tasks on another thread
    */
   default Flow.Publisher<CatalogEvent> publisher(String service, Executor executor) {
-    return new CatalogPublisher(this, service, executor);
+    requireNonNull(service, "service");
+    requireNonNull(executor, "executor");
+    return subscriber ->
+        new CatalogFlow(this, service, executor, requireNonNull(subscriber, "subscriber")).start();
   }
 
   /** Like {@link #publisher(String, Executor)}, on Paceline's shared daemon threads. */

@@ -4,11 +4,13 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.RandomAccess;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -72,8 +74,49 @@ public final class SortedTree<K extends Comparable<K>, V> {
     return values instanceof Values<?, V> view && !view.root.leaf ? view : List.copyOf(values);
   }
 
+  /**
+   * The differences between two sorted collections, in their order. Between the values of two
+   * versions of a tree, each takes O(log n) to find; other collections are read completely.
+   *
+   * @param difference gets the old and the new element; null stands for an absent one
+   */
+  public static <T, R> List<R> differences(
+      Collection<T> before,
+      Collection<T> after,
+      Comparator<? super T> order,
+      BiFunction<@Nullable T, @Nullable T, R> difference) {
+    List<T> old = immutable(before);
+    List<T> current = immutable(after);
+    List<R> differences = new ArrayList<>();
+    int o = 0;
+    int c = 0;
+    while (o < old.size() || c < current.size()) {
+      int sign =
+          o == old.size()
+              ? 1
+              : c == current.size() ? -1 : compare(old.get(o), current.get(c), order);
+      if (sign < 0) {
+        differences.add(difference.apply(old.get(o++), null));
+      } else if (sign > 0) {
+        differences.add(difference.apply(null, current.get(c++)));
+      } else if (!old.get(o).equals(current.get(c))) {
+        differences.add(difference.apply(old.get(o++), current.get(c++)));
+      } else {
+        int equal = Math.max(1, shared(old, o, current, c));
+        o += equal;
+        c += equal;
+      }
+    }
+    return differences;
+  }
+
+  /** Most elements are shared between the versions, and need not be read. */
+  private static <T> int compare(T a, T b, Comparator<? super T> order) {
+    return a == b ? 0 : order.compare(a, b);
+  }
+
   /** How many elements from these positions on are equal because two maps share them; may be 0. */
-  public static int shared(List<?> first, int firstAt, List<?> second, int secondAt) {
+  private static int shared(List<?> first, int firstAt, List<?> second, int secondAt) {
     if (!(first instanceof Values<?, ?> one
         && second instanceof Values<?, ?> other
         && one.part == other.part)) {

@@ -1,9 +1,13 @@
 package io.paceline.concurrent;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Reads the failures of futures. */
+/** What {@link CompletableFuture} lacks. */
 public final class Futures {
+  /** Shared, so that a call with nothing to wait for allocates nothing. */
+  public static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
   private Futures() {}
 
   /** The failure without the {@link CompletionException} that a dependent stage wraps it in. */

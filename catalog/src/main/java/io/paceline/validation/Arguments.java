@@ -2,7 +2,7 @@ package io.paceline.validation;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.catalog.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public final class Arguments {
 
   /** A name of 1 to 255 bytes without control characters. */
   public static String name(String what, String name) {
-    int bytes = Bytes.utf8(requireNonNull(name, what)).size();
+    int bytes = requireNonNull(name, what).getBytes(StandardCharsets.UTF_8).length;
     if (bytes == 0 || bytes > NAME_BYTES_MAX) {
       throw new IllegalArgumentException(
           what + " must have 1 to " + NAME_BYTES_MAX + " bytes, has " + bytes);

@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.failover.Failover;
 import java.util.List;
 
 /**

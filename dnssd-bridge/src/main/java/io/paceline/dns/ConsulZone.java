@@ -1,11 +1,11 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.Transport;
-import io.paceline.catalog.failover.Failover;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.SelectionContext;
 import io.paceline.catalog.selection.SelectionPolicy;

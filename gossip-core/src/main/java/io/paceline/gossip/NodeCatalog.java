@@ -7,12 +7,13 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.catalog.local.LocalRegistry;
+import io.paceline.catalog.local.RegistryOwner;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.catalog.registry.LocalRegistry;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
-import io.paceline.catalog.registry.RegistryOwner;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.gossip.engine.Command;
@@ -125,6 +126,11 @@ final class NodeCatalog implements GossipCatalog, AutoCloseable {
   @Override
   public Subscription watchNodeChecks(Runnable listener, Executor executor) {
     return registry.watchNodeChecks(listener, executor);
+  }
+
+  @Override
+  public CompletableFuture<Void> register(ServiceInstance instance, List<HealthCheck> checks) {
+    return registry.register(instance, checks);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.paceline.gossip;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.LocalService;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.gossip.catalog.RecordCodec;
@@ -49,7 +50,7 @@ final class RegistrationLine {
       String key = in.string();
       String id = key.equals(RegisteredService.NODE) ? NODE_ID : key;
       ServiceInstance instance = RecordCodec.decode(nodeName, id, in.bytes());
-      return RegisteredService.of(key, instance, checks(in));
+      return LocalService.stored(key, instance, checks(in));
     } catch (WireFormatException e) {
       throw new IllegalArgumentException("not a registration", e);
     }

@@ -8,6 +8,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
+import io.paceline.catalog.local.LocalService;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.CheckTls;
 import io.paceline.catalog.registry.HealthCheck;
@@ -45,7 +46,7 @@ final class DataDirectoryTest {
   }
 
   private static RegisteredService kept(ServiceInstance instance) {
-    return RegisteredService.of(instance.id(), instance, List.of());
+    return LocalService.stored(instance.id(), instance, List.of());
   }
 
   private static Collection<RegisteredService> registrations(DataDirectory directory)
@@ -131,7 +132,7 @@ final class DataDirectoryTest {
     all.add(HealthCheck.callback(() -> CheckResult.PASSING).build());
     ServiceInstance web = ServiceInstance.builder("web").node("a").build();
     try (DataDirectory directory = DataDirectory.open(path())) {
-      directory.writeRegistrations(List.of(RegisteredService.of("web", web, all)));
+      directory.writeRegistrations(List.of(LocalService.stored("web", web, all)));
       List<HealthCheck> read = registrations(directory).iterator().next().checks();
       assertThat(read)
           .extracting(HealthCheck::definition)

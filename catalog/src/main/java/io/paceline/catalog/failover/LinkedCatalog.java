@@ -8,6 +8,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.concurrent.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,10 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // both sources replace their state only when it changes
 public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
-  /** Shared, so that a lookup allocates nothing. */
-  public static final CompletableFuture<Void> NOTHING_TO_IMPORT =
-      CompletableFuture.completedFuture(null);
-
   private final ServiceCatalog local;
   private final RemoteCatalogs remotes;
   private final CatalogWatches watches = new CatalogWatches();
@@ -90,7 +87,7 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public CompletableFuture<Void> importService(String service) {
     if (remotes.datacenters().isEmpty()) {
-      return NOTHING_TO_IMPORT;
+      return Futures.DONE;
     }
     return remotes.importService(service);
   }

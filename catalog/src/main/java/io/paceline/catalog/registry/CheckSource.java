@@ -1,7 +1,7 @@
 package io.paceline.catalog.registry;
 
 /** Where the results of a check come from. */
-interface CheckSource {
+public interface CheckSource {
   /** The service reports them. */
   record Ttl() implements CheckSource {}
 

@@ -130,11 +130,13 @@ public final class HealthCheck {
     return settings.type;
   }
 
-  String name() {
+  /** The display name. */
+  public String name() {
     return settings.name;
   }
 
-  String notes() {
+  /** Free-form notes for operators. */
+  public String notes() {
     return settings.notes;
   }
 
@@ -148,19 +150,23 @@ public final class HealthCheck {
     return settings.timeout;
   }
 
-  int jitterPercent() {
+  /** See {@link Builder#jitterPercent}. */
+  public int jitterPercent() {
     return settings.jitterPercent;
   }
 
-  int successesBeforePassing() {
+  /** See {@link Builder#successesBeforePassing}. */
+  public int successesBeforePassing() {
     return settings.successesBeforePassing;
   }
 
-  int failuresBeforeWarning() {
+  /** See {@link Builder#failuresBeforeWarning}. */
+  public int failuresBeforeWarning() {
     return settings.failuresBeforeWarning;
   }
 
-  int failuresBeforeCritical() {
+  /** See {@link Builder#failuresBeforeCritical}. */
+  public int failuresBeforeCritical() {
     return settings.failuresBeforeCritical;
   }
 
@@ -181,11 +187,13 @@ public final class HealthCheck {
     return CheckDefinition.read(definition);
   }
 
-  HealthStatus initially() {
+  /** See {@link Builder#initially}. */
+  public HealthStatus initially() {
     return settings.initially;
   }
 
-  Optional<Duration> deregisterAfter() {
+  /** See {@link Builder#deregisterAfter}. */
+  public Optional<Duration> deregisterAfter() {
     return settings.deregisterAfter;
   }
 
@@ -194,7 +202,8 @@ public final class HealthCheck {
     return settings.source instanceof CheckSource.Ttl;
   }
 
-  CheckSource source() {
+  /** Where its results come from. */
+  public CheckSource source() {
     return settings.source;
   }
 

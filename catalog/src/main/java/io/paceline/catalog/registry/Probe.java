@@ -2,7 +2,7 @@ package io.paceline.catalog.registry;
 
 /** Tests the health of a service. Runs on a worker thread and may block. */
 @FunctionalInterface
-interface Probe extends CheckSource {
+public interface Probe extends CheckSource {
   /**
    * Probes once. An exception is a critical result.
    *

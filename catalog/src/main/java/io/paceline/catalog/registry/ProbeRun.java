@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * that checks may reach, and closes them: an interrupt does not end a wait for a socket. Safe for
  * use by many threads.
  */
-final class ProbeRun {
+public final class ProbeRun {
   private final Duration timeout;
   private final Predicate<? super InetAddress> reachable;
 
@@ -28,13 +28,14 @@ final class ProbeRun {
   private @Nullable Thread worker;
   private boolean aborted;
 
-  ProbeRun(Duration timeout, Predicate<? super InetAddress> reachable) {
+  /** A run that has not started. */
+  public ProbeRun(Duration timeout, Predicate<? super InetAddress> reachable) {
     this.timeout = timeout;
     this.reachable = reachable;
   }
 
   /** Runs the probe on the calling thread; no socket is left afterwards. */
-  CheckResult execute(Probe probe) throws Exception {
+  public CheckResult execute(Probe probe) throws Exception {
     synchronized (this) {
       requireNotAborted();
       worker = Thread.currentThread();
@@ -106,7 +107,8 @@ final class ProbeRun {
     }
   }
 
-  synchronized void abort() {
+  /** Interrupts the probe and closes its sockets. */
+  public synchronized void abort() {
     aborted = true;
     if (worker != null) {
       worker.interrupt();

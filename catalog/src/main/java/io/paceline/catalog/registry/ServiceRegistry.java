@@ -91,15 +91,7 @@ public interface ServiceRegistry {
    * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
    *     check
    */
-  default CompletableFuture<Void> register(ServiceInstance instance, List<HealthCheck> checks) {
-    List<HealthCheck> copy = List.copyOf(checks);
-    RegisteredService.requireValid(instance.id(), copy);
-    return change(
-        draft -> {
-          draft.register(instance, copy);
-          return null;
-        });
-  }
+  CompletableFuture<Void> register(ServiceInstance instance, List<HealthCheck> checks);
 
   /**
    * Changes a service; its checks keep running. Fails with {@link IllegalArgumentException} if no

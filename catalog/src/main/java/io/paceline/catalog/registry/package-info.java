@@ -1,6 +1,7 @@
 /**
- * Health checks that run in the process that owns a service: TTL, HTTP, TCP, gRPC and callbacks.
- * Only the owner checks its instances; peers trust its results.
+ * The write side of a catalog: {@link io.paceline.catalog.registry.ServiceRegistry} registers the
+ * services of this process, and {@link io.paceline.catalog.registry.HealthCheck} defines their
+ * checks. Only the owner checks its instances; peers trust its results.
  */
 @NullMarked
 package io.paceline.catalog.registry;

@@ -3,12 +3,12 @@ package io.paceline.catalog.selection;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.failover.Failover;
 import io.paceline.catalog.failover.LastKnownGood;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -5,7 +5,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.collect.AsciiTrie;
 import io.paceline.collect.SortedTree;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -20,40 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param after null if it was removed
  */
 public record Difference<T>(@Nullable T before, @Nullable T after) {
-  /**
-   * The differences, in the order of both collections. Between two versions of a {@link
-   * SortedTree}, each takes O(log n) to find; other collections are read completely.
-   */
+  /** The differences, in the order of both collections; see {@link SortedTree#differences}. */
   public static <T> List<Difference<T>> between(
       Collection<T> before, Collection<T> after, Comparator<? super T> order) {
-    List<T> old = SortedTree.immutable(before);
-    List<T> current = SortedTree.immutable(after);
-    List<Difference<T>> differences = new ArrayList<>();
-    int o = 0;
-    int c = 0;
-    while (o < old.size() || c < current.size()) {
-      int sign =
-          o == old.size()
-              ? 1
-              : c == current.size() ? -1 : compare(old.get(o), current.get(c), order);
-      if (sign < 0) {
-        differences.add(new Difference<>(old.get(o++), null));
-      } else if (sign > 0) {
-        differences.add(new Difference<>(null, current.get(c++)));
-      } else if (!old.get(o).equals(current.get(c))) {
-        differences.add(new Difference<>(old.get(o++), current.get(c++)));
-      } else {
-        int equal = Math.max(1, SortedTree.shared(old, o, current, c));
-        o += equal;
-        c += equal;
-      }
-    }
-    return differences;
-  }
-
-  /** Most elements are shared between the versions, and need not be read. */
-  private static <T> int compare(T a, T b, Comparator<? super T> order) {
-    return a == b ? 0 : order.compare(a, b);
+    return SortedTree.<T, Difference<T>>differences(before, after, order, Difference::new);
   }
 
   /** The differences between the nodes of two snapshots. */

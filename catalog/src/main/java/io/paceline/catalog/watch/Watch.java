@@ -2,16 +2,11 @@ package io.paceline.catalog.watch;
 
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.CatalogEvent.Current;
-import io.paceline.catalog.CatalogEvent.Deregistered;
-import io.paceline.catalog.CatalogEvent.Registered;
-import io.paceline.catalog.CatalogEvent.Updated;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.ServiceCatalog.ServiceListener;
-import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.failover.Failover;
-import io.paceline.catalog.snapshot.Difference;
 import io.paceline.concurrent.CoalescedTask;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -70,16 +65,8 @@ final class Watch implements Subscription {
     if (before == null) {
       emit(Current.of(service, view));
     } else if (differs(before, view)) {
-      Difference.ofService(before, view).forEach(difference -> emit(event(service, difference)));
+      CatalogEvent.between(service, before.entries(), view.entries()).forEach(this::emit);
     }
-  }
-
-  static CatalogEvent event(String service, Difference<ServiceEntry> difference) {
-    ServiceEntry entry = difference.latest();
-    if (difference.after() == null) {
-      return Deregistered.of(service, entry);
-    }
-    return difference.before() == null ? Registered.of(service, entry) : Updated.of(service, entry);
   }
 
   private void emit(CatalogEvent event) {

@@ -1,11 +1,11 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
-import io.paceline.catalog.failover.Failover;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;

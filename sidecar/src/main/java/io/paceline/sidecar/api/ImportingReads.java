@@ -1,8 +1,8 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.failover.Failover;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpHandler;
 import io.paceline.sidecar.http.HttpReply;

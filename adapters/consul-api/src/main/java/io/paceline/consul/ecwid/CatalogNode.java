@@ -2,8 +2,8 @@ package io.paceline.consul.ecwid;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.RegistryOwner;
 import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.registry.RegistryOwner;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulCatalogConfig;

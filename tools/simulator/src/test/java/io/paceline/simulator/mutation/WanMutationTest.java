@@ -35,7 +35,7 @@ final class WanMutationTest {
         "instead of the local",
         new Mutation(
             "local instances are ignored",
-            "io.paceline.catalog.failover.Failover",
+            "io.paceline.catalog.Failover",
             "target",
             Mutation.listIsEmpty(0)));
     find(

@@ -1,4 +1,4 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
@@ -7,6 +7,10 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.CheckSource;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredService;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -99,13 +103,13 @@ final class AliasChecks {
 
   /** Without the alias check itself, which would keep itself critical. */
   private Optional<Stream<CheckReport>> localChecks(String id, String ownKey, String ownCheckId) {
-    Map<String, RegisteredService> services = local.get().services();
+    Map<String, LocalService> services = local.get().services();
     if (!id.isEmpty() && !services.containsKey(id)) {
       return Optional.empty();
     }
     List<CheckReport> checks = new ArrayList<>();
     for (String key : List.of(RegisteredService.NODE, id)) {
-      ServiceInstance instance = services.getOrDefault(key, RegisteredService.node()).instance();
+      ServiceInstance instance = services.getOrDefault(key, LocalService.node()).instance();
       checks.addAll(
           (key.equals(ownKey) ? instance.toBuilder().removeCheck(ownCheckId).build() : instance)
               .checks());

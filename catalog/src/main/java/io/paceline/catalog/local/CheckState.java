@@ -1,7 +1,9 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
 import java.util.Optional;
 
 /**

@@ -1,4 +1,4 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.concurrent.OwnedThreads;
 import java.time.Duration;

@@ -1,12 +1,8 @@
-package io.paceline.catalog.watch;
+package io.paceline.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.CatalogEvent.Current;
-import io.paceline.catalog.PublisherTckTest;
-import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.WatchedCatalog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

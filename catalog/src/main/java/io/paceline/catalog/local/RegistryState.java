@@ -1,7 +1,10 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
 import java.util.ArrayList;
@@ -21,18 +24,18 @@ import org.jspecify.annotations.Nullable;
  *     checks
  * @param checks the local checks by id; the same object until a check is added or removed
  */
-record RegistryState(Map<String, RegisteredService> services, Map<String, RegisteredCheck> checks) {
+record RegistryState(Map<String, LocalService> services, Map<String, RegisteredCheck> checks) {
   static final RegistryState EMPTY = new RegistryState(Map.of(), Map.of());
 
   /** Applies changes; an empty value removes the service. */
   static void apply(
-      Map<String, RegisteredService> services, Map<String, Optional<RegisteredService>> changes) {
+      Map<String, LocalService> services, Map<String, Optional<LocalService>> changes) {
     changes.forEach(
         (id, now) -> now.ifPresentOrElse(s -> services.put(id, s), () -> services.remove(id)));
   }
 
-  RegistryState with(Map<String, Optional<RegisteredService>> changes) {
-    Map<String, RegisteredService> now = new LinkedHashMap<>(services);
+  RegistryState with(Map<String, Optional<LocalService>> changes) {
+    Map<String, LocalService> now = new LinkedHashMap<>(services);
     apply(now, changes);
     boolean sameChecks =
         changes.entrySet().stream()
@@ -49,23 +52,23 @@ record RegistryState(Map<String, RegisteredService> services, Map<String, Regist
     return new RegistryState(Collections.unmodifiableMap(now), Collections.unmodifiableMap(all));
   }
 
-  private static List<HealthCheck> checksOf(@Nullable RegisteredService service) {
+  private static List<HealthCheck> checksOf(@Nullable LocalService service) {
     return service == null ? List.of() : service.checks();
   }
 
   /** Returns this state if the service no longer exists. */
   RegistryState withResult(String id, CheckReport result) {
-    RegisteredService service = services.get(id);
+    LocalService service = services.get(id);
     if (service == null) {
       return this;
     }
-    Map<String, RegisteredService> now = new LinkedHashMap<>(services);
+    Map<String, LocalService> now = new LinkedHashMap<>(services);
     now.put(id, service.withResult(result));
     return new RegistryState(Collections.unmodifiableMap(now), checks);
   }
 
   List<CheckReport> nodeChecks() {
-    RegisteredService node = services.get(RegisteredService.NODE);
+    LocalService node = services.get(RegisteredService.NODE);
     return node == null ? List.of() : node.instance().checks();
   }
 

@@ -1,12 +1,6 @@
-package io.paceline.catalog.watch;
+package io.paceline.catalog;
 
-import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.CatalogEvent.Current;
-import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.Difference;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.SharedThreads;
 import java.util.List;
@@ -21,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One subscriber of a {@link CatalogPublisher}. Catalog changes and requests wake one task on the
- * executor. The task compares the delivered state with the current one, and signals as many
+ * One subscriber of {@link ServiceCatalog#publisher}. Catalog changes and requests wake one task on
+ * the executor. The task compares the delivered state with the current one, and signals as many
  * differences as were requested. Numbers in comments refer to the rules of Reactive Streams.
  */
 final class CatalogFlow implements Flow.Subscription {
@@ -140,15 +134,15 @@ final class CatalogFlow implements Flow.Subscription {
       List<ServiceEntry> before,
       List<ServiceEntry> after,
       Flow.Subscriber<? super CatalogEvent> to) {
-    for (Difference<ServiceEntry> next : Difference.between(before, after, ServiceView.ORDER)) {
+    for (CatalogEvent.Change next : CatalogEvent.between(service, before, after)) {
       if (!take()) {
         Predicate<ServiceEntry> signalled =
-            entry -> ServiceView.ORDER.compare(entry, next.latest()) < 0;
+            entry -> ServiceView.ORDER.compare(entry, next.entry()) < 0;
         return Stream.concat(
                 after.stream().takeWhile(signalled), before.stream().dropWhile(signalled))
             .toList();
       }
-      to.onNext(Watch.event(service, next));
+      to.onNext(next);
     }
     return after;
   }

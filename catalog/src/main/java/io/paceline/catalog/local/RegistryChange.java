@@ -1,5 +1,6 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
+import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.concurrent.SharedThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

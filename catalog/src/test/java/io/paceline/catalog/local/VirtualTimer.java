@@ -1,4 +1,4 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import java.time.Duration;
 import java.util.ArrayList;

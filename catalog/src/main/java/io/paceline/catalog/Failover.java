@@ -1,17 +1,14 @@
-package io.paceline.catalog.failover;
+package io.paceline.catalog;
 
-import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceView;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule "local first, then the nearest", which every interface uses (ADR 45). It picks the first
- * datacenter that has an instance of the best available {@link Grade}. Pure functions.
+ * The rule "local first, then the nearest" behind {@link CatalogSnapshot#preferred}, for code that
+ * serves a catalog through a protocol of its own, as DNS and HTTP do. It picks the first datacenter
+ * that has an instance of the best available grade: passing, warning, stale, draining. Pure
+ * functions.
  */
 public final class Failover {
   /** The filter that lets every instance count. */

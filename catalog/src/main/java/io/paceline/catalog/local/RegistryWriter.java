@@ -1,7 +1,8 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.concurrent.Futures;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -97,11 +98,11 @@ final class RegistryWriter {
     RegistryState next = batch.next();
     List<String> changed = batch.modified();
     if (changed.isEmpty()) {
-      return batch.withResults() ? owner.store(next.services()) : DONE;
+      return batch.withResults() ? owner.store(Collections.unmodifiableMap(next.services())) : DONE;
     }
     return owner
         .requireRoom(next.shown(changed), next.removed(changed))
-        .thenCompose(ok -> owner.store(next.services()));
+        .thenCompose(ok -> owner.store(Collections.unmodifiableMap(next.services())));
   }
 
   private void onStored(RegistryBatch batch, @Nullable Throwable failure) {
@@ -162,7 +163,7 @@ final class RegistryWriter {
       outputsBehind = false;
       storing = null;
       owner
-          .store(state.get().services())
+          .store(Collections.unmodifiableMap(state.get().services()))
           .orTimeout(CLOSE_SECONDS, TimeUnit.SECONDS)
           .exceptionally(
               failure -> {

@@ -1,10 +1,16 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -137,6 +143,17 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   // Changes.
 
   @Override
+  public CompletableFuture<Void> register(ServiceInstance instance, List<HealthCheck> checks) {
+    List<HealthCheck> copy = List.copyOf(checks);
+    LocalService.requireValid(instance.id(), copy);
+    return change(
+        draft -> {
+          draft.register(instance, copy);
+          return null;
+        });
+  }
+
+  @Override
   public <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change) {
     RegistryChange<T> call = new RegistryChange<>(requireNonNull(change, "change"));
     return submit(call, () -> writer.add(call));
@@ -152,13 +169,13 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   }
 
   private void commit(RegistryBatch batch) {
-    Map<String, Optional<RegisteredService>> latest = new LinkedHashMap<>();
-    Map<String, Optional<RegisteredService>> undo = new LinkedHashMap<>();
+    Map<String, Optional<LocalService>> latest = new LinkedHashMap<>();
+    Map<String, Optional<LocalService>> undo = new LinkedHashMap<>();
     batch
         .changes()
         .forEach(
             (id, now) -> {
-              Optional<RegisteredService> before = Optional.ofNullable(state.services().get(id));
+              Optional<LocalService> before = Optional.ofNullable(state.services().get(id));
               latest.put(id, now.map(s -> before.map(s::withResultsOf).orElse(s)));
               undo.put(id, before);
             });
@@ -184,14 +201,14 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
    * Rolls back a change that no longer fits because check results grew after the capacity check.
    */
   private void undo(
-      Map<String, Optional<RegisteredService>> changes, RegistryBatch batch, Throwable failure) {
+      Map<String, Optional<LocalService>> changes, RegistryBatch batch, Throwable failure) {
     replace(changes, false);
     publish(changes.keySet());
     writer.storeResultsSoon();
     batch.fail(Futures.unwrap(failure));
   }
 
-  private void replace(Map<String, Optional<RegisteredService>> changes, boolean atOnce) {
+  private void replace(Map<String, Optional<LocalService>> changes, boolean atOnce) {
     if (!changes.isEmpty()) {
       state = state.with(changes);
       changes.forEach(
@@ -227,8 +244,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     return submit(
         call,
         () -> {
-          Map<String, Optional<RegisteredService>> restored = new LinkedHashMap<>();
-          stored.forEach((id, service) -> restored.put(id, Optional.of(service.afterRestart())));
+          Map<String, Optional<LocalService>> restored = new LinkedHashMap<>();
+          stored.forEach(
+              (id, service) -> restored.put(id, Optional.of(LocalService.afterRestart(service))));
           replace(restored, true);
           restored.keySet().stream().filter(id -> !id.isEmpty()).forEach(this::publishRestored);
           published.thenRun(call::succeed);

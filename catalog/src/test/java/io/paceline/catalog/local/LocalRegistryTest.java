@@ -1,6 +1,6 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
-import static io.paceline.catalog.registry.FakeRegistryOwner.ROOM;
+import static io.paceline.catalog.local.FakeRegistryOwner.ROOM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
@@ -9,6 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

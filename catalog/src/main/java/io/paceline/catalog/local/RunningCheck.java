@@ -1,8 +1,12 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.registry.CheckTimer.Pending;
+import io.paceline.catalog.local.CheckTimer.Pending;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.Probe;
+import io.paceline.catalog.registry.ProbeRun;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Objects;

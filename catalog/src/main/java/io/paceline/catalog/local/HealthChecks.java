@@ -1,6 +1,8 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -60,7 +62,7 @@ final class HealthChecks {
    *
    * @param atOnce whether new probes run now instead of at a random moment of their first interval
    */
-  void run(RegisteredService service, boolean atOnce) {
+  void run(LocalService service, boolean atOnce) {
     String id = service.key();
     Map<String, RunningCheck> before = byService.getOrDefault(id, Map.of());
     Map<String, RunningCheck> now = new LinkedHashMap<>();

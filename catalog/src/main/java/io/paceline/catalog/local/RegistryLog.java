@@ -1,7 +1,9 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.validation.DisplayText;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,14 +17,13 @@ final class RegistryLog {
   private RegistryLog() {}
 
   /** A repeated registration logs nothing. */
-  static void onChange(
-      String key, Optional<RegisteredService> before, Optional<RegisteredService> now) {
+  static void onChange(String key, Optional<LocalService> before, Optional<LocalService> now) {
     if (now.isEmpty()) {
       before.ifPresent(service -> LOG.info("deregistered {}", subject(key)));
     } else if (before.isEmpty() && !now.get().isNode()) {
       LOG.info("registered {}", subject(key));
     } else {
-      ServiceInstance old = before.orElse(RegisteredService.node()).instance();
+      ServiceInstance old = before.orElse(LocalService.node()).instance();
       ServiceInstance instance = now.get().instance();
       onlyIn(instance, old).forEach(check -> onCheck(key, check, "began", "registered"));
       onlyIn(old, instance).forEach(check -> onCheck(key, check, "ended", "deregistered"));

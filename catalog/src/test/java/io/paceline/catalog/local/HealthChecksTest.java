@@ -1,4 +1,4 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -7,6 +7,8 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.WatchedCatalog;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,9 +69,9 @@ class HealthChecksTest {
     checks.run(service(service, wanted), false);
   }
 
-  private static RegisteredService service(String id, HealthCheck... wanted) {
+  private static LocalService service(String id, HealthCheck... wanted) {
     ServiceInstance instance = ServiceInstance.builder(id).build();
-    return new RegisteredService(id, instance, List.of(), false).with(instance, List.of(wanted));
+    return new LocalService(id, instance, List.of(), false).with(instance, List.of(wanted));
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 /**
  * The clock and threads of health checks. Scheduled and executed tasks run serially, in order, on

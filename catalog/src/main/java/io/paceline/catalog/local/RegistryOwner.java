@@ -1,7 +1,8 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegisteredService;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,9 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.WatchedCatalog;
+import io.paceline.catalog.registry.RegisteredService;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

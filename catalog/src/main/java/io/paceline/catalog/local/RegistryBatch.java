@@ -1,5 +1,6 @@
-package io.paceline.catalog.registry;
+package io.paceline.catalog.local;
 
+import io.paceline.catalog.registry.HealthCheck;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -12,8 +13,8 @@ import java.util.function.LongSupplier;
 final class RegistryBatch {
   private final String nodeName;
   private final LongSupplier epochMillis;
-  private final Map<String, RegisteredService> services;
-  private final Map<String, Optional<RegisteredService>> changes = new LinkedHashMap<>();
+  private final Map<String, LocalService> services;
+  private final Map<String, Optional<LocalService>> changes = new LinkedHashMap<>();
   private final List<RegistryChange<?>> accepted = new ArrayList<>();
   private final RegistryState before;
   private final boolean withResults;
@@ -32,7 +33,7 @@ final class RegistryBatch {
 
   /** An invalid change has no effect and fails its future. */
   void add(RegistryChange<?> change) {
-    RegistryDraft draft = new RegistryDraft(nodeName, epochMillis, services);
+    Draft draft = new Draft(nodeName, epochMillis, services);
     if (change.applyTo(draft)) {
       accepted.add(change);
       changes.putAll(draft.changed());
@@ -45,7 +46,7 @@ final class RegistryBatch {
     return new RegistryState(Collections.unmodifiableMap(services), Map.of());
   }
 
-  Map<String, Optional<RegisteredService>> changes() {
+  Map<String, Optional<LocalService>> changes() {
     return changes;
   }
 
@@ -55,15 +56,15 @@ final class RegistryBatch {
   }
 
   private boolean isModified(String key) {
-    RegisteredService old = before.services().get(key);
-    RegisteredService now = services.get(key);
+    LocalService old = before.services().get(key);
+    LocalService now = services.get(key);
     return old == null
         || now == null
         || !old.instance().equals(now.instance())
         || !definitions(old).equals(definitions(now));
   }
 
-  private static List<Optional<Map<String, String>>> definitions(RegisteredService service) {
+  private static List<Optional<Map<String, String>>> definitions(LocalService service) {
     return service.checks().stream().map(HealthCheck::definition).toList();
   }
 

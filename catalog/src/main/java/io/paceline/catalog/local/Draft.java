@@ -1,0 +1,167 @@
+package io.paceline.catalog.local;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+
+/** Collects what one change does to the services, which it leaves as they are. */
+final class Draft implements RegistryDraft {
+  private final String nodeName;
+  private final LongSupplier epochMillis;
+  private final Map<String, LocalService> before;
+
+  /** Empty for a service that was removed. */
+  private final Map<String, Optional<LocalService>> changed = new LinkedHashMap<>();
+
+  /**
+   * @param before never changed here
+   */
+  Draft(String nodeName, LongSupplier epochMillis, Map<String, LocalService> before) {
+    this.nodeName = nodeName;
+    this.epochMillis = epochMillis;
+    this.before = before;
+  }
+
+  Map<String, Optional<LocalService>> changed() {
+    return changed;
+  }
+
+  // Reading.
+
+  @Override
+  public List<RegisteredService> services() {
+    Map<String, LocalService> all = new LinkedHashMap<>(before);
+    changed.forEach((id, now) -> now.ifPresentOrElse(s -> all.put(id, s), () -> all.remove(id)));
+    all.remove(RegisteredService.NODE);
+    return List.copyOf(all.values());
+  }
+
+  @Override
+  public Optional<RegisteredService> service(String id) {
+    return find(id).map(service -> service);
+  }
+
+  private Optional<LocalService> find(String id) {
+    return changed.containsKey(id)
+        ? changed.get(id)
+        : Optional.ofNullable(before.get(id))
+            .or(() -> id.isEmpty() ? Optional.of(LocalService.node()) : Optional.empty());
+  }
+
+  private LocalService require(String id) {
+    return find(id)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "this node owns no service with the id \"" + id + "\""));
+  }
+
+  private void put(LocalService service) {
+    changed.put(service.key(), Optional.of(service));
+  }
+
+  // Services.
+
+  @Override
+  public void register(ServiceInstance instance, List<HealthCheck> checks) {
+    String id = instance.id();
+    Optional<LocalService> old = find(id);
+    ServiceInstance described = filledIn(instance, old);
+    for (CheckReport check : old.map(s -> s.instance().checks()).orElse(List.of())) {
+      if (check.isMaintenance()) {
+        described = described.toBuilder().putCheck(check).build();
+      }
+    }
+    LocalService base =
+        new LocalService(
+            id,
+            old.map(LocalService::instance).orElse(described),
+            old.map(LocalService::checks).orElse(List.of()),
+            false);
+    put(base.with(described, checks));
+  }
+
+  /**
+   * Fills in the node's name and the start of the warm-up. The warm-up starts now, unless the
+   * service was already registered in this run. A stored start time is ignored, because the process
+   * is cold.
+   */
+  private ServiceInstance filledIn(ServiceInstance instance, Optional<LocalService> old) {
+    ServiceInstance.Builder ours = instance.toBuilder().node(nodeName);
+    if (!instance.warmUp().isZero() && instance.startedAt().isEmpty()) {
+      Instant start =
+          old.filter(service -> !service.restored())
+              .flatMap(service -> service.instance().startedAt())
+              .orElseGet(() -> Instant.ofEpochMilli(epochMillis.getAsLong()));
+      ours.startedAt(start);
+    }
+    return ours.build();
+  }
+
+  @Override
+  public void update(String id, UnaryOperator<ServiceInstance> change) {
+    LocalService old = require(id);
+    ServiceInstance changedInstance = change.apply(old.instance());
+    if (!changedInstance.id().equals(old.instance().id())) {
+      throw new IllegalArgumentException(
+          "service \"%s\" must keep its id, not become \"%s\"".formatted(id, changedInstance.id()));
+    }
+    if (changedInstance.node().isEmpty() && !old.isNode()) {
+      changedInstance = changedInstance.toBuilder().node(nodeName).build();
+    }
+    put(old.with(changedInstance, old.checks()));
+  }
+
+  @Override
+  public boolean deregister(String id) {
+    boolean existed = !id.isEmpty() && find(id).isPresent();
+    if (existed) {
+      changed.put(id, Optional.empty());
+    }
+    return existed;
+  }
+
+  // Checks and maintenance; of a service, or of the node.
+
+  @Override
+  public void putCheck(String serviceId, HealthCheck check) {
+    LocalService old = require(serviceId);
+    List<HealthCheck> checks = new ArrayList<>(old.checks());
+    checks.replaceAll(known -> known.id().equals(check.id()) ? check : known);
+    if (!checks.contains(check)) {
+      checks.add(check);
+    }
+    put(old.with(old.instance(), checks));
+  }
+
+  @Override
+  public boolean removeCheck(String serviceId, String checkId) {
+    Optional<LocalService> old = find(serviceId);
+    List<HealthCheck> checks = new ArrayList<>(old.map(LocalService::checks).orElse(List.of()));
+    boolean existed = checks.removeIf(check -> check.id().equals(checkId));
+    if (existed) {
+      old.ifPresent(service -> put(service.with(service.instance(), checks)));
+    }
+    return existed;
+  }
+
+  @Override
+  public void beginMaintenance(String serviceId, String reason) {
+    put(require(serviceId).inMaintenance(reason));
+  }
+
+  @Override
+  public void endMaintenance(String serviceId) {
+    put(require(serviceId).withoutMaintenance());
+  }
+}

@@ -1,0 +1,178 @@
+package io.paceline.catalog.local;
+
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A registered service, and the changes that can be made to it.
+ *
+ * @param restored whether it was loaded from the data directory and not registered again since
+ */
+public record LocalService(
+    String key, ServiceInstance instance, List<HealthCheck> checks, boolean restored)
+    implements RegisteredService {
+  private static final String MAINTENANCE = "maintenance";
+  private static final int DEFINITION_CHARS_MAX = 8_192;
+  private static final Set<String> TYPES =
+      Set.of("ttl", "http", "tcp", "udp", "grpc", "h2ping", "alias", "callback");
+
+  /** Copies the checks. */
+  public LocalService {
+    checks = List.copyOf(checks);
+  }
+
+  /** A stored service, for {@link LocalRegistry#restore}. */
+  public static LocalService stored(
+      String key, ServiceInstance instance, List<HealthCheck> checks) {
+    return new LocalService(key, instance, checks, true);
+  }
+
+  /** A node without checks. */
+  static LocalService node() {
+    return new LocalService(NODE, ServiceInstance.builder("node").build(), List.of(), false);
+  }
+
+  boolean isNode() {
+    return key.isEmpty();
+  }
+
+  // Checks that run here.
+
+  /**
+   * A copy with this description and these checks. A check that replaces another inherits its
+   * result.
+   *
+   * @throws IllegalArgumentException if there are too many checks, duplicate ids, or an oversized
+   *     check
+   */
+  LocalService with(ServiceInstance described, List<HealthCheck> wanted) {
+    requireValid(key, wanted);
+    Set<String> running = new HashSet<>();
+    checks.forEach(check -> running.add(check.id()));
+    wanted.forEach(check -> running.add(check.id()));
+    List<CheckReport> results = new ArrayList<>();
+    for (CheckReport given : described.checks()) {
+      boolean ofNode = given.isNodeCheck() && described.externalNode().isEmpty();
+      if (!ofNode && !running.contains(given.id())) {
+        results.add(given); // of a check that runs elsewhere
+      }
+    }
+    wanted.forEach(check -> results.add(result(check)));
+    return new LocalService(key, described.toBuilder().checks(results).build(), wanted, restored);
+  }
+
+  /** Verifies the number, the ids and the sizes of the checks. */
+  static void requireValid(String key, List<HealthCheck> wanted) {
+    boolean ofNode = key.equals(NODE);
+    int max = ofNode ? NODE_CHECKS_MAX : CHECKS_MAX;
+    if (wanted.size() > max) {
+      throw new IllegalArgumentException(
+          "%s has %d checks, at most %d are allowed"
+              .formatted(ofNode ? "the node" : "a service", wanted.size(), max));
+    }
+    Set<String> ids = new HashSet<>();
+    for (HealthCheck check : wanted) {
+      if (!ids.add(check.id())) {
+        throw new IllegalArgumentException(
+            "two checks of a service have the id \"" + check.id() + "\"");
+      }
+      int chars = chars(check.definition().orElse(Map.of()));
+      if (chars > DEFINITION_CHARS_MAX) {
+        throw new IllegalArgumentException(
+            "the definition of check \"%s\" has %d characters, at most %d are allowed"
+                .formatted(check.id(), chars, DEFINITION_CHARS_MAX));
+      }
+    }
+  }
+
+  private static int chars(Map<String, String> definition) {
+    return definition.entrySet().stream()
+        .mapToInt(entry -> entry.getKey().length() + entry.getValue().length())
+        .sum();
+  }
+
+  /** The result of a local check, or of its replacement. */
+  CheckReport result(HealthCheck check) {
+    boolean runs = checks.stream().anyMatch(known -> known.id().equals(check.id()));
+    return CheckState.first(check, runs ? instance.check(check.id()) : Optional.empty());
+  }
+
+  /** A copy with the latest results of its checks. */
+  LocalService withResultsOf(LocalService latest) {
+    ServiceInstance current = instance;
+    for (HealthCheck check : checks) {
+      if (latest.checks.stream().anyMatch(known -> known.id().equals(check.id()))) {
+        current = current.toBuilder().putCheck(latest.result(check)).build();
+      }
+    }
+    return new LocalService(key, current, checks, restored);
+  }
+
+  LocalService withResult(CheckReport result) {
+    return new LocalService(key, instance.toBuilder().putCheck(result).build(), checks, restored);
+  }
+
+  // Maintenance.
+
+  /** A copy in maintenance mode, represented by a critical check as in Consul. */
+  LocalService inMaintenance(String reason) {
+    String what = isNode() ? "Node" : "Service";
+    String noReason =
+        "Maintenance mode is enabled for this %s, but no reason was provided. This is a default message."
+            .formatted(what.toLowerCase(Locale.ROOT));
+    return withResult(
+        CheckReport.builder(
+                isNode() ? "_node_maintenance" : "_service_maintenance:" + key,
+                HealthStatus.CRITICAL)
+            .name(what + " Maintenance Mode")
+            .type(MAINTENANCE)
+            .notes(reason.isEmpty() ? noReason : reason)
+            .build());
+  }
+
+  LocalService withoutMaintenance() {
+    List<CheckReport> kept =
+        instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
+    return new LocalService(key, instance.toBuilder().checks(kept).build(), checks, restored);
+  }
+
+  // After a restart.
+
+  /**
+   * A result that no check renews must not show a healthy service indefinitely; results of checks
+   * that run elsewhere stay.
+   */
+  static LocalService afterRestart(RegisteredService stored) {
+    ServiceInstance instance = stored.instance();
+    List<HealthCheck> checks = stored.checks();
+    LocalService now = stored(stored.key(), instance, checks);
+    if (instance.externalNode().isPresent()) {
+      return now;
+    }
+    for (CheckReport check : instance.checks()) {
+      if (TYPES.contains(check.type())
+          && checks.stream().noneMatch(c -> c.id().equals(check.id()))) {
+        now = now.withResult(notChecked(check));
+      }
+    }
+    return now;
+  }
+
+  private static CheckReport notChecked(CheckReport check) {
+    return check.toBuilder()
+        .status(HealthStatus.CRITICAL)
+        .output("not checked since the restart")
+        .build();
+  }
+}
