@@ -7,7 +7,6 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.paceline.gossip.GossipNode;
-import io.paceline.sidecar.api.LocalAgent;
 
 /** Endpoints read services from the agent's one catalog (docs/ARCHITECTURE.md). */
 @AnalyzeClasses(packages = "io.paceline.sidecar", importOptions = DoNotIncludeTests.class)
@@ -16,16 +15,7 @@ final class SidecarArchitectureTest {
   static final ArchRule onlyWiringTakesTheCatalogFromTheNode =
       noClasses()
           .that()
-          .haveNameNotMatching(
-              ".*\\.(Agent|ConsulIntegration|LocalAgent|MemberServiceCatalog)(\\$.*)?")
+          .haveNameNotMatching(".*\\.(Agent|ConsulIntegration|MemberServiceCatalog)(\\$.*)?")
           .should()
           .callMethod(GossipNode.class, "catalog");
-
-  @ArchTest
-  static final ArchRule onlyOwnershipIsReadFromTheGossipCatalog =
-      noClasses()
-          .that()
-          .haveNameNotMatching(".*\\.(CatalogWriteApi|OverviewApi)")
-          .should()
-          .callMethod(LocalAgent.class, "gossipCatalog");
 }

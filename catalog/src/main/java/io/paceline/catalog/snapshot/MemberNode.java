@@ -1,14 +1,28 @@
 package io.paceline.catalog.snapshot;
 
 import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import java.util.Map;
 
 /** Recognizes a member's node in any catalog. In Consul's, it has another name than the member. */
 public final class MemberNode {
+  /** The service whose instances stand for the members, as they stand for Consul's servers. */
+  public static final String SERVICE = "consul";
+
+  /** Tells those instances from registered ones. */
+  public static final Map<String, String> SERVICE_META = Map.of("paceline", "member");
+
   private MemberNode() {}
 
   /** Whether a node is the member itself, or the node of its agentless registration. */
   public static boolean isOf(String member, NodeEntry node) {
     return node.name().equals(member)
         || (node.meta().containsKey("agentless") && member.equals(node.meta().get("member")));
+  }
+
+  /** Whether the instance stands for a member. Paceline's own lists of all services omit these. */
+  public static boolean isDerived(ServiceEntry entry) {
+    return entry.instance().service().equals(SERVICE)
+        && entry.instance().meta().equals(SERVICE_META);
   }
 }

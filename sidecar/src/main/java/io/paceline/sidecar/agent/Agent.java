@@ -13,11 +13,15 @@ import io.paceline.gossip.Metric;
 import io.paceline.gossip.internal.GossipSecurity;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.Faults;
+import io.paceline.sidecar.api.AgentProcessApi;
+import io.paceline.sidecar.api.DiagnosticsApi;
 import io.paceline.sidecar.api.HttpApi;
-import io.paceline.sidecar.api.LocalAgent;
 import io.paceline.sidecar.api.MemberServiceCatalog;
+import io.paceline.sidecar.api.MetricsApi;
+import io.paceline.sidecar.api.MonitorApi;
+import io.paceline.sidecar.api.OverviewApi;
+import io.paceline.sidecar.api.PageApi;
 import io.paceline.sidecar.api.PassThrough;
-import io.paceline.sidecar.api.PoolDatacenters;
 import io.paceline.sidecar.http.HttpSecurity;
 import io.paceline.sidecar.http.HttpServer;
 import java.io.IOException;
@@ -171,25 +175,27 @@ public final class Agent implements AutoCloseable {
   private void startHttp(AgentConfig config, HttpSecurity security) throws IOException {
     config.serviceDirectory().ifPresent(dir -> startDefined(directory(dir, config), config));
     ConsulIntegration side = consul;
-    LocalAgent agent =
-        new LocalAgent(
-            node,
-            catalog(),
-            new PoolDatacenters(),
-            config.datacenter(),
-            config.http().bind().getAddress(),
-            config.dns().domain(),
-            AgentVersion.text(),
-            node.catalog()::roundTrips,
-            () -> otherMetrics(side),
-            this::reload,
-            this::leave);
-    Optional<PassThrough> passThrough =
-        Optional.ofNullable(consul).map(ConsulIntegration::passThrough);
-    passThrough.ifPresent(PassThrough::warmUp);
-    HttpApi api =
-        new HttpApi(agent, config.http().checkTargets(), config.http().diagnostics(), passThrough);
-    http = parts.add(HttpServer.start(config.http().bind(), api, security, httpFaults));
+    HttpApi.Builder api =
+        HttpApi.builder(catalog(), node.catalog(), node.name())
+            .datacenter(config.datacenter())
+            .version(AgentVersion.text())
+            .clientAddress(config.http().bind().getAddress())
+            .checkTargets(config.http().checkTargets())
+            .gossip(node)
+            .routes(new AgentProcessApi(AgentVersion.text(), this::reload, this::leave)::addTo)
+            .routes(new MetricsApi(node, () -> otherMetrics(side))::addTo)
+            .routes(new MonitorApi()::addTo)
+            .routes(new OverviewApi(catalog(), node.catalog(), config.dns().domain())::addTo)
+            .routes(PageApi::addTo);
+    if (config.http().diagnostics()) {
+      api.routes(new DiagnosticsApi()::addTo);
+    }
+    if (side != null) {
+      PassThrough passThrough = side.passThrough();
+      passThrough.warmUp();
+      api.passThrough(passThrough);
+    }
+    http = parts.add(HttpServer.start(config.http().bind(), api.build(), security, httpFaults));
   }
 
   private List<Metric> otherMetrics(@Nullable ConsulIntegration side) {

@@ -135,7 +135,7 @@ final class AgentHealthApi {
     out.name("Checks");
     Json.array(
         out,
-        new ShownChecks(agent.registry(), agent.localMember().name()).ofAgent(List.of(instance)),
+        new ShownChecks(agent.registry(), agent.name()).ofAgent(List.of(instance)),
         AgentHealthApi::check);
     out.endObject();
   }

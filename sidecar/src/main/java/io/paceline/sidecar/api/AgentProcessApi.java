@@ -1,80 +1,45 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
-import io.paceline.catalog.NodeEntry;
-import io.paceline.gossip.Member;
-import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
-/** The endpoints of {@code /v1/agent/} that describe the agent's process, and its reload. */
-final class AgentProcessApi {
-  private final LocalAgent agent;
+/** The endpoints of {@code /v1/agent/} that describe, reload and end the agent's process. */
+public final class AgentProcessApi {
+  private final String version;
+  private final Supplier<CompletableFuture<List<String>>> onReload;
+  private final Supplier<CompletableFuture<Void>> onLeave;
 
-  AgentProcessApi(LocalAgent agent) {
-    this.agent = agent;
+  /**
+   * The endpoints of one agent.
+   *
+   * @param onReload reloads service files and update keys; completes with one message per error
+   * @param onLeave leaves the cluster and stops the agent; completes after the leave broadcast
+   */
+  public AgentProcessApi(
+      String version,
+      Supplier<CompletableFuture<List<String>>> onReload,
+      Supplier<CompletableFuture<Void>> onLeave) {
+    this.version = version;
+    this.onReload = onReload;
+    this.onLeave = onLeave;
   }
 
-  void addTo(Router.Builder routes) {
+  public void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/self", call -> CompletableFuture.completedStage(self(call)))
+        .put("/v1/agent/leave", call -> onLeave.get().thenApply(left -> HttpReply.empty()))
         .get("/v1/agent/version", call -> CompletableFuture.completedStage(version(call)))
         .get(
             "/v1/agent/host",
             call -> CompletableFuture.completedStage(Json.reply(call, AgentProcessApi::host)))
-        .write(
-            "/v1/agent/reload",
-            call -> agent.onReload().get().thenApply(AgentProcessApi::reloaded));
-  }
-
-  private HttpReply self(HttpCall call) {
-    Member self = agent.localMember();
-    return Json.reply(
-        call,
-        out -> {
-          out.beginObject();
-          out.name("Config");
-          config(out, self);
-          out.name("DebugConfig").beginObject();
-          Json.strings(out, "ClientAddrs", List.of(agent.httpAddress().getHostAddress()));
-          out.name("SerfAdvertiseAddrLAN").value("tcp://" + PeerAddress.of(self.address()));
-          out.endObject();
-          out.name("Coord").nullValue();
-          out.name("Member");
-          ConsulJson.member(out, self);
-          out.name("Stats").beginObject();
-          Json.strings(
-              out, "consul", Map.of("leader_addr", PeerAddress.of(self.address()).toString()));
-          out.endObject();
-          out.name("xDS").nullValue();
-          Json.strings(out, "Meta", meta(self));
-          out.endObject();
-        });
-  }
-
-  private Map<String, String> meta(Member self) {
-    return agent.catalog().node(self.name()).map(NodeEntry::meta).orElse(self.tags());
-  }
-
-  private void config(JsonWriter out, Member self) throws IOException {
-    out.beginObject();
-    out.name("Datacenter").value(agent.datacenter());
-    out.name("PrimaryDatacenter").value(agent.datacenter());
-    out.name("NodeName").value(self.name());
-    out.name("NodeID").value("");
-    out.name("Revision").value("");
-    out.name("Server").value(true); // like a server, each agent holds the whole catalog
-    out.name("Version").value(agent.version());
-    out.name("BuildDate").value("1970-01-01T00:00:01Z");
-    out.name("BindAddr").value(self.address().getAddress().getHostAddress());
-    out.endObject();
+        .write("/v1/agent/reload", call -> onReload.get().thenApply(AgentProcessApi::reloaded));
   }
 
   private HttpReply version(HttpCall call) {
@@ -84,7 +49,7 @@ final class AgentProcessApi {
           out.beginObject();
           out.name("SHA").value("");
           out.name("BuildDate").value("1970-01-01T00:00:01Z");
-          out.name("HumanVersion").value(agent.version());
+          out.name("HumanVersion").value(version);
           out.name("FIPS").value("");
           out.endObject();
         });

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ final class BlockingQueries {
 
   private final ServiceCatalog catalog;
   private final Executor executor;
+  private final UnaryOperator<HttpReply> addHeaders;
   private final HttpResponseCache cache;
   private final QueryIndexes indexes = new QueryIndexes();
   private final Map<Awaited, Group> held = new ConcurrentHashMap<>(); // at most one per connection
@@ -49,10 +51,12 @@ final class BlockingQueries {
    * Holds no query yet.
    *
    * @param executor answers the queries whose wait is over
+   * @param addHeaders adds the headers that every response has
    */
-  BlockingQueries(ServiceCatalog catalog, Executor executor) {
+  BlockingQueries(ServiceCatalog catalog, Executor executor, UnaryOperator<HttpReply> addHeaders) {
     this.catalog = catalog;
     this.executor = executor;
+    this.addHeaders = addHeaders;
     this.cache = new HttpResponseCache(catalog);
   }
 
@@ -65,7 +69,7 @@ final class BlockingQueries {
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
     // With all its headers, so that a cached response is not copied for each client.
     Function<HttpCall, HttpReply> indexed =
-        asked -> HttpApi.withAclPolicy(indexes.indexed(asked, read.apply(asked)));
+        asked -> addHeaders.apply(indexes.indexed(asked, read.apply(asked)));
     long index = index(call);
     String seen =
         index == NEXT_CHANGE
@@ -219,5 +223,13 @@ final class BlockingQueries {
       return WAIT_DEFAULT; // as in Consul
     }
     return wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait;
+  }
+
+  /** How long the request may be held; zero unless it is a blocking query. */
+  static Duration blockingTime(HttpCall call) {
+    if (!call.method().equals("GET") || index(call) == 0) {
+      return Duration.ZERO;
+    }
+    return wait(call);
   }
 }

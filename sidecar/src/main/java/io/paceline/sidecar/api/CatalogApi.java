@@ -141,7 +141,7 @@ final class CatalogApi {
           ConsulJson.node(out, node.get());
           out.name("Services").beginObject();
           for (ServiceInstance instance : services) {
-            out.name(ExternalRegistrations.idAtNode(instance));
+            out.name(ConsulJson.idAtNode(instance));
             ConsulJson.service(out, instance);
           }
           out.endObject().endObject();

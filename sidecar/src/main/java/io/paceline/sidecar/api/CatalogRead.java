@@ -7,7 +7,9 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.sidecar.http.HttpCall;
+import io.paceline.sidecar.http.HttpProblem;
 import io.paceline.sidecar.http.HttpReply;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -127,7 +129,7 @@ final class CatalogRead {
   /** The name as the catalog spells it. An unknown member leaves the order unchanged. */
   private String member(String near) {
     return near.equals("_agent")
-        ? agent.localMember().name()
+        ? agent.name()
         : catalog.node(near).map(NodeEntry::name).orElse(near);
   }
 
@@ -151,7 +153,7 @@ final class CatalogRead {
   List<ServiceEntry> named() {
     List<String> wanted = call.parameters("service");
     return wanted.isEmpty()
-        ? everything().stream().filter(entry -> !MemberServiceCatalog.isDerived(entry)).toList()
+        ? everything().stream().filter(entry -> !MemberNode.isDerived(entry)).toList()
         : everything().stream().filter(one -> wanted.contains(one.instance().service())).toList();
   }
 
@@ -178,5 +180,17 @@ final class CatalogRead {
       headers.put("X-Paceline-Stale", "true");
     }
     return HttpReply.json(Json.bytes(call.has("pretty"), body)).withHeaders(headers);
+  }
+
+  /** True if present without a value; otherwise parsed as Go parses a boolean. */
+  static boolean passing(HttpCall call) {
+    if (!call.has("passing")) {
+      return false;
+    }
+    return switch (call.parameter("passing").orElse("")) {
+      case "", "1", "t", "T", "true", "TRUE", "True" -> true;
+      case "0", "f", "F", "false", "FALSE", "False" -> false;
+      default -> throw new HttpProblem(400, "Invalid value for ?passing");
+    };
   }
 }

@@ -86,7 +86,7 @@ final class CatalogWriteApi {
           CONFLICT, "node \"" + self() + "\" is this agent itself: make it leave instead");
     }
     return service.isEmpty()
-        ? change(draft -> ChecksApi.remove(draft, check))
+        ? change(draft -> Registration.removeCheck(draft, check))
         : change(draft -> draft.deregister(service));
   }
 
@@ -104,7 +104,7 @@ final class CatalogWriteApi {
       throw new HttpProblem(
           CONFLICT, "node \"" + name + "\" and its services are written by its own agent only");
     }
-    Optional<String> known = agent.gossipCatalog().snapshot().node(name).map(NodeEntry::name);
+    Optional<String> known = agent.ownedNodes().node(name).map(NodeEntry::name);
     if (known.isPresent() && !externals.has(known.get())) {
       throw new HttpProblem(CONFLICT, "node \"" + name + "\" was not registered by this agent");
     }
@@ -112,7 +112,7 @@ final class CatalogWriteApi {
   }
 
   private String self() {
-    return agent.localMember().name();
+    return agent.name();
   }
 
   private CompletionStage<HttpReply> change(Consumer<RegistryDraft> change) {

@@ -5,6 +5,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.Difference;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.gossip.Member;
 import io.paceline.gossip.serf.Members;
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class ChangeSet {
   }
 
   private static @Nullable ServiceEntry ifRegistered(@Nullable ServiceEntry entry) {
-    return entry == null || MemberServiceCatalog.isDerived(entry) ? null : entry;
+    return entry == null || MemberNode.isDerived(entry) ? null : entry;
   }
 
   private static Bytes ofInstance(Difference<ServiceEntry> difference) {

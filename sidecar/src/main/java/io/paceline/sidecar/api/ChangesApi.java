@@ -32,12 +32,12 @@ final class ChangesApi {
   private final Executor executor;
   private final Map<HttpStream, ChangeFeed> feeds = new ConcurrentHashMap<>(); // by identity
 
-  ChangesApi(LocalAgent agent, Executor executor) {
+  ChangesApi(GossipNode node, ServiceCatalog services, Executor executor) {
     History history = new History(this::onChange);
-    this.source = new NodeSource(agent.node(), agent.services(), history);
+    this.source = new NodeSource(node, services, history);
     this.executor = executor;
-    agent.node().listen(history, executor);
-    agent.services().watchAll(snapshot -> onChange(), executor);
+    node.listen(history, executor);
+    services.watchAll(snapshot -> onChange(), executor);
   }
 
   private record NodeSource(GossipNode node, ServiceCatalog services, History history)

@@ -6,7 +6,6 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegisteredService;
-import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
@@ -18,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** {@code /v1/agent/check/} and maintenance: the endpoints that change local health. */
 final class ChecksApi {
@@ -48,7 +46,7 @@ final class ChecksApi {
   HttpReply list(HttpCall call) {
     List<ShownCheck> shown =
         new ShownChecks(registry, node)
-            .ofAgent(RegistryApi.ownServices(registry)).stream()
+            .ofAgent(LocalAgent.ownServices(registry)).stream()
                 .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
                 .toList();
     return HttpReply.json(
@@ -81,22 +79,8 @@ final class ChecksApi {
   CompletionStage<HttpReply> deregister(HttpCall call) {
     String id = call.rest();
     return registry.change(
-        draft -> remove(draft, id) ? HttpReply.empty() : unknownCheck(id).reply());
-  }
-
-  /** Removes any listed check, including maintenance, and returns whether it existed. */
-  static boolean remove(RegistryDraft draft, String id) {
-    List<String> owners =
-        Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
-            .filter(owner -> owner.instance().externalNode().isEmpty())
-            .filter(owner -> owner.instance().check(id).isPresent())
-            .map(RegisteredService::key)
-            .toList();
-    for (String owner : owners) {
-      draft.removeCheck(owner, id);
-      draft.update(owner, old -> old.toBuilder().removeCheck(id).build());
-    }
-    return !owners.isEmpty();
+        draft ->
+            Registration.removeCheck(draft, id) ? HttpReply.empty() : unknownCheck(id).reply());
   }
 
   private CompletionStage<HttpReply> report(HttpCall call, HealthStatus status) {

@@ -57,7 +57,7 @@ final class ChoiceApi {
   /** A client that gives no location gets instances from any location. */
   private static SelectionPolicy policy(HttpCall call) {
     SelectionPolicy policy =
-        HealthApi.passing(call)
+        CatalogRead.passing(call)
             ? SelectionPolicy.builder().worstHealth(HealthStatus.PASSING).build()
             : SelectionPolicy.DEFAULT;
     if (call.has("near") && call.has("zone")) {

@@ -31,9 +31,9 @@ final class ClusterApi {
   private CompletableFuture<Void> tagsSet =
       CompletableFuture.completedFuture(null); // guarded by this
 
-  ClusterApi(LocalAgent agent) {
-    this.node = agent.node();
-    this.datacenter = agent.datacenter();
+  ClusterApi(GossipNode node, String datacenter) {
+    this.node = node;
+    this.datacenter = datacenter;
   }
 
   void addTo(Router.Builder routes) {

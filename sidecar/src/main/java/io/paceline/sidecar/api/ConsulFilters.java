@@ -69,7 +69,7 @@ final class ConsulFilters {
           .part("", ServiceEntry::node, NODE)
           .map("NodeMeta", entry -> entry.node().meta())
           .text("ServiceKind", entry -> "")
-          .text("ServiceID", entry -> ExternalRegistrations.idAtNode(entry.instance()))
+          .text("ServiceID", entry -> ConsulJson.idAtNode(entry.instance()))
           .text("ServiceName", entry -> entry.instance().service())
           .texts("ServiceTags", entry -> entry.instance().tags())
           .text("ServiceAddress", entry -> entry.instance().address().orElse(""))

@@ -98,7 +98,7 @@ final class ConsulJson {
   static void agentService(JsonWriter out, ServiceInstance instance, String datacenter, String hash)
       throws IOException {
     out.beginObject();
-    out.name("ID").value(ExternalRegistrations.idAtNode(instance));
+    out.name("ID").value(idAtNode(instance));
     out.name("Service").value(instance.service());
     Json.strings(out, "Tags", instance.tags());
     Json.strings(out, "Meta", instance.meta());
@@ -118,7 +118,7 @@ final class ConsulJson {
   /** The form inside {@code /v1/health/service} and {@code /v1/catalog/node}. */
   static void service(JsonWriter out, ServiceInstance instance) throws IOException {
     out.beginObject();
-    out.name("ID").value(ExternalRegistrations.idAtNode(instance));
+    out.name("ID").value(idAtNode(instance));
     out.name("Service").value(instance.service());
     Json.strings(out, "Tags", instance.tags());
     out.name("Address").value(instance.address().orElse(""));
@@ -143,7 +143,7 @@ final class ConsulJson {
     nodeFields(out, entry.node());
     Json.stringsOrNull(out, "NodeMeta", entry.node().meta());
     out.name("ServiceKind").value("");
-    out.name("ServiceID").value(ExternalRegistrations.idAtNode(instance));
+    out.name("ServiceID").value(idAtNode(instance));
     out.name("ServiceName").value(instance.service());
     Json.strings(out, "ServiceTags", instance.tags());
     out.name("ServiceAddress").value(instance.address().orElse(""));
@@ -264,5 +264,16 @@ final class ConsulJson {
   private static void indexes(JsonWriter out) throws IOException {
     out.name("CreateIndex").value(0);
     out.name("ModifyIndex").value(0);
+  }
+
+  /** A service's id at its node. */
+  static String idAtNode(ServiceInstance instance) {
+    if (instance.externalNode().isEmpty()) {
+      return instance.id(); // fast path: this runs for each instance in each response
+    }
+    String prefix = instance.node().orElseThrow() + "/";
+    return instance.id().startsWith(prefix)
+        ? instance.id().substring(prefix.length())
+        : instance.id();
   }
 }

@@ -9,6 +9,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.NetworkCoordinate;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Vector;
@@ -33,14 +34,16 @@ final class CoordinateApi {
   private static final int DIMENSIONS = 8;
 
   private final LocalAgent agent;
+  private final GossipNode node;
   private final BlockingQueries blocking;
   private volatile Set<String> measured;
 
-  CoordinateApi(LocalAgent agent, BlockingQueries blocking) {
+  CoordinateApi(LocalAgent agent, GossipNode node, BlockingQueries blocking) {
     this.agent = agent;
+    this.node = node;
     this.blocking = blocking;
-    this.measured = Set.of(agent.localMember().name());
-    agent.node().watchCoordinates(this::onMeasured, SharedThreads.EXECUTOR);
+    this.measured = Set.of(agent.name());
+    node.watchCoordinates(this::onMeasured, SharedThreads.EXECUTOR);
   }
 
   private void onMeasured(Set<String> members) {
@@ -64,9 +67,7 @@ final class CoordinateApi {
             call, this::indexedContent, catalog -> List.of(catalog.nodes(), measured, external()))
         .thenCompose(
             indexed ->
-                agent
-                    .node()
-                    .coordinates()
+                node.coordinates()
                     .thenApply(members -> reply(call, members).withHeaders(indexed.headers())));
   }
 

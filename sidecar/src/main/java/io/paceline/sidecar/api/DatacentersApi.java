@@ -2,7 +2,9 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
+import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.WanStatus;
 import io.paceline.sidecar.http.Router;
 import java.io.IOException;
@@ -10,21 +12,19 @@ import java.time.Duration;
 
 /** {@code /v1/paceline/datacenters}: the linked datacenters and this agent's links. */
 final class DatacentersApi {
-  private final LocalAgent agent;
+  private final GossipNode node;
+  private final ServiceCatalog catalog;
 
-  DatacentersApi(LocalAgent agent) {
-    this.agent = agent;
+  DatacentersApi(GossipNode node, ServiceCatalog catalog) {
+    this.node = node;
+    this.catalog = catalog;
   }
 
   void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/datacenters",
         call ->
-            agent
-                .node()
-                .wan()
-                .status()
-                .thenApply(status -> Json.reply(call, out -> write(out, status))));
+            node.wan().status().thenApply(status -> Json.reply(call, out -> write(out, status))));
   }
 
   private void write(JsonWriter out, WanStatus status) throws IOException {
@@ -33,7 +33,7 @@ final class DatacentersApi {
     out.name("Members").value(status.members());
     Json.strings(out, "Gateways", status.gateways());
     out.endObject();
-    for (RemoteDatacenter remote : agent.catalog().remotes()) {
+    for (RemoteDatacenter remote : catalog.snapshot().remotes()) {
       remote(out, remote, status.lag().getOrDefault(remote.name(), Duration.ZERO));
     }
     out.endArray().name("Links").beginArray();

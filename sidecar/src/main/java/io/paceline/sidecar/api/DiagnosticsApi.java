@@ -16,12 +16,12 @@ import javax.management.ObjectName;
  * {@code /debug/}: JVM diagnostics for images without the JDK's tools. Disabled by default, because
  * a histogram pauses the process and a recording exposes its environment. Thread-safe.
  */
-final class DiagnosticsApi {
+public final class DiagnosticsApi {
   private static final int RECORDING_SECONDS_MAX = 300;
 
   private final AtomicBoolean recording = new AtomicBoolean();
 
-  void addTo(Router.Builder routes) {
+  public void addTo(Router.Builder routes) {
     routes
         .get("/debug/threads", call -> command("threadPrint"))
         .get("/debug/heap", call -> command("gcClassHistogram"))

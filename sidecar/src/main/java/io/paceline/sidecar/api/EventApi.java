@@ -2,6 +2,7 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.GossipNode;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
@@ -18,14 +19,16 @@ final class EventApi {
   private static final long DELIVERY_SECONDS_MAX = 10;
 
   private final LocalAgent agent;
+  private final GossipNode node;
   private final BlockingQueries blocking;
   private final EventLog log;
 
-  EventApi(LocalAgent agent, BlockingQueries blocking) {
+  EventApi(LocalAgent agent, GossipNode node, BlockingQueries blocking) {
     this.agent = agent;
+    this.node = node;
     this.blocking = blocking;
     this.log = new EventLog(topic -> topic.isFor(agent), blocking::onChange);
-    agent.node().listen(log);
+    node.listen(log);
   }
 
   void addTo(Router.Builder routes) {
@@ -39,7 +42,7 @@ final class EventApi {
     CompletableFuture<EventLog.Entry> delivered = log.expect(name, call.body());
     // inside the chain, so that a rejected event also cancels the wait
     return CompletableFuture.completedFuture(name)
-        .thenCompose(named -> agent.node().fireEvent(named, call.body().toByteArray(), false))
+        .thenCompose(named -> node.fireEvent(named, call.body().toByteArray(), false))
         .thenCompose(fired -> delivered.orTimeout(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS))
         .whenComplete((entry, failure) -> delivered.cancel(false))
         .thenApply(entry -> Json.reply(call, out -> event(out, entry)));

@@ -62,7 +62,7 @@ record EventTopic(String name, String node, String service, String tag) {
   }
 
   boolean isFor(LocalAgent agent) {
-    return matcher(node).test(agent.localMember().name())
+    return matcher(node).test(agent.name())
         && (service.isEmpty() || matchesAny(agent.registrations()));
   }
 

@@ -28,17 +28,6 @@ final class ExternalRegistrations {
     this.agent = agent;
   }
 
-  /** A service's id at its node. */
-  static String idAtNode(ServiceInstance instance) {
-    if (instance.externalNode().isEmpty()) {
-      return instance.id(); // fast path: this runs for each instance in each response
-    }
-    String prefix = instance.node().orElseThrow() + SEPARATOR;
-    return instance.id().startsWith(prefix)
-        ? instance.id().substring(prefix.length())
-        : instance.id();
-  }
-
   boolean has(String node) {
     return agent.registry().registrations().stream().anyMatch(service -> isOn(node, service));
   }
@@ -127,7 +116,7 @@ final class ExternalRegistrations {
     for (ServiceInstance service : on(node, draft)) {
       if (serviceId.isEmpty() && !checkId.isEmpty()) {
         draft.update(service.id(), old -> old.toBuilder().removeCheck(checkId).build());
-      } else if (serviceId.isEmpty() || serviceId.equals(idAtNode(service))) {
+      } else if (serviceId.isEmpty() || serviceId.equals(ConsulJson.idAtNode(service))) {
         draft.deregister(service.id());
       }
     }

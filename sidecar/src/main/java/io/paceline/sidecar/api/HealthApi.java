@@ -24,12 +24,12 @@ final class HealthApi {
     this.agent = agent;
     this.blocking = blocking;
     this.imports = new ImportingReads(agent);
-    this.outputs = new LocalOutputs(agent.localMember().name(), List.of());
+    this.outputs = new LocalOutputs(agent.name(), List.of());
   }
 
   void addTo(Router.Builder routes) {
     routes.get(
-        "/v1/health/service/", imports.ofService(HealthApi::passing, ofService(this::service)));
+        "/v1/health/service/", imports.ofService(CatalogRead::passing, ofService(this::service)));
     routes.get("/v1/health/checks/", imports.ofService(ofService(this::checks)));
     get(routes, "/v1/health/node/", this::node);
     get(routes, "/v1/health/state/", this::state);
@@ -73,10 +73,10 @@ final class HealthApi {
   HttpReply service(HttpCall call) {
     require(call, "service name");
     CatalogRead read = new CatalogRead(call, agent);
-    HealthStatus worst = passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
+    HealthStatus worst = CatalogRead.passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
     Predicate<HealthEntry> filter = ConsulFilters.of(call, ConsulFilters.HEALTH);
     ShownChecks shown = new ShownChecks(agent, outputs());
-    if (passing(call)) {
+    if (CatalogRead.passing(call)) {
       read =
           read.withFailover(
               call.rest(),
@@ -144,17 +144,5 @@ final class HealthApi {
     if (call.rest().isEmpty()) {
       throw new HttpProblem(400, "Missing " + what);
     }
-  }
-
-  /** True if present without a value; otherwise parsed as Go parses a boolean. */
-  static boolean passing(HttpCall call) {
-    if (!call.has("passing")) {
-      return false;
-    }
-    return switch (call.parameter("passing").orElse("")) {
-      case "", "1", "t", "T", "true", "TRUE", "True" -> true;
-      case "0", "f", "F", "false", "FALSE", "False" -> false;
-      default -> throw new HttpProblem(400, "Invalid value for ?passing");
-    };
   }
 }

@@ -50,11 +50,11 @@ final class ImportingReads {
         imported.isDone() || staysLocal(service, call)
             ? read.handle(call)
             : imported.thenComposeAsync(done -> read.handle(call), RequestPool.EXECUTOR);
-    if (!call.has("index")) {
+    if (!call.has("index") || agent.gossip().isEmpty()) {
       return reply;
     }
     // While a query is held, its import must not expire, and the first link may come up.
-    Subscription retained = agent.node().wan().retain(service);
+    Subscription retained = agent.gossip().get().wan().retain(service);
     return reply.whenComplete((done, failure) -> retained.close());
   }
 

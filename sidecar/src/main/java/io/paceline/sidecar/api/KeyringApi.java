@@ -24,9 +24,9 @@ final class KeyringApi {
   private final GossipNode node;
   private final String datacenter;
 
-  KeyringApi(LocalAgent agent) {
-    this.node = agent.node();
-    this.datacenter = agent.datacenter();
+  KeyringApi(GossipNode node, String datacenter) {
+    this.node = node;
+    this.datacenter = datacenter;
   }
 
   void addTo(Router.Builder routes) {

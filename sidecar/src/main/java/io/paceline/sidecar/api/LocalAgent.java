@@ -7,74 +7,61 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Member;
-import io.paceline.gossip.Metric;
-import java.net.InetAddress;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * The agent's interface to the HTTP endpoints. Thread-safe.
+ * What every endpoint knows about the agent that it answers for. Thread-safe.
  *
- * @param node membership, events, coordinates and keys; endpoints reach its services only through
- *     {@link #registry} and {@link #gossipCatalog}
- * @param services the catalog that HTTP and DNS read
- * @param poolDatacenters an index of that catalog
- * @param datacenter the agent's datacenter
- * @param httpAddress the listen address of this API
- * @param dnsDomain the DNS zone; empty if the agent serves no DNS
- * @param version the program's version
- * @param roundTripsFrom the round-trip times from the named member
- * @param metrics the metrics of the components other than the node
- * @param onReload reloads service files and update keys; completes with one message per error
- * @param onLeave leaves the cluster and stops the agent; completes after the leave broadcast
+ * @param name the name of the local node
+ * @param datacenter the datacenter of the local node
+ * @param services the catalog that reads are answered from
+ * @param registry the local registry, through which all registrations change
+ * @param gossip the local member, if the agent is one
+ * @param roundTripsFrom the round-trip times from the named node
+ * @param poolDatacenters an index of the catalog
  */
 public record LocalAgent(
-    GossipNode node,
-    ServiceCatalog services,
-    PoolDatacenters poolDatacenters,
+    String name,
     String datacenter,
-    InetAddress httpAddress,
-    String dnsDomain,
-    String version,
+    ServiceCatalog services,
+    ServiceRegistry registry,
+    Optional<GossipNode> gossip,
     Function<String, RoundTrips> roundTripsFrom,
-    Supplier<List<Metric>> metrics,
-    Supplier<CompletableFuture<List<String>>> onReload,
-    Supplier<CompletableFuture<Void>> onLeave) {
-
-  Member localMember() {
-    return node.localMember();
-  }
-
-  List<Member> members() {
-    return node.members();
-  }
+    PoolDatacenters poolDatacenters) {
 
   /** The current state of {@link #services}. */
   CatalogSnapshot catalog() {
     return services.snapshot();
   }
 
+  /** Ordered by name; empty without gossip. */
+  List<Member> members() {
+    return gossip.isPresent() ? gossip.get().members() : List.of();
+  }
+
   /** Runs the listener after changes of the catalog or of this node's registrations. */
   void watch(Runnable listener) {
     services.watchAll(snapshot -> listener.run());
-    registry().watchNodeChecks(listener);
-    node.catalog().watchAll(snapshot -> listener.run());
+    registry.watchNodeChecks(listener);
+    gossip.ifPresent(node -> node.catalog().watchAll(snapshot -> listener.run()));
   }
 
-  /** Only to find the member that owns or owned a record, which Consul's catalog does not tell. */
-  ServiceCatalog gossipCatalog() {
-    return node.catalog();
-  }
-
-  /** The local registry, through which all registrations change. */
-  ServiceRegistry registry() {
-    return node.catalog();
+  /** The nodes that some agent writes. With gossip, that excludes those that only Consul has. */
+  CatalogSnapshot ownedNodes() {
+    return gossip.isPresent() ? gossip.get().catalog().snapshot() : catalog();
   }
 
   /** The services of this node. */
   List<ServiceInstance> registrations() {
-    return RegistryApi.ownServices(registry());
+    return ownServices(registry);
+  }
+
+  /** Without the services of external nodes. */
+  static List<ServiceInstance> ownServices(ServiceRegistry registry) {
+    return registry.registrations().stream()
+        .filter(service -> service.externalNode().isEmpty())
+        .toList();
   }
 }

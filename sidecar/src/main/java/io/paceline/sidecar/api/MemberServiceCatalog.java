@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Difference;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.gossip.GossipNode;
@@ -19,7 +20,6 @@ import io.paceline.gossip.serf.Members;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * visible here at once. Thread-safe.
  */
 public final class MemberServiceCatalog implements ServiceCatalog {
-  private static final String SERVICE = "consul";
-  private static final Map<String, String> META = Map.of("paceline", "member");
+  private static final String SERVICE = MemberNode.SERVICE;
 
   private final GossipNode node;
   private final CatalogWatches watches = new CatalogWatches();
@@ -50,11 +49,6 @@ public final class MemberServiceCatalog implements ServiceCatalog {
     MemberServiceCatalog catalog = new MemberServiceCatalog(node);
     node.catalog().watchAll(changed -> catalog.refresh());
     return catalog;
-  }
-
-  /** Whether the instance stands for a member. Paceline's own lists of all services omit these. */
-  static boolean isDerived(ServiceEntry entry) {
-    return entry.instance().service().equals(SERVICE) && entry.instance().meta().equals(META);
   }
 
   @Override
@@ -186,7 +180,7 @@ public final class MemberServiceCatalog implements ServiceCatalog {
     return ServiceInstance.builder(SERVICE)
         .node(member.name())
         .port(member.address().getPort())
-        .meta(META)
+        .meta(MemberNode.SERVICE_META)
         .build();
   }
 }

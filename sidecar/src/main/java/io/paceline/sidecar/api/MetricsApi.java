@@ -2,6 +2,7 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.Metric;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
@@ -12,22 +13,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * How the agent is doing: {@code /metrics} in Prometheus' text format, {@code /healthz} and {@code
  * /readyz} for supervisors.
  */
-final class MetricsApi {
+public final class MetricsApi {
   private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-  private final LocalAgent agent;
+  private final GossipNode node;
+  private final Supplier<List<Metric>> others;
 
-  MetricsApi(LocalAgent agent) {
-    this.agent = agent;
+  /** Shows the metrics of the node, and those of the other components. */
+  public MetricsApi(GossipNode node, Supplier<List<Metric>> others) {
+    this.node = node;
+    this.others = others;
   }
 
-  void addTo(Router.Builder routes) {
+  public void addTo(Router.Builder routes) {
     routes
         .get("/metrics", call -> all().thenApply(this::text))
         .get("/v1/agent/metrics", this::consulMetrics)
@@ -36,16 +41,14 @@ final class MetricsApi {
   }
 
   private HttpReply readiness() {
-    return agent.node().hasJoined()
+    return node.hasJoined()
         ? HttpReply.text(200, "ready\n")
         : HttpReply.text(503, "no seed has answered yet\n");
   }
 
   private CompletionStage<List<Metric>> all() {
-    return agent
-        .node()
-        .metrics()
-        .thenApply(own -> Stream.concat(own.stream(), agent.metrics().get().stream()).toList());
+    return node.metrics()
+        .thenApply(own -> Stream.concat(own.stream(), others.get().stream()).toList());
   }
 
   private CompletionStage<HttpReply> consulMetrics(HttpCall call) {
@@ -72,7 +75,7 @@ final class MetricsApi {
   }
 
   private HttpReply text(List<Metric> all) {
-    String text = PrometheusText.of(agent.node().name(), all);
+    String text = PrometheusText.of(node.name(), all);
     return new HttpReply(200, Map.of("Content-Type", CONTENT_TYPE), Bytes.utf8(text));
   }
 

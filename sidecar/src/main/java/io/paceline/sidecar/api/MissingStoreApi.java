@@ -6,6 +6,7 @@ import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,6 +19,10 @@ import org.slf4j.LoggerFactory;
  * {@code --consul}. A 404 would mean "no such key". Thread-safe.
  */
 final class MissingStoreApi {
+  /** The APIs whose state only Consul's servers have. */
+  static final List<String> STORE_PATHS =
+      List.of("/v1/kv/", "/v1/session/", "/v1/txn", "/v1/query", "/v1/query/");
+
   private static final Logger log = LoggerFactory.getLogger(MissingStoreApi.class);
 
   private static final String REASON =
@@ -29,13 +34,13 @@ final class MissingStoreApi {
   private final Map<String, TokenBucket> warnings = new HashMap<>();
 
   void addTo(Router.Builder routes) {
-    PassThrough.STORE_PATHS.forEach(api -> routes.any(api, call -> reject(api, call)));
+    STORE_PATHS.forEach(api -> routes.any(api, call -> reject(api, call)));
   }
 
   /** A blocking query is held for its wait time, so that a watcher does not spin. */
   private CompletionStage<HttpReply> reject(String api, HttpCall call) {
     warn(api);
-    Duration wait = PassThrough.blockingTime(call);
+    Duration wait = BlockingQueries.blockingTime(call);
     CompletableFuture<HttpReply> reply = new CompletableFuture<>();
     if (wait.isZero()) {
       reply.complete(REPLY);

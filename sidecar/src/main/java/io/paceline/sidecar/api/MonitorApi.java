@@ -20,8 +20,8 @@ import org.slf4j.event.Level;
  * configured one. Lines for a slow client are dropped and their count is reported, so a client
  * cannot block the agent or exhaust its memory.
  */
-final class MonitorApi {
-  void addTo(Router.Builder routes) {
+public final class MonitorApi {
+  public void addTo(Router.Builder routes) {
     routes.get("/v1/agent/monitor", this::monitor);
   }
 

@@ -10,19 +10,22 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code /v1/paceline/overview}: what the page shows besides members, instances and history. */
-final class OverviewApi {
-  private final LocalAgent agent;
+public final class OverviewApi {
+  private final ServiceCatalog catalog;
+  private final String dnsDomain;
   private final DownServices down;
 
-  OverviewApi(LocalAgent agent) {
-    this.agent = agent;
+  /** For an agent that answers from this catalog, of which gossip's is a part. */
+  public OverviewApi(ServiceCatalog catalog, ServiceCatalog gossip, String dnsDomain) {
+    this.catalog = catalog;
+    this.dnsDomain = dnsDomain;
     // Not Consul's catalog: there a failed node stays, and a node that vanishes was deregistered.
-    ServiceCatalog gossip = agent.gossipCatalog();
+
     this.down = new DownServices(gossip::snapshot, InstantSource.system());
     gossip.watchAll(changed -> down.update());
   }
 
-  void addTo(Router.Builder routes) {
+  public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/overview",
         call -> CompletableFuture.completedStage(HttpReply.json(Json.bytes(false, this::write))));
@@ -30,10 +33,10 @@ final class OverviewApi {
 
   private void write(JsonWriter out) throws IOException {
     out.beginObject();
-    out.name("DNSDomain").value(agent.dnsDomain());
+    out.name("DNSDomain").value(dnsDomain);
     out.name("Down").beginArray();
     for (DownServices.Down one : down.list()) {
-      if (agent.catalog().service(one.service()).isEmpty()) { // Consul may have an instance
+      if (catalog.snapshot().service(one.service()).isEmpty()) { // Consul may have an instance
         out.beginObject();
         out.name("Service").value(one.service());
         out.name("Node").value(one.node());

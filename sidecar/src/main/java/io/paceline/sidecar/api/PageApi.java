@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * {@code /ui/}: the static files of the web page. They contain no cluster data; the page reads that
  * from the API like any other client.
  */
-final class PageApi {
+public final class PageApi {
   private static final String FILES = "/io/paceline/sidecar/ui/";
 
   /** No slash and exactly one dot, which prevents path traversal. */
@@ -46,7 +46,7 @@ final class PageApi {
 
   private PageApi() {}
 
-  static void addTo(Router.Builder routes) {
+  public static void addTo(Router.Builder routes) {
     routes
         .get("/", call -> page())
         .get("/ui", call -> page())

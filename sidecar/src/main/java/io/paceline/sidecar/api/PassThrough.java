@@ -8,7 +8,6 @@ import io.paceline.consul.ForwardedRequest;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,9 +17,6 @@ import java.util.concurrent.Semaphore;
 
 /** Passes requests through to Consul's servers, with the caller's token (ADR 33). Thread-safe. */
 public final class PassThrough {
-  /** The APIs whose state only Consul's servers have. */
-  static final List<String> STORE_PATHS =
-      List.of("/v1/kv/", "/v1/session/", "/v1/txn", "/v1/query", "/v1/query/");
 
   private static final String SESSIONS_OF_NODE = "/v1/session/node/";
 
@@ -53,12 +49,14 @@ public final class PassThrough {
     this.sessionNode = sessionNode;
   }
 
-  boolean takesCatalogWrites() {
+  /** Whether writes of the catalog go to the servers. */
+  public boolean takesCatalogWrites() {
     return catalogWrites;
   }
 
-  void addTo(Router.Builder routes) {
-    STORE_PATHS.forEach(path -> routes.any(path, this::forward));
+  /** Adds the endpoints that are forwarded. */
+  public void addTo(Router.Builder routes) {
+    MissingStoreApi.STORE_PATHS.forEach(path -> routes.any(path, this::forward));
     sessionNode.ifPresent(node -> addSessions(routes, node));
     if (catalogWrites) {
       routes
@@ -102,14 +100,6 @@ public final class PassThrough {
             call.caller()));
   }
 
-  /** How long the request may be held; zero unless it is a blocking query. */
-  static Duration blockingTime(HttpCall call) {
-    if (!call.method().equals("GET") || BlockingQueries.index(call) == 0) {
-      return Duration.ZERO;
-    }
-    return BlockingQueries.wait(call);
-  }
-
   private CompletionStage<HttpReply> forward(HttpCall call) {
     return forward(call, CompletableFuture.completedFuture(call.body()));
   }
@@ -143,14 +133,15 @@ public final class PassThrough {
             .headers(call.caller()::header)
             .token(call.aclToken().map(ConsulToken::of).orElse(defaultToken))
             .body(call.body())
-            .blockingFor(blockingTime(call));
+            .blockingFor(BlockingQueries.blockingTime(call));
     call.query().forEach((name, values) -> values.forEach(value -> request.parameter(name, value)));
     return request;
   }
 
   /** A blocking query may keep its thread for minutes anyway, and has its own limit. */
   private ResponseRelay relay(HttpCall call, CompletableFuture<HttpReply> reply) {
-    return new ResponseRelay(reply, blockingTime(call).isZero() ? slowClients : new Semaphore(1));
+    return new ResponseRelay(
+        reply, BlockingQueries.blockingTime(call).isZero() ? slowClients : new Semaphore(1));
   }
 
   /** 500 as from a Consul agent without servers: the locks of the official client retry on it. */

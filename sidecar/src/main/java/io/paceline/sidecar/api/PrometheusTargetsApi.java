@@ -37,7 +37,7 @@ final class PrometheusTargetsApi {
   /** All services, or those in {@code ?service=}. Instances without a port are omitted. */
   HttpReply targets(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
-    HealthStatus worst = HealthApi.passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
+    HealthStatus worst = CatalogRead.passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
     List<ServiceEntry> entries =
         read.named().stream()
             .filter(read::admitsEntry)
@@ -59,7 +59,7 @@ final class PrometheusTargetsApi {
     out.name(LABEL + "node").value(entry.node().name());
     out.name(LABEL + "address").value(entry.node().address());
     out.name(LABEL + "service").value(instance.service());
-    out.name(LABEL + "service_id").value(ExternalRegistrations.idAtNode(instance));
+    out.name(LABEL + "service_id").value(ConsulJson.idAtNode(instance));
     out.name(LABEL + "health").value(instance.health().text());
     out.name(LABEL + "tags").value("," + String.join(",", instance.tags()) + ",");
     metadata(out, "metadata_", entry.node().meta());

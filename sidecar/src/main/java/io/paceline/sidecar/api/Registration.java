@@ -57,4 +57,19 @@ public record Registration(ServiceInstance instance, List<HealthCheck> checks, J
                           owner.key().isEmpty() ? "the node" : "service \"" + owner.key() + '"'));
             });
   }
+
+  /** Removes any listed check, including maintenance, and returns whether it existed. */
+  static boolean removeCheck(RegistryDraft draft, String id) {
+    List<String> owners =
+        Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
+            .filter(owner -> owner.instance().externalNode().isEmpty())
+            .filter(owner -> owner.instance().check(id).isPresent())
+            .map(RegisteredService::key)
+            .toList();
+    for (String owner : owners) {
+      draft.removeCheck(owner, id);
+      draft.update(owner, old -> old.toBuilder().removeCheck(id).build());
+    }
+    return !owners.isEmpty();
+  }
 }

@@ -42,16 +42,10 @@ public final class RegistryApi {
     new ChecksApi(registry, node, targets).addTo(routes);
   }
 
-  /** Without the services of external nodes. */
-  static List<ServiceInstance> ownServices(ServiceRegistry registry) {
-    return registry.registrations().stream()
-        .filter(service -> service.externalNode().isEmpty())
-        .toList();
-  }
-
   private HttpReply services(HttpCall call) {
     Predicate<ServiceInstance> filter = ConsulFilters.of(call, ConsulFilters.SERVICE);
-    List<ServiceInstance> services = ownServices(registry).stream().filter(filter).toList();
+    List<ServiceInstance> services =
+        LocalAgent.ownServices(registry).stream().filter(filter).toList();
     return HttpReply.json(
         Json.bytes(
             call.has("pretty"),

@@ -45,7 +45,7 @@ record ShownCheck(
         ? ofNode(instance.node().orElseThrow(), NodeChecks.unmark(check))
         : new ShownCheck(
             instance.node().orElseThrow(),
-            ExternalRegistrations.idAtNode(instance),
+            ConsulJson.idAtNode(instance),
             instance.service(),
             instance.tags(),
             check,

@@ -45,7 +45,7 @@ final class ShownChecks {
 
   ShownChecks(LocalAgent agent, LocalOutputs outputs) {
     this.registry = agent.registry();
-    this.self = agent.localMember().name();
+    this.self = agent.name();
     this.outputs = outputs;
     this.members = agent.members();
     agent.catalog().remotes().forEach(remote -> linked.add(remote.name()));

@@ -44,13 +44,14 @@ final class AccessGuard {
       boolean ours = hosts.isEmpty() || host.admits(hosts.get(0));
       return ours ? Optional.empty() : Optional.of(Rejection.FOREIGN_HOST);
     }
-    return isOpen(request.uri()) || token.get().isShownBy(request.headers(), request.uri())
+    return isOpen(request.uri()) || token.get().isShownBy(caller(request), request.uri())
         ? Optional.empty()
         : Optional.of(Rejection.NO_TOKEN);
   }
 
   HttpCaller caller(HttpRequest request) {
-    return new HttpCaller(request.headers(), token);
+    return new HttpCaller(
+        request.headers()::get, guess -> token.isPresent() && token.get().matches(guess));
   }
 
   /** A cross-origin POST needs no CORS preflight, unlike PUT and DELETE. */

@@ -1,8 +1,8 @@
 package io.paceline.sidecar.http;
 
-import io.netty.handler.codec.http.EmptyHttpHeaders;
-import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -11,31 +11,46 @@ import org.jspecify.annotations.Nullable;
  * loop only.
  */
 public final class HttpCaller {
-  private HttpHeaders headers;
-  private final Optional<HttpToken> serverToken;
+  private static final String BEARER = "Bearer ";
+  private static final Function<String, @Nullable String> NO_HEADERS = name -> null;
+
+  private Function<String, @Nullable String> headers;
+  private final Predicate<String> isServerToken;
   private @Nullable Runnable onDisconnect;
 
-  HttpCaller(HttpHeaders headers, Optional<HttpToken> serverToken) {
+  /**
+   * The client of a request that a server has read.
+   *
+   * @param headers the first value of a request header, in any letter case
+   * @param isServerToken recognizes the token that protects the server, which is never forwarded
+   */
+  public HttpCaller(Function<String, @Nullable String> headers, Predicate<String> isServerToken) {
     this.headers = headers;
-    this.serverToken = serverToken;
+    this.isServerToken = isServerToken;
   }
 
   static HttpCaller anonymous() {
-    return new HttpCaller(EmptyHttpHeaders.INSTANCE, Optional.empty());
+    return new HttpCaller(NO_HEADERS, token -> false);
   }
 
   /** The first value of a request header. Call it before the handler returns. */
   public Optional<String> header(String name) {
-    return Optional.ofNullable(headers.get(name));
+    return Optional.ofNullable(headers.apply(name));
+  }
+
+  /** The token of {@code Authorization: Bearer}. Call it before the handler returns. */
+  public Optional<String> bearerToken() {
+    return header("Authorization")
+        .filter(value -> value.regionMatches(true, 0, BEARER, 0, BEARER.length()))
+        .map(value -> value.substring(BEARER.length()));
   }
 
   /** In Consul's order of precedence. */
   Optional<String> aclToken(Optional<String> inQuery) {
-    return Stream.of(inQuery, header("X-Consul-Token"), HttpToken.bearer(headers))
+    return Stream.of(inQuery, header("X-Consul-Token"), bearerToken())
         .flatMap(Optional::stream)
         .map(String::strip)
-        .filter(
-            token -> !token.isEmpty() && !serverToken.map(own -> own.matches(token)).orElse(false))
+        .filter(token -> !token.isEmpty() && !isServerToken.test(token))
         .findFirst();
   }
 
@@ -46,16 +61,20 @@ public final class HttpCaller {
     onDisconnect = action;
   }
 
-  /** Thousands of blocking queries would keep theirs for minutes. */
-  void releaseHeaders() {
-    headers = EmptyHttpHeaders.INSTANCE;
-  }
+  // The server's side.
 
-  boolean awaitsDisconnect() {
+  /** Whether the handler has called {@link #onDisconnect}. */
+  public boolean awaitsDisconnect() {
     return onDisconnect != null;
   }
 
-  void disconnected() {
+  /** Forgets the headers. Thousands of blocking queries would keep theirs for minutes. */
+  public void releaseHeaders() {
+    headers = NO_HEADERS;
+  }
+
+  /** Tells the handler that the client has disconnected. */
+  public void disconnected() {
     if (onDisconnect != null) {
       onDisconnect.run();
     }

@@ -37,9 +37,6 @@ final class HttpLimits {
   /** Concurrent streaming responses: log monitors, change feeds and pages. */
   static final int STREAMS_MAX = 256;
 
-  /** The bytes buffered per stream for a slow client. */
-  static final int STREAM_BYTES_MAX = 128 << 10;
-
   private HttpLimits() {}
 
   /** A part of the heap, within bounds. */

@@ -10,10 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A streaming body. The source offers parts, and the connection takes them as fast as the client
- * reads. A part that would exceed the buffer limit, {@link HttpLimits#STREAM_BYTES_MAX}, is
- * rejected; the source decides how to handle that. Thread-safe.
+ * reads. A part that would exceed the buffer limit, {@link #BYTES_MAX}, is rejected; the source
+ * decides how to handle that. Thread-safe.
  */
 public final class HttpStream {
+  /** The bytes buffered per stream for a slow client. */
+  public static final int BYTES_MAX = 128 << 10;
+
   private final Consumer<HttpStream> onClosed;
 
   // Guarded by this.
@@ -39,7 +42,7 @@ public final class HttpStream {
   public boolean offer(Bytes part) {
     Runnable callback;
     synchronized (this) {
-      boolean full = waiting > 0 && waiting + part.size() > HttpLimits.STREAM_BYTES_MAX;
+      boolean full = waiting > 0 && waiting + part.size() > BYTES_MAX;
       if (ended || closed || full) {
         return false;
       }
@@ -67,7 +70,7 @@ public final class HttpStream {
     long left = timeout.toNanos();
     long deadline = System.nanoTime() + left;
     try {
-      while (!closed && waiting + bytes > HttpLimits.STREAM_BYTES_MAX && left > 0) {
+      while (!closed && waiting + bytes > BYTES_MAX && left > 0) {
         TimeUnit.NANOSECONDS.timedWait(this, left);
         left = deadline - System.nanoTime();
       }

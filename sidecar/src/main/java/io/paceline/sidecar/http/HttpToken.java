@@ -1,6 +1,5 @@
 package io.paceline.sidecar.http;
 
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -14,7 +13,6 @@ import java.util.Optional;
  * neither a matching prefix nor the secret's length. The secret is never printed. Immutable.
  */
 public final class HttpToken {
-  private static final String BEARER = "Bearer ";
   private static final int LENGTH_MIN = 16;
 
   private final byte[] digest;
@@ -36,26 +34,16 @@ public final class HttpToken {
     return new HttpToken(digest(secret));
   }
 
-  boolean isShownBy(HttpHeaders headers, String uri) {
-    String header = headers.get("X-Consul-Token");
-    if (header != null) {
-      return matches(header);
-    }
-    Optional<String> bearer = bearer(headers);
-    if (bearer.isPresent()) {
-      return matches(bearer.get());
+  boolean isShownBy(HttpCaller caller, String uri) {
+    Optional<String> header = caller.header("X-Consul-Token").or(caller::bearerToken);
+    if (header.isPresent()) {
+      return matches(header.get());
     }
     List<String> query =
         new QueryStringDecoder(uri, StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX)
             .parameters()
             .getOrDefault("token", List.of());
     return query.size() == 1 && matches(query.get(0));
-  }
-
-  static Optional<String> bearer(HttpHeaders headers) {
-    return Optional.ofNullable(headers.get("Authorization"))
-        .filter(value -> value.regionMatches(true, 0, BEARER, 0, BEARER.length()))
-        .map(value -> value.substring(BEARER.length()));
   }
 
   boolean matches(String guess) {

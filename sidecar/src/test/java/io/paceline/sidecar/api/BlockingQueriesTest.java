@@ -6,7 +6,6 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.sidecar.http.Disconnect;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import io.paceline.sidecar.http.Router;
@@ -31,7 +30,8 @@ class BlockingQueriesTest {
 
   private final TestCatalog catalog = ConsulFixture.catalog();
   @AutoClose private final TestAgent agent = new TestAgent("srv1", node -> catalog);
-  private final BlockingQueries queries = new BlockingQueries(catalog, Runnable::run);
+  private final BlockingQueries queries =
+      new BlockingQueries(catalog, Runnable::run, reply -> reply);
   private final Router router;
 
   BlockingQueriesTest() {
@@ -135,7 +135,7 @@ class BlockingQueriesTest {
     CompletableFuture<HttpReply> held = router.handle(call).toCompletableFuture();
     assertThat(held).isNotDone();
 
-    Disconnect.of(call);
+    call.caller().disconnected();
     assertThat(held).isDone();
   }
 

@@ -50,7 +50,7 @@ class ChangesApiTest {
             task.run();
           }
         };
-    new ChangesApi(agent.local, inline).addTo(routes);
+    new ChangesApi(agent.node, agent.local.services(), inline).addTo(routes);
     HttpCall call = TestAgent.call("GET", "/v1/paceline/changes?topic=services&service=db", "");
     return routes.build().handle(call).toCompletableFuture().join().stream().orElseThrow();
   }

@@ -9,12 +9,10 @@ import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -45,20 +43,22 @@ final class TestAgent implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    ServiceCatalog services = catalog.apply(node);
+    Function<String, RoundTrips> estimates = member -> roundTrips.apply(member);
     local =
         new LocalAgent(
-            node,
-            catalog.apply(node),
-            new PoolDatacenters(),
+            node.name(),
             "dc1",
-            InetAddress.getLoopbackAddress(),
-            "consul",
-            "test",
-            member -> roundTrips.apply(member),
-            List::of,
-            () -> CompletableFuture.completedFuture(List.of()),
-            node::leave);
-    api = new HttpApi(local, CheckTargets.THIS_HOST, false, Optional.empty());
+            services,
+            node.catalog(),
+            Optional.of(node),
+            estimates,
+            new PoolDatacenters());
+    api =
+        HttpApi.builder(services, node.catalog(), node.name())
+            .gossip(node)
+            .roundTripsFrom(estimates)
+            .build();
   }
 
   ServiceRegistry registry() {

@@ -8,8 +8,8 @@ import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulProxy;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.RegistrationConfig;
+import io.paceline.sidecar.api.HttpApi;
 import io.paceline.sidecar.api.PassThrough;
-import io.paceline.sidecar.api.RegistryApi;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
@@ -44,9 +44,8 @@ final class InProcessAgent implements AutoCloseable {
     proxy = ConsulProxy.to(servers);
     node = new CatalogNode(servers, nodeForService);
     registry = LocalRegistry.of(LOCAL, node, CheckTargets.ANYWHERE::admits);
-    Router.Builder routes = Router.builder();
-    new RegistryApi(registry, LOCAL, "", CheckTargets.ANYWHERE)
-        .addTo(routes); // the library reads no datacenter
+    // The library reads no datacenter.
+    Router.Builder routes = HttpApi.registryRoutes(registry, LOCAL, "", CheckTargets.ANYWHERE);
     HttpReply unsupported = HttpReply.text(501, "this client has no agent to administer");
     local = routes.any("/v1/agent/", call -> CompletableFuture.completedStage(unsupported)).build();
   }

@@ -3,11 +3,7 @@ package io.paceline.spring.consul;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
-import io.paceline.sidecar.agent.AgentConfig;
-import io.paceline.sidecar.agent.AgentVersion;
 import io.paceline.sidecar.api.HttpApi;
-import io.paceline.sidecar.api.LocalAgent;
-import io.paceline.sidecar.api.PoolDatacenters;
 import io.paceline.sidecar.checks.CheckTargets;
 import io.paceline.sidecar.http.HttpCall;
 import io.paceline.sidecar.http.HttpReply;
@@ -15,10 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
@@ -29,31 +22,19 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * Answers the requests of a Spring HTTP client with the sidecar's HTTP API, called in this process
+ * Answers the requests of a Spring HTTP client with Consul's HTTP API, called in this process
  * without a socket (ADR 41). Thread-safe.
  */
 final class EmbeddedAgent implements ClientHttpRequestInterceptor {
   private final HttpApi api;
 
   EmbeddedAgent(GossipNode node) {
-    String datacenter =
-        node.localMember().tags().getOrDefault("dc", AgentConfig.DEFAULT_DATACENTER);
-    LocalAgent agent =
-        new LocalAgent(
-            node,
-            node.catalog(),
-            new PoolDatacenters(),
-            datacenter,
-            InetAddress.getLoopbackAddress(),
-            "", // it serves no DNS
-            AgentVersion.text(),
-            node.catalog()::roundTrips,
-            /* metrics= */ List::of,
-            /* onReload= */ () -> CompletableFuture.completedFuture(List.of()),
-            node::leave);
-    api =
-        new HttpApi(
-            agent, CheckTargets.ANYWHERE, /* diagnostics= */ false, /* consul= */ Optional.empty());
+    HttpApi.Builder builder =
+        HttpApi.builder(node.catalog(), node.catalog(), node.name())
+            .gossip(node)
+            .checkTargets(CheckTargets.ANYWHERE);
+    Optional.ofNullable(node.localMember().tags().get("dc")).ifPresent(builder::datacenter);
+    api = builder.build();
   }
 
   @Override
