@@ -33,6 +33,7 @@
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
     <module>consul-agentless</module>
+    <module>consul-http</module>
     <module>sidecar</module>
     <module>tools/simulator</module>
     <module>adapters/paceline-bom</module>

@@ -34,6 +34,10 @@
       <artifactId>consul-agentless</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>consul-http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-all</artifactId>
       <exclusions>

@@ -23,19 +23,8 @@
       <artifactId>consul-agentless</artifactId>
     </dependency>
     <dependency>
-      <!-- Consul's agent endpoints, without DNS and the command line. -->
       <groupId>io.paceline</groupId>
-      <artifactId>sidecar</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>io.paceline</groupId>
-          <artifactId>dnssd-bridge</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>info.picocli</groupId>
-          <artifactId>picocli</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>consul-http</artifactId>
     </dependency>
     <dependency>
       <groupId>com.ecwid.consul</groupId>

@@ -43,24 +43,8 @@
       <artifactId>spring-cloud-discovery</artifactId>
     </dependency>
     <dependency>
-      <!-- Consul's HTTP API, without the agent's DNS and command line. -->
       <groupId>io.paceline</groupId>
-      <artifactId>sidecar</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>io.paceline</groupId>
-          <artifactId>dnssd-bridge</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>info.picocli</groupId>
-          <artifactId>picocli</artifactId>
-        </exclusion>
-        <exclusion>
-          <!-- Spring 7 brings commons-logging, which has the same classes. -->
-          <groupId>org.slf4j</groupId>
-          <artifactId>jcl-over-slf4j</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>consul-http</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>

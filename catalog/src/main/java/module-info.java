@@ -22,7 +22,8 @@ module io.paceline.catalog {
   exports io.paceline.catalog.snapshot to
       io.paceline.consul,
       io.paceline.dns,
-      io.paceline.gossip;
+      io.paceline.gossip,
+      io.paceline.http;
   exports io.paceline.catalog.watch to
       io.paceline.consul,
       io.paceline.dns,
@@ -30,11 +31,13 @@ module io.paceline.catalog {
   exports io.paceline.collect to
       io.paceline.consul,
       io.paceline.dns,
-      io.paceline.gossip;
+      io.paceline.gossip,
+      io.paceline.http;
   exports io.paceline.concurrent to
       io.paceline.consul,
       io.paceline.dns,
-      io.paceline.gossip;
+      io.paceline.gossip,
+      io.paceline.http;
   exports io.paceline.files to
       io.paceline.consul,
       io.paceline.dns,
@@ -47,7 +50,8 @@ module io.paceline.catalog {
   exports io.paceline.ratelimit to
       io.paceline.consul,
       io.paceline.dns,
-      io.paceline.gossip;
+      io.paceline.gossip,
+      io.paceline.http;
   exports io.paceline.validation to
       io.paceline.consul,
       io.paceline.dns,

@@ -24,6 +24,7 @@ module io.paceline.gossip {
   // Not API.
   exports io.paceline.gossip.catalog to
       io.paceline.benchmarks,
+      io.paceline.http,
       io.paceline.sidecar;
   exports io.paceline.gossip.engine to
       io.paceline.simulator;
@@ -31,11 +32,14 @@ module io.paceline.gossip {
       io.paceline.sidecar;
   exports io.paceline.gossip.message to
       io.paceline.benchmarks,
+      io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator;
   exports io.paceline.gossip.netty to
+      io.paceline.http,
       io.paceline.sidecar;
   exports io.paceline.gossip.serf to
+      io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator;
   exports io.paceline.gossip.swim to

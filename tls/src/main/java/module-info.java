@@ -7,5 +7,6 @@ module io.paceline.tls {
   exports io.paceline.tls to
       io.paceline.consul,
       io.paceline.dns,
-      io.paceline.gossip;
+      io.paceline.gossip,
+      io.paceline.http;
 }

@@ -3,7 +3,7 @@ package io.paceline.sidecar.agent;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.sidecar.api.Registration;
+import io.paceline.http.registration.Registration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;

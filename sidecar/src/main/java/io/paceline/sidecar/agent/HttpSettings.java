@@ -1,8 +1,8 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.sidecar.checks.CheckTargets;
-import io.paceline.sidecar.http.HttpSecurity;
-import io.paceline.sidecar.http.HttpToken;
+import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.server.HttpSecurity;
+import io.paceline.http.server.HttpToken;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

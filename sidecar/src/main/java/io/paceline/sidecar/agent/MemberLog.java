@@ -4,7 +4,7 @@ import io.paceline.gossip.Member;
 import io.paceline.gossip.MembershipEvent;
 import io.paceline.gossip.MembershipListener;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.sidecar.api.History;
+import io.paceline.http.changes.History;
 import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

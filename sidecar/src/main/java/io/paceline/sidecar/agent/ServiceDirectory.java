@@ -1,9 +1,9 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.files.FileProblem;
+import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.registration.Registration;
 import io.paceline.sidecar.api.DefinitionFile;
-import io.paceline.sidecar.api.Registration;
-import io.paceline.sidecar.checks.CheckTargets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,10 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
-import io.paceline.sidecar.http.HttpCall;
-import io.paceline.sidecar.http.HttpReply;
-import io.paceline.sidecar.http.Router;
+import io.paceline.http.json.Json;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

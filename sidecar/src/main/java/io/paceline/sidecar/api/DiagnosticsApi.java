@@ -1,10 +1,10 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.sidecar.http.HttpCall;
-import io.paceline.sidecar.http.HttpProblem;
-import io.paceline.sidecar.http.HttpReply;
-import io.paceline.sidecar.http.Router;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

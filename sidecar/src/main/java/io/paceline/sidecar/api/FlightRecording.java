@@ -2,7 +2,7 @@ package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.sidecar.http.HttpReply;
+import io.paceline.http.routing.HttpReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,8 +2,9 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.sidecar.http.HttpReply;
-import io.paceline.sidecar.http.Router;
+import io.paceline.http.json.Json;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.sidecar.http.HttpCall;
-import io.paceline.sidecar.http.HttpProblem;
-import io.paceline.sidecar.http.HttpReply;
-import io.paceline.sidecar.http.Router;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 /**
- * The HTTP API: Consul's paths and JSON formats, with extensions under {@code /v1/paceline/}.
- * Handlers are functions of the request and {@code LocalAgent}, and do not access sockets.
+ * The endpoints that the agent adds to Consul's API: its process, its log, its metrics and the
+ * page.
  */
 @NullMarked
 package io.paceline.sidecar.api;

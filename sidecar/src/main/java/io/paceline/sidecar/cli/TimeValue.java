@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.sidecar.api.GoDuration;
+import io.paceline.http.json.GoDuration;
 import java.time.Duration;
 
 /** An option's value that is a {@link GoDuration}: {@code 500ms}, {@code 30s}, {@code 1h30m}. */

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.netty.Faults;
-import io.paceline.sidecar.checks.CheckTargets;
+import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.server.HttpServer;
 import io.paceline.sidecar.cli.PacelineCommand;
-import io.paceline.sidecar.http.HttpReply;
-import io.paceline.sidecar.http.HttpServer;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Secrets;
 import io.paceline.testing.TestCa;

@@ -3,8 +3,8 @@ package io.paceline.sidecar.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.sidecar.api.Registration;
-import io.paceline.sidecar.checks.CheckTargets;
+import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.registration.Registration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

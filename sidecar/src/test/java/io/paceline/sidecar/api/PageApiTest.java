@@ -3,9 +3,9 @@ package io.paceline.sidecar.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.sidecar.http.HttpCall;
-import io.paceline.sidecar.http.HttpReply;
-import io.paceline.sidecar.http.Router;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
 import io.paceline.validation.DisplayText;
 import java.util.Map;
 import java.util.function.Predicate;

@@ -1,0 +1,215 @@
+package io.paceline.http;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.gossip.GossipNode;
+import io.paceline.http.agent.AgentApi;
+import io.paceline.http.agent.AgentHealthApi;
+import io.paceline.http.agent.RegistryApi;
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.blocking.RequestPool;
+import io.paceline.http.catalog.CatalogApi;
+import io.paceline.http.catalog.ChoiceApi;
+import io.paceline.http.catalog.PacelineApi;
+import io.paceline.http.catalog.PrometheusTargetsApi;
+import io.paceline.http.changes.ChangesApi;
+import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.cluster.ClusterApi;
+import io.paceline.http.cluster.CoordinateApi;
+import io.paceline.http.cluster.DatacentersApi;
+import io.paceline.http.cluster.KeyringApi;
+import io.paceline.http.cluster.MembersApi;
+import io.paceline.http.events.EventApi;
+import io.paceline.http.health.HealthApi;
+import io.paceline.http.local.LocalAgent;
+import io.paceline.http.local.PoolDatacenters;
+import io.paceline.http.proxy.PassThrough;
+import io.paceline.http.registration.CatalogWriteApi;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpHandler;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import io.paceline.http.unsupported.MissingStoreApi;
+import io.paceline.http.unsupported.UnsupportedApi;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Consul's HTTP API for a catalog and a registry. It answers calls in this process and opens no
+ * socket. Thread-safe.
+ *
+ * <p>It follows the catalog for as long as that lives, so create one per catalog.
+ */
+public final class HttpApi implements HttpHandler {
+  private static final String ACL_POLICY = "X-Consul-Default-Acl-Policy";
+
+  private final Router router;
+
+  private HttpApi(Router router) {
+    this.router = router;
+  }
+
+  /**
+   * Starts with the endpoints of the catalog, of health, and of local services and checks.
+   *
+   * @param node the name of the node that the registry registers services on
+   */
+  public static Builder builder(ServiceCatalog catalog, ServiceRegistry registry, String node) {
+    return new Builder(catalog, registry, node);
+  }
+
+  /**
+   * Only the endpoints that need no catalog: local services, checks and maintenance. For a caller
+   * that answers all reads of the catalog elsewhere.
+   *
+   * @param targets where checks may connect to
+   */
+  public static Router.Builder registryRoutes(
+      ServiceRegistry registry, String node, String datacenter, CheckTargets targets) {
+    Router.Builder routes = Router.builder();
+    new RegistryApi(registry, node, datacenter, targets).addTo(routes);
+    return routes;
+  }
+
+  /** Never fails: an error becomes a response with a status of 400 or above. */
+  @Override
+  public CompletionStage<HttpReply> handle(HttpCall call) {
+    return router.handle(call).thenApply(HttpApi::withAclPolicy);
+  }
+
+  /**
+   * The agent has no ACLs, which Consul calls a default policy of "allow". A forwarded response
+   * keeps its own.
+   */
+  private static HttpReply withAclPolicy(HttpReply reply) {
+    return reply.headers().containsKey(ACL_POLICY) ? reply : reply.withHeader(ACL_POLICY, "allow");
+  }
+
+  /** Collects what the API answers from. Not thread-safe. */
+  public static final class Builder {
+    private final ServiceCatalog catalog;
+    private final ServiceRegistry registry;
+    private final String node;
+    private final List<Consumer<Router.Builder>> moreRoutes = new ArrayList<>();
+    private String datacenter = "dc1";
+    private String version =
+        requireNonNullElse(HttpApi.class.getPackage().getImplementationVersion(), "dev");
+    private InetAddress clientAddress = InetAddress.getLoopbackAddress();
+    private CheckTargets checkTargets = CheckTargets.THIS_HOST;
+    private Function<String, RoundTrips> roundTripsFrom = from -> RoundTrips.UNKNOWN;
+    private Optional<GossipNode> gossip = Optional.empty();
+    private Optional<PassThrough> passThrough = Optional.empty();
+
+    private Builder(ServiceCatalog catalog, ServiceRegistry registry, String node) {
+      this.catalog = requireNonNull(catalog, "catalog");
+      this.registry = requireNonNull(registry, "registry");
+      this.node = requireNonNull(node, "node");
+    }
+
+    /** The datacenter of the local node, which a read without {@code ?dc=} shows. Default: dc1. */
+    public Builder datacenter(String value) {
+      datacenter = requireNonNull(value, "datacenter");
+      return this;
+    }
+
+    /** The version in {@code /v1/agent/self}. Default: that of this library. */
+    public Builder version(String value) {
+      version = requireNonNull(value, "version");
+      return this;
+    }
+
+    /** The address of this API in {@code /v1/agent/self}. Default: loopback. */
+    public Builder clientAddress(InetAddress value) {
+      clientAddress = requireNonNull(value, "clientAddress");
+      return this;
+    }
+
+    /** Where checks that a client registers may connect to. Default: this host. */
+    public Builder checkTargets(CheckTargets value) {
+      checkTargets = requireNonNull(value, "checkTargets");
+      return this;
+    }
+
+    /**
+     * The round-trip times from the named node, by which {@code ?near=} sorts. Default: unknown.
+     */
+    public Builder roundTripsFrom(Function<String, RoundTrips> value) {
+      roundTripsFrom = requireNonNull(value, "roundTripsFrom");
+      return this;
+    }
+
+    /**
+     * Adds the endpoints of members, status, events, coordinates, keys, datacenters and the change
+     * feed, and sets {@link #roundTripsFrom} to the node's estimates.
+     */
+    public Builder gossip(GossipNode value) {
+      gossip = Optional.of(value);
+      return roundTripsFrom(value.catalog()::roundTrips);
+    }
+
+    /**
+     * Forwards key/value, sessions, transactions and prepared queries to Consul's servers. Without
+     * it they are answered with 501.
+     */
+    public Builder passThrough(PassThrough value) {
+      passThrough = Optional.of(value);
+      return this;
+    }
+
+    /** Adds endpoints of the caller's own. {@link #build} rejects a path that is taken. */
+    public Builder routes(Consumer<Router.Builder> adder) {
+      moreRoutes.add(requireNonNull(adder, "adder"));
+      return this;
+    }
+
+    /** Creates the API, which starts to follow the catalog. */
+    public HttpApi build() {
+      LocalAgent agent =
+          new LocalAgent(
+              node, datacenter, catalog, registry, gossip, roundTripsFrom, new PoolDatacenters());
+      BlockingQueries blocking =
+          new BlockingQueries(catalog, RequestPool.EXECUTOR, HttpApi::withAclPolicy);
+      agent.watch(blocking::onChange);
+
+      Router.Builder routes = Router.builder().afterWrite(catalog::caughtUp);
+      new RegistryApi(registry, node, datacenter, checkTargets).addTo(routes);
+      new AgentApi(agent, blocking).addTo(routes);
+      new AgentHealthApi(agent).addTo(routes);
+      new CatalogApi(agent, blocking).addTo(routes);
+      new HealthApi(agent, blocking).addTo(routes);
+      new PacelineApi(agent, blocking).addTo(routes);
+      new ChoiceApi(agent).addTo(routes);
+      new PrometheusTargetsApi(agent).addTo(routes);
+      if (passThrough.isPresent()) {
+        passThrough.get().addTo(routes);
+      } else {
+        new MissingStoreApi().addTo(routes);
+      }
+      if (passThrough.isEmpty() || !passThrough.get().takesCatalogWrites()) {
+        new CatalogWriteApi(agent).addTo(routes);
+      }
+      if (gossip.isPresent()) {
+        GossipNode member = gossip.get();
+        new MembersApi(agent, member, version, clientAddress).addTo(routes);
+        new ClusterApi(member, datacenter).addTo(routes);
+        new KeyringApi(member, datacenter).addTo(routes);
+        new DatacentersApi(member, catalog).addTo(routes);
+        new CoordinateApi(agent, member, blocking).addTo(routes);
+        new EventApi(agent, member, blocking).addTo(routes);
+        new ChangesApi(member, catalog, RequestPool.EXECUTOR).addTo(routes);
+      }
+      UnsupportedApi.addTo(routes);
+      moreRoutes.forEach(adder -> adder.accept(routes));
+      return new HttpApi(routes.build());
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.paceline.http.blocking;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches a response while its inputs are unchanged. Clients repeat the same read, thousands of them
+ * at once after a change. Thread-safe.
+ */
+final class HttpResponseCache {
+  static final int BYTES_MAX = 2 << 20;
+
+  private static final int HEADER_BYTES = 500;
+
+  /**
+   * A response and what it was made from.
+   *
+   * @param inputs null if they are not known, and the response cannot be used again
+   */
+  record Response(HttpReply reply, @Nullable Object inputs) {}
+
+  private final ServiceCatalog catalog;
+  private final BoundedMap<QueryKey, Response> responses = new BoundedMap<>(BYTES_MAX);
+
+  HttpResponseCache(ServiceCatalog catalog) {
+    this.catalog = catalog;
+  }
+
+  /**
+   * The current response.
+   *
+   * @param inputs everything but the call that {@code read} depends on
+   */
+  Response get(
+      HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
+    QueryKey key = QueryKey.of(call);
+    CatalogSnapshot before = catalog.snapshot();
+    Object current = inputs.apply(before);
+    Response cached = responses.get(key);
+    if (cached != null && current.equals(cached.inputs())) {
+      return cached;
+    }
+    HttpReply reply = read.apply(call);
+    if (catalog.snapshot().version() != before.version() || !current.equals(inputs.apply(before))) {
+      return new Response(reply, null); // they changed during the read
+    }
+    Response response = new Response(reply, current);
+    if (!call.has("near")) { // round trips change without a notification
+      responses.put(key, response, QueryKey.bytes(call) + HEADER_BYTES + reply.body().size());
+    }
+    return response;
+  }
+}

@@ -1,0 +1,37 @@
+package io.paceline.http.blocking;
+
+import io.paceline.http.routing.HttpCall;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Identifies a read: its path and the parameters that affect the content of the response. */
+record QueryKey(String path, Map<String, List<String>> parameters) {
+  private static final Set<String> IGNORED =
+      Set.of("index", "hash", "wait", "token", "stale", "consistent", "cached");
+
+  private static final int OVERHEAD_BYTES = 300;
+  private static final int PARAMETER_OVERHEAD_BYTES = 150;
+
+  static QueryKey of(HttpCall call) {
+    Map<String, List<String>> parameters = call.query();
+    if (!Collections.disjoint(IGNORED, parameters.keySet())) {
+      parameters = new LinkedHashMap<>(parameters);
+      parameters.keySet().removeAll(IGNORED);
+    }
+    return new QueryKey(call.path(), parameters);
+  }
+
+  /** An estimate of the memory that the key of this call takes. */
+  static int bytes(HttpCall call) {
+    int bytes = OVERHEAD_BYTES + 2 * call.path().length();
+    for (Map.Entry<String, List<String>> parameter : call.query().entrySet()) {
+      for (String value : parameter.getValue()) {
+        bytes += PARAMETER_OVERHEAD_BYTES + 2 * (parameter.getKey().length() + value.length());
+      }
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,200 @@
+package io.paceline.http.catalog;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.json.Json;
+import io.paceline.http.local.Datacenters;
+import io.paceline.http.local.LocalAgent;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * One read of the catalog with Consul's common parameters: {@code dc}, {@code tag} (several must
+ * all match), {@code node-meta}, {@code near} (by estimated round trip), {@code pretty}. As in
+ * Consul a read without {@code dc} shows the agent's own datacenter. The snapshot is taken once, so
+ * that the response shows one moment.
+ */
+public final class CatalogRead {
+  private final HttpCall call;
+  private final LocalAgent agent;
+  private final CatalogSnapshot catalog;
+  private final String datacenter;
+  private final Optional<RemoteDatacenter> remote;
+
+  public CatalogRead(HttpCall call, LocalAgent agent) {
+    this(call, agent, agent.catalog());
+  }
+
+  private CatalogRead(HttpCall call, LocalAgent agent, CatalogSnapshot local) {
+    this(call, agent, local, Datacenters.linked(call, agent, local));
+  }
+
+  private CatalogRead(
+      HttpCall call, LocalAgent agent, CatalogSnapshot local, Optional<RemoteDatacenter> remote) {
+    this.call = call;
+    this.agent = agent;
+    this.remote = remote;
+    this.catalog = remote.map(RemoteDatacenter::catalog).orElse(local);
+    this.datacenter =
+        remote.map(RemoteDatacenter::name).orElseGet(() -> Datacenters.requireKnown(call, agent));
+  }
+
+  /** What a response about one service depends on. */
+  public static Object inputs(CatalogSnapshot catalog, String service) {
+    return List.of(catalog.service(service), Failover.inputs(catalog, service));
+  }
+
+  /**
+   * This read in the datacenter that should get the traffic of a service, unless it names one.
+   *
+   * @param usable the instances that count, besides matching the parameters
+   */
+  public CatalogRead withFailover(String service, Predicate<ServiceEntry> usable) {
+    if (catalog.remotes().isEmpty() || !Datacenters.isOpen(call)) {
+      return this;
+    }
+    Predicate<ServiceEntry> wanted = tags().and(entry -> matches(entry.node())).and(usable);
+    RemoteDatacenter target = Failover.target(service(service), catalog.remotes(), service, wanted);
+    return target == null ? this : new CatalogRead(call, agent, catalog, Optional.of(target));
+  }
+
+  /** Whether it shows a linked datacenter, whose node names say nothing about members. */
+  boolean isRemote() {
+    return remote.isPresent();
+  }
+
+  public CatalogSnapshot catalog() {
+    return catalog;
+  }
+
+  public boolean admits(NodeEntry node) {
+    return node.datacenter().equalsIgnoreCase(datacenter) && matches(node);
+  }
+
+  private boolean matches(NodeEntry node) {
+    // ?peer= asks for the nodes of a peered Consul cluster, and there is none.
+    if (!call.parameter("peer").orElse("").isEmpty()) {
+      return false;
+    }
+    return call.parameters("node-meta").stream().allMatch(wanted -> hasMeta(node, wanted));
+  }
+
+  private static boolean hasMeta(NodeEntry node, String wanted) {
+    int colon = wanted.indexOf(':');
+    String key = colon < 0 ? wanted : wanted.substring(0, colon);
+    String value = colon < 0 ? "" : wanted.substring(colon + 1);
+    return value.equals(node.meta().get(key));
+  }
+
+  public List<NodeEntry> nodes() {
+    return nearestFirst(catalog.nodes().stream().filter(this::admits).toList(), node -> node);
+  }
+
+  /** The instances of one service that match the parameters. */
+  public List<ServiceEntry> service(String name) {
+    return nearestFirst(catalog.service(name).select(this::admitsEntry), ServiceEntry::node);
+  }
+
+  /** The {@code ?near} node comes first, and nodes without an estimate last. */
+  private <T> List<T> nearestFirst(List<T> items, Function<T, NodeEntry> node) {
+    if (near().isEmpty()) {
+      return items;
+    }
+    RoundTrips estimates = roundTrips();
+    String origin = member(near());
+    RoundTrips fromOrigin = name -> name.equals(origin) ? 0 : estimates.seconds(name);
+    return items.stream().sorted(fromOrigin.nearestFirst(node.andThen(NodeEntry::name))).toList();
+  }
+
+  /** The round-trip times from the {@code ?near} member; unknown without that parameter. */
+  RoundTrips roundTrips() {
+    return near().isEmpty() ? RoundTrips.UNKNOWN : agent.roundTripsFrom().apply(member(near()));
+  }
+
+  private String near() {
+    return isRemote() ? "" : call.parameter("near").orElse("");
+  }
+
+  /** The name as the catalog spells it. An unknown member leaves the order unchanged. */
+  private String member(String near) {
+    return near.equals("_agent")
+        ? agent.name()
+        : catalog.node(near).map(NodeEntry::name).orElse(near);
+  }
+
+  boolean admitsEntry(ServiceEntry entry) {
+    return admits(entry.node()) && tags().test(entry);
+  }
+
+  private Predicate<ServiceEntry> tags() {
+    Predicate<ServiceEntry> all = entry -> true;
+    for (String tag : call.parameters("tag")) {
+      if (!tag.isEmpty()) {
+        all = all.and(ServiceFilter.tag(tag));
+      }
+    }
+    return all;
+  }
+
+  /**
+   * The instances of the services that {@code ?service=} names; without it all that are registered.
+   */
+  List<ServiceEntry> named() {
+    List<String> wanted = call.parameters("service");
+    return wanted.isEmpty()
+        ? everything().stream().filter(entry -> !MemberNode.isDerived(entry)).toList()
+        : everything().stream().filter(one -> wanted.contains(one.instance().service())).toList();
+  }
+
+  /** All instances of all services, by service. */
+  List<ServiceEntry> everything() {
+    return catalog.services().stream()
+        .map(view -> view.select(this::admits))
+        .flatMap(Collection::stream)
+        .toList();
+  }
+
+  private boolean admits(ServiceEntry entry) {
+    return admits(entry.node());
+  }
+
+  /** The response with the headers of a catalog read; {@link BlockingQueries} adds the index. */
+  public HttpReply reply(Json.Body body) {
+    Map<String, String> headers = new LinkedHashMap<>();
+    headers.put("X-Consul-Knownleader", "true");
+    headers.put("X-Consul-Lastcontact", "0");
+    headers.put("X-Consul-Effective-Consistency", "stale");
+    headers.put("X-Consul-Query-Backend", "blocking-query");
+    if (remote.filter(RemoteDatacenter::isStale).isPresent()) {
+      headers.put("X-Paceline-Stale", "true");
+    }
+    return HttpReply.json(Json.bytes(call.has("pretty"), body)).withHeaders(headers);
+  }
+
+  /** True if present without a value; otherwise parsed as Go parses a boolean. */
+  public static boolean passing(HttpCall call) {
+    if (!call.has("passing")) {
+      return false;
+    }
+    return switch (call.parameter("passing").orElse("")) {
+      case "", "1", "t", "T", "true", "TRUE", "True" -> true;
+      case "0", "f", "F", "false", "FALSE", "False" -> false;
+      default -> throw new HttpProblem(400, "Invalid value for ?passing");
+    };
+  }
+}

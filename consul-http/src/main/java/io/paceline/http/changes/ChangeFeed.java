@@ -1,0 +1,136 @@
+package io.paceline.http.changes;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.gossip.Member;
+import io.paceline.http.routing.HttpStream;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's event stream: the full state, then {@code ready}, then each change. A slow client
+ * gets the difference between its last state and the current one, so its backlog is bounded.
+ * Thread-safe.
+ */
+final class ChangeFeed {
+  private static final Bytes READY = ChangeSet.event("ready", null);
+  private static final Bytes COMMENT = Bytes.utf8(":\n\n"); // so that a dead connection is noticed
+
+  /** Where the state comes from. Thread-safe. */
+  interface Source {
+    List<Member> members();
+
+    CatalogSnapshot catalog();
+
+    History history();
+  }
+
+  /** What a client subscribes to. */
+  enum Topic {
+    MEMBERS,
+    SERVICES,
+    DATACENTERS,
+    HISTORY,
+    EVENTS
+  }
+
+  private final Source source;
+  private final Set<Topic> topics;
+  private final String service;
+  private final HttpStream stream;
+
+  private List<Member> members = List.of();
+  private CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
+  private List<RemoteDatacenter> remotes = List.of();
+  private long historyPosition;
+  private boolean ready;
+
+  private Iterator<Bytes> pending = Collections.emptyIterator();
+  private @Nullable Bytes refused;
+
+  /**
+   * Nothing is offered before {@link #offerChanges}.
+   *
+   * @param service the only one whose instances are shown; empty for all
+   */
+  ChangeFeed(Source source, Set<Topic> topics, String service, HttpStream stream) {
+    this.source = source;
+    this.topics = topics;
+    this.service = service;
+    this.stream = stream;
+    this.historyPosition = topics.contains(Topic.HISTORY) ? 0 : source.history().last();
+  }
+
+  /** Writes as many pending changes as fit, and returns whether any remain. */
+  synchronized boolean offerChanges() {
+    if (offerPending()) {
+      return true;
+    }
+    pending = next().iterator();
+    return offerPending();
+  }
+
+  private boolean offerPending() {
+    while (refused != null || pending.hasNext()) {
+      Bytes part = refused != null ? refused : pending.next();
+      refused = stream.offer(part) ? null : part;
+      if (refused != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Sends a keep-alive comment. */
+  void comment() {
+    if (stream.isDrained()) {
+      stream.offer(COMMENT);
+    }
+  }
+
+  private Stream<Bytes> next() {
+    Stream<Bytes> all = Stream.empty();
+    if (topics.contains(Topic.MEMBERS)) {
+      List<Member> before = members;
+      members = source.members();
+      all = Stream.concat(all, ChangeSet.ofMembers(before, members));
+    }
+    if (topics.contains(Topic.SERVICES)) {
+      CatalogSnapshot before = catalog;
+      catalog = source.catalog();
+      all = Stream.concat(all, ChangeSet.ofServices(before, catalog, service));
+    }
+    if (topics.contains(Topic.DATACENTERS) && !remotes.equals(source.catalog().remotes())) {
+      remotes = source.catalog().remotes();
+      all = Stream.concat(all, Stream.of(ChangeSet.event("datacenters", null)));
+    }
+    all = Stream.concat(all, nextHistory());
+    if (!ready) {
+      ready = true;
+      all = Stream.concat(all, Stream.of(READY));
+    }
+    return all;
+  }
+
+  private Stream<Bytes> nextHistory() {
+    long seen = historyPosition;
+    historyPosition = source.history().last();
+    if (seen == historyPosition) {
+      return Stream.empty();
+    }
+    Stream<History.Entry> all = Stream.empty();
+    if (topics.contains(Topic.HISTORY)) {
+      all = Stream.concat(all, source.history().ofMembersAfter(seen).stream());
+    }
+    if (topics.contains(Topic.EVENTS)) {
+      all = Stream.concat(all, source.history().eventsAfter(seen).stream());
+    }
+    return all.filter(one -> one.number() <= historyPosition).map(ChangeSet::ofHistory);
+  }
+}

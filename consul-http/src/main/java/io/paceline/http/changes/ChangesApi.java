@@ -1,0 +1,110 @@
+package io.paceline.http.changes;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.Member;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.HttpStream;
+import io.paceline.http.routing.Router;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * {@code /v1/paceline/changes}: members, services and history as server-sent events, for the page
+ * and the CLI. A feed needs no thread: it is written after a change, and when a slow client has
+ * caught up. Thread-safe.
+ */
+public final class ChangesApi {
+  private static final long HEARTBEAT_SECONDS = 10;
+
+  private final ChangeFeed.Source source;
+  private final Executor executor;
+  private final Map<HttpStream, ChangeFeed> feeds = new ConcurrentHashMap<>(); // by identity
+
+  public ChangesApi(GossipNode node, ServiceCatalog services, Executor executor) {
+    History history = new History(this::onChange);
+    this.source = new NodeSource(node, services, history);
+    this.executor = executor;
+    node.listen(history, executor);
+    services.watchAll(snapshot -> onChange(), executor);
+  }
+
+  private record NodeSource(GossipNode node, ServiceCatalog services, History history)
+      implements ChangeFeed.Source {
+    @Override
+    public List<Member> members() {
+      return node.members();
+    }
+
+    @Override
+    public CatalogSnapshot catalog() {
+      return services.snapshot();
+    }
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes.get("/v1/paceline/changes", this::follow);
+  }
+
+  private CompletionStage<HttpReply> follow(HttpCall call) {
+    Set<ChangeFeed.Topic> topics = topics(call);
+    HttpStream stream = new HttpStream(feeds::remove);
+    String service = call.parameter("service").orElse("");
+    feeds.put(stream, new ChangeFeed(source, topics, service, stream));
+    executor.execute(() -> write(stream));
+    scheduleHeartbeat(stream);
+    return CompletableFuture.completedStage(HttpReply.following("text/event-stream", stream));
+  }
+
+  /** All, unless {@code ?topic=} names some. */
+  private static Set<ChangeFeed.Topic> topics(HttpCall call) {
+    Set<ChangeFeed.Topic> topics = EnumSet.noneOf(ChangeFeed.Topic.class);
+    for (String name : call.parameters("topic")) {
+      try {
+        topics.add(ChangeFeed.Topic.valueOf(name.toUpperCase(Locale.ROOT)));
+      } catch (IllegalArgumentException e) {
+        throw new HttpProblem(
+            400,
+            "?topic must be members, services, datacenters, history or events, not \""
+                + name
+                + "\"");
+      }
+    }
+    return topics.isEmpty() ? EnumSet.allOf(ChangeFeed.Topic.class) : topics;
+  }
+
+  private void onChange() {
+    feeds.keySet().forEach(this::write);
+  }
+
+  private void write(HttpStream stream) {
+    ChangeFeed feed = feeds.get(stream);
+    if (feed != null && feed.offerChanges()) {
+      stream.whenDrained(() -> executor.execute(() -> write(stream)));
+    }
+  }
+
+  private void scheduleHeartbeat(HttpStream stream) {
+    CompletableFuture.delayedExecutor(HEARTBEAT_SECONDS, TimeUnit.SECONDS, executor)
+        .execute(() -> heartbeat(stream));
+  }
+
+  private void heartbeat(HttpStream stream) {
+    ChangeFeed feed = feeds.get(stream);
+    if (feed != null) {
+      feed.comment();
+      scheduleHeartbeat(stream);
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.paceline.http.checks;
+
+import io.paceline.gossip.Cidr;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The addresses that checks registered over HTTP may connect to. Without this limit, a client could
+ * use check results to scan the agent's networks.
+ *
+ * @param blocks the allowed CIDR blocks; if empty, all addresses of this host, because applications
+ *     also register checks on their non-loopback addresses
+ */
+public record CheckTargets(List<Cidr> blocks) {
+  public static final CheckTargets THIS_HOST = new CheckTargets(List.of());
+
+  /** For an application that registers its own checks: it can connect to any address itself. */
+  public static final CheckTargets ANYWHERE =
+      new CheckTargets(List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")));
+
+  public CheckTargets {
+    blocks = List.copyOf(blocks);
+  }
+
+  public boolean admits(InetAddress address) {
+    return blocks.isEmpty()
+        ? isOfThisHost(address)
+        : blocks.stream().anyMatch(block -> block.contains(address));
+  }
+
+  /** Looked up each time: a host's addresses change while it runs. */
+  private static boolean isOfThisHost(InetAddress address) {
+    try {
+      return address.isLoopbackAddress()
+          || address.isAnyLocalAddress()
+          || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException e) {
+      return false; // treated as not local
+    }
+  }
+
+  @Override
+  public String toString() {
+    return blocks.isEmpty()
+        ? "addresses of this host"
+        : blocks.stream().map(Cidr::toString).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,5 @@
+/** Where the health checks that clients register may connect to. */
+@NullMarked
+package io.paceline.http.checks;
+
+import org.jspecify.annotations.NullMarked;

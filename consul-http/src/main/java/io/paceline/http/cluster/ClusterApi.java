@@ -1,0 +1,196 @@
+package io.paceline.http.cluster;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.stream.JsonWriter;
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.QueryProgress.Finished;
+import io.paceline.gossip.QueryRequest;
+import io.paceline.gossip.SuspicionEvent;
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.json.GoDuration;
+import io.paceline.http.json.Json;
+import io.paceline.http.json.JsonInput;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The endpoints for gossip members, such as round trips, suspicion history and tags. */
+public final class ClusterApi {
+  private final GossipNode node;
+  private final String datacenter;
+  private CompletableFuture<Void> tagsSet =
+      CompletableFuture.completedFuture(null); // guarded by this
+
+  public ClusterApi(GossipNode node, String datacenter) {
+    this.node = node;
+    this.datacenter = datacenter;
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes
+        .write("/v1/agent/force-leave/", this::forceLeave)
+        .get("/v1/paceline/why/", this::why)
+        .get("/v1/paceline/rtt/", this::rtt)
+        .put("/v1/paceline/query/", this::query)
+        .write("/v1/paceline/tags", this::setTags);
+  }
+
+  private CompletionStage<HttpReply> forceLeave(HttpCall call) {
+    if (node.member(call.rest()).isEmpty()) { // Consul's status and message
+      throw new HttpProblem(500, "agent: No node found with name '" + call.rest() + "'");
+    }
+    return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
+  }
+
+  /** Also returns the history of a member that has been reaped. */
+  private CompletionStage<HttpReply> why(HttpCall call) {
+    return node.suspicionHistory(call.rest())
+        .thenApply(
+            history -> {
+              if (history.isEmpty()) {
+                requireMember(call.rest());
+              }
+              return json(call, out -> suspicionEvent(out, history));
+            });
+  }
+
+  private static void suspicionEvent(JsonWriter out, List<SuspicionEvent> history)
+      throws IOException {
+    out.beginArray();
+    for (SuspicionEvent line : history) {
+      out.beginObject();
+      out.name("Time").value(line.at().toString());
+      out.name("What").value(line.kind().name().toLowerCase(Locale.ROOT));
+      out.name("Incarnation").value(line.incarnation());
+      out.name("By").value(line.by().orElse(""));
+      out.name("Detail").value(line.detail().orElse(""));
+      out.endObject();
+    }
+    out.endArray();
+  }
+
+  /** {@code /v1/paceline/rtt/A?to=B}; without it, to this agent. */
+  private CompletionStage<HttpReply> rtt(HttpCall call) {
+    String to = call.parameter("to").orElse(node.name());
+    requireMember(call.rest());
+    requireMember(to);
+    return node.rtt(call.rest(), to)
+        .thenApply(
+            rtt -> {
+              if (rtt.isEmpty()) {
+                throw new HttpProblem(
+                    404,
+                    "no coordinates yet: both members must have acked a probe from this agent");
+              }
+              return json(
+                  call,
+                  out -> {
+                    out.beginObject();
+                    out.name("From").value(call.rest());
+                    out.name("To").value(to);
+                    out.name("Seconds").value(rtt.get().toNanos() / 1e9);
+                    out.endObject();
+                  });
+            });
+  }
+
+  private CompletionStage<HttpReply> query(HttpCall call) {
+    QueryRequest.Builder request = QueryRequest.builder(call.rest()).payload(call.body());
+    List<String> nodes = call.parameters("node");
+    if (!nodes.isEmpty()) {
+      request.filterNodes(nodes.toArray(String[]::new));
+    }
+    for (String tag : call.parameters("tag")) {
+      int equals = tag.indexOf('=');
+      if (equals <= 0) {
+        throw new HttpProblem(400, "?tag must be KEY=EXPRESSION, not \"" + tag + "\"");
+      }
+      request.filterTag(tag.substring(0, equals), tag.substring(equals + 1));
+    }
+    if (call.has("timeout")) {
+      request.timeout(timeout(call.parameter("timeout").orElse("")));
+    }
+    return node.query(request.build()).thenApply(done -> json(call, out -> answers(out, done)));
+  }
+
+  private static Duration timeout(String text) {
+    return GoDuration.parse(text)
+        .filter(time -> time.compareTo(BlockingQueries.WAIT_MAX) <= 0)
+        .orElseThrow(
+            () ->
+                new HttpProblem(
+                    400, "Invalid timeout: must be a duration such as 5s, at most 10m"));
+  }
+
+  private static void answers(JsonWriter out, Finished done) throws IOException {
+    out.beginObject();
+    Json.strings(out, "Acks", done.acknowledged());
+    out.name("Responses").beginArray();
+    for (Map.Entry<String, Bytes> answer : done.responses().entrySet()) {
+      out.beginObject();
+      out.name("From").value(answer.getKey());
+      out.name("Payload");
+      out.value(Base64.getEncoder().encodeToString(answer.getValue().toByteArray()));
+      out.endObject();
+    }
+    out.endArray();
+    out.endObject();
+  }
+
+  /** {@code {"Set": {"KEY": "VALUE"}, "Delete": ["KEY"]}}; deletions come first. */
+  private CompletionStage<HttpReply> setTags(HttpCall call) {
+    JsonObject body = JsonInput.object(call.body());
+    Map<String, String> set = new LinkedHashMap<>();
+    List<String> deleted = new ArrayList<>();
+    JsonInput.field(body, "Set").ifPresent(tags -> set.putAll(JsonInput.strings("Set", tags)));
+    for (JsonElement tag :
+        JsonInput.array("Delete", JsonInput.field(body, "Delete").orElseGet(JsonArray::new))) {
+      deleted.add(JsonInput.string("Delete", tag));
+    }
+    if (deleted.contains("dc") || set.containsKey("dc")) {
+      throw new HttpProblem(400, "the tag dc is the agent's datacenter (" + datacenter + ")");
+    }
+    return changeTags(set, deleted).thenApply(changed -> HttpReply.empty());
+  }
+
+  /** Changes are serialized, so that no update is lost. */
+  private synchronized CompletableFuture<Void> changeTags(
+      Map<String, String> set, List<String> deleted) {
+    CompletableFuture<Void> changed =
+        tagsSet
+            .handle((ok, failure) -> null)
+            .thenCompose(
+                ready -> {
+                  Map<String, String> tags = new LinkedHashMap<>(node.localMember().tags());
+                  tags.keySet().removeAll(deleted);
+                  tags.putAll(set);
+                  return node.setTags(tags);
+                });
+    tagsSet = changed;
+    return changed;
+  }
+
+  private void requireMember(String name) {
+    if (node.member(name).isEmpty()) {
+      throw new HttpProblem(404, "no member is named \"" + name + "\"");
+    }
+  }
+
+  private static HttpReply json(HttpCall call, Json.Body body) {
+    return HttpReply.json(Json.bytes(call.has("pretty"), body));
+  }
+}

@@ -1,0 +1,186 @@
+package io.paceline.http.cluster;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.stream.JsonWriter;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.snapshot.NodeRecord;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.NetworkCoordinate;
+import io.paceline.gossip.message.Coordinate;
+import io.paceline.gossip.message.Vector;
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.catalog.CatalogRead;
+import io.paceline.http.json.Json;
+import io.paceline.http.json.JsonInput;
+import io.paceline.http.local.Datacenters;
+import io.paceline.http.local.LocalAgent;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * {@code /v1/coordinate/}: the network coordinates that this agent knows. Members measure their
+ * own. That of an external node is set by a client, and kept in the meta of its {@link NodeRecord}.
+ */
+public final class CoordinateApi {
+  private static final String META_KEY = "coordinate";
+  private static final int DIMENSIONS = 8;
+
+  private final LocalAgent agent;
+  private final GossipNode node;
+  private final BlockingQueries blocking;
+  private volatile Set<String> measured;
+
+  public CoordinateApi(LocalAgent agent, GossipNode node, BlockingQueries blocking) {
+    this.agent = agent;
+    this.node = node;
+    this.blocking = blocking;
+    this.measured = Set.of(agent.name());
+    node.watchCoordinates(this::onMeasured, SharedThreads.EXECUTOR);
+  }
+
+  private void onMeasured(Set<String> members) {
+    measured = members;
+    blocking.onChange();
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes
+        .get("/v1/coordinate/nodes", this::read)
+        .get("/v1/coordinate/node/", this::read)
+        .put("/v1/coordinate/update", this::update);
+  }
+
+  /**
+   * Members' coordinates change with each probe, so the index covers only which members have one.
+   */
+  private CompletionStage<HttpReply> read(HttpCall call) {
+    return blocking
+        .answer(
+            call, this::indexedContent, catalog -> List.of(catalog.nodes(), measured, external()))
+        .thenCompose(
+            indexed ->
+                node.coordinates()
+                    .thenApply(members -> reply(call, members).withHeaders(indexed.headers())));
+  }
+
+  private HttpReply indexedContent(HttpCall call) {
+    Datacenters.requireKnown(call, agent); // coordinates do not cross links
+    CatalogRead read = new CatalogRead(call, agent);
+    Map<Boolean, List<String>> names =
+        read.nodes().stream()
+            .map(NodeEntry::name)
+            .collect(Collectors.partitioningBy(measured::contains));
+    return read.reply(out -> out.value(names + " " + external()));
+  }
+
+  private HttpReply reply(HttpCall call, Map<String, NetworkCoordinate> members) {
+    Datacenters.requireKnown(call, agent); // coordinates do not cross links
+    CatalogRead read = new CatalogRead(call, agent);
+    Map<String, Coordinate> shown = external();
+    members.forEach(
+        (name, at) ->
+            shown.put(
+                name,
+                new Coordinate(Vector.of(at.vector()), at.error(), at.adjustment(), at.height())));
+    shown.keySet().removeIf(name -> read.catalog().node(name).filter(read::admits).isEmpty());
+    if (!call.rest().isEmpty()) {
+      shown.keySet().removeIf(name -> !name.equalsIgnoreCase(call.rest()));
+      if (shown.isEmpty()) {
+        throw new HttpProblem(404, "no coordinate is known for node \"" + call.rest() + '"');
+      }
+    }
+    return Json.reply(
+        call,
+        out -> {
+          out.beginArray();
+          for (Map.Entry<String, Coordinate> node : shown.entrySet()) {
+            out.beginObject().name("Node").value(node.getKey()).name("Segment").value("");
+            write(out.name("Coord"), node.getValue());
+            out.endObject();
+          }
+          out.endArray();
+        });
+  }
+
+  private Map<String, Coordinate> external() {
+    Map<String, Coordinate> coordinates = new TreeMap<>();
+    for (ServiceInstance record : agent.registry().registrations()) {
+      String stored = record.meta().get(META_KEY);
+      if (stored != null && NodeRecord.is(record)) {
+        coordinates.put(record.node().orElseThrow(), parse(JsonInput.object(Bytes.utf8(stored))));
+      }
+    }
+    return coordinates;
+  }
+
+  private CompletionStage<HttpReply> update(HttpCall call) {
+    Datacenters.requireLocal(call, agent);
+    JsonObject json = JsonInput.object(call.body());
+    String node = JsonInput.text(json, "Node");
+    Coordinate coordinate =
+        parse(JsonInput.object("Coord", JsonInput.field(json, "Coord").orElseGet(JsonObject::new)));
+    Map<String, String> meta =
+        Map.of(META_KEY, Json.bytes(false, out -> write(out, coordinate)).utf8());
+    String id = NodeRecord.id(node);
+    return agent
+        .registry()
+        .change(
+            draft -> {
+              if (draft
+                  .service(id)
+                  .map(RegisteredService::instance)
+                  .filter(NodeRecord::is)
+                  .isEmpty()) {
+                throw new HttpProblem(
+                    409, "node \"" + node + "\" is not an external node of this agent");
+              }
+              draft.update(id, record -> record.toBuilder().meta(meta).build());
+              return HttpReply.empty();
+            })
+        .whenComplete((reply, failure) -> blocking.onChange());
+  }
+
+  private static Coordinate parse(JsonObject json) {
+    JsonArray vector =
+        JsonInput.array("Vec", JsonInput.field(json, "Vec").orElseGet(JsonArray::new));
+    if (vector.size() != DIMENSIONS) {
+      throw new HttpProblem(400, "Vec must have " + DIMENSIONS + " numbers, has " + vector.size());
+    }
+    return new Coordinate(
+        Vector.of(
+            vector.asList().stream().mapToDouble(part -> JsonInput.number("Vec", part)).toArray()),
+        number(json, "Error"),
+        number(json, "Adjustment"),
+        number(json, "Height"));
+  }
+
+  private static double number(JsonObject json, String name) {
+    return JsonInput.field(json, name).map(value -> JsonInput.number(name, value)).orElse(0.0);
+  }
+
+  private static void write(JsonWriter out, Coordinate coordinate) throws IOException {
+    out.beginObject().name("Vec").beginArray();
+    for (double part : coordinate.vector().toArray()) {
+      out.value(part);
+    }
+    out.endArray();
+    out.name("Error").value(coordinate.error());
+    out.name("Adjustment").value(coordinate.adjustment());
+    out.name("Height").value(coordinate.height());
+    out.endObject();
+  }
+}

@@ -1,0 +1,127 @@
+package io.paceline.http.cluster;
+
+import com.google.gson.JsonObject;
+import com.google.gson.stream.JsonWriter;
+import io.paceline.concurrent.Futures;
+import io.paceline.gossip.ClusterKeyring;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.KeyringReport;
+import io.paceline.http.json.Json;
+import io.paceline.http.json.JsonInput;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /v1/operator/keyring}: the gossip keys of all members. GET lists, POST installs, PUT uses
+ * and DELETE removes. Keys are accepted only in bodies and never appear in errors.
+ */
+public final class KeyringApi {
+  private final GossipNode node;
+  private final String datacenter;
+
+  public KeyringApi(GossipNode node, String datacenter) {
+    this.node = node;
+    this.datacenter = datacenter;
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes.any("/v1/operator/keyring", this::operate);
+  }
+
+  private CompletionStage<HttpReply> operate(HttpCall call) {
+    ClusterKeyring keyring = node.keyring();
+    if (call.method().equals("GET")) {
+      return keyring.list().handle((report, failure) -> listing(call, known(report, failure)));
+    }
+    byte[] key = key(call);
+    return switch (call.method()) {
+      case "POST" -> done(keyring.install(key));
+      case "PUT" -> done(keyring.use(key));
+      case "DELETE" -> done(keyring.remove(key));
+      default -> throw new HttpProblem(405, "method " + call.method() + " not allowed");
+    };
+  }
+
+  private static byte[] key(HttpCall call) {
+    JsonObject body = JsonInput.object(call.body());
+    String key = JsonInput.text(body, "Key");
+    if (key.isEmpty()) {
+      throw new HttpProblem(400, "Missing Key");
+    }
+    try {
+      return Base64.getDecoder().decode(key);
+    } catch (IllegalArgumentException e) {
+      throw new HttpProblem(400, "Key must be base64 of 16, 24 or 32 bytes");
+    }
+  }
+
+  private static CompletionStage<HttpReply> done(CompletionStage<KeyringReport> operation) {
+    return operation.handle(
+        (reported, failure) -> {
+          KeyringReport report = known(reported, failure);
+          return report.isComplete()
+              ? HttpReply.empty()
+              : HttpReply.text(500, describeFailures(report));
+        });
+  }
+
+  /** A keyring operation on a node without keys is a client error. */
+  private static KeyringReport known(@Nullable KeyringReport report, @Nullable Throwable failure) {
+    if (report != null) {
+      return report;
+    }
+    throw new HttpProblem(400, failure == null ? "no report" : sentence(failure));
+  }
+
+  private static String sentence(Throwable failure) {
+    return String.valueOf(Futures.unwrap(failure).getMessage());
+  }
+
+  /** Lists the members on which the operation failed. */
+  private static String describeFailures(KeyringReport report) {
+    StringBuilder text =
+        new StringBuilder("the operation did not succeed on all members; retry it:");
+    report.unresponsive().forEach(name -> text.append(' ').append(name).append(" did not answer;"));
+    report.errors().forEach((name, error) -> text.append(" " + name + ": " + error + ";"));
+    return text.toString();
+  }
+
+  private HttpReply listing(HttpCall call, KeyringReport report) {
+    return HttpReply.json(
+        Json.bytes(
+            call.has("pretty"),
+            out -> {
+              out.beginArray();
+              out.beginObject();
+              out.name("WAN").value(false);
+              out.name("Datacenter").value(datacenter);
+              out.name("Segment").value("");
+              out.name("Messages").beginObject();
+              for (String silent : report.unresponsive()) {
+                out.name(silent).value("did not answer");
+              }
+              out.endObject();
+              counts(out, "Keys", report.keyCounts());
+              counts(out, "PrimaryKeys", report.primaryKeyCounts());
+              out.name("NumNodes").value(report.responded().size() + report.unresponsive().size());
+              out.endObject();
+              out.endArray();
+            }));
+  }
+
+  private static void counts(JsonWriter out, String name, Map<String, Integer> counts)
+      throws IOException {
+    out.name(name).beginObject();
+    for (Map.Entry<String, Integer> count : counts.entrySet()) {
+      out.name(count.getKey()).value(count.getValue());
+    }
+    out.endObject();
+  }
+}

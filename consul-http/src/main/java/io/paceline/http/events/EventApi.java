@@ -1,0 +1,93 @@
+package io.paceline.http.events;
+
+import com.google.gson.stream.JsonWriter;
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.GossipNode;
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.blocking.QueryIndexes;
+import io.paceline.http.json.Json;
+import io.paceline.http.local.Datacenters;
+import io.paceline.http.local.LocalAgent;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** {@code /v1/event/}: Serf's user events in Consul's form. */
+public final class EventApi {
+  /** A listener that falls far behind loses events, so the wait for the own event has a limit. */
+  private static final long DELIVERY_SECONDS_MAX = 10;
+
+  private final LocalAgent agent;
+  private final GossipNode node;
+  private final BlockingQueries blocking;
+  private final EventLog log;
+
+  public EventApi(LocalAgent agent, GossipNode node, BlockingQueries blocking) {
+    this.agent = agent;
+    this.node = node;
+    this.blocking = blocking;
+    this.log = new EventLog(topic -> topic.isFor(agent), blocking::onChange);
+    node.listen(log);
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes.put("/v1/event/fire/", this::fire).get("/v1/event/list", this::list);
+  }
+
+  /** The id depends on the Lamport time, which is known when the event is delivered here. */
+  private CompletionStage<HttpReply> fire(HttpCall call) {
+    Datacenters.requireLocal(call, agent);
+    String name = EventTopic.of(call).serfName();
+    CompletableFuture<EventLog.Entry> delivered = log.expect(name, call.body());
+    // inside the chain, so that a rejected event also cancels the wait
+    return CompletableFuture.completedFuture(name)
+        .thenCompose(named -> node.fireEvent(named, call.body().toByteArray(), false))
+        .thenCompose(fired -> delivered.orTimeout(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS))
+        .whenComplete((entry, failure) -> delivered.cancel(false))
+        .thenApply(entry -> Json.reply(call, out -> event(out, entry)));
+  }
+
+  /** Blocks while {@code ?index=} is the index of the latest event. */
+  private CompletionStage<HttpReply> list(HttpCall call) {
+    String name = call.parameter("name").orElse("");
+    String seen = Long.toUnsignedString(BlockingQueries.index(call));
+    return blocking.holdWhile(
+        QueryIndexes.HEADER, seen, call, asked -> reply(asked, log.list(name)), now -> log.added());
+  }
+
+  /** Never 0, which would mean that the client has seen nothing. */
+  private static long index(List<EventLog.Entry> entries) {
+    return entries.isEmpty() ? 1 : entries.get(entries.size() - 1).index();
+  }
+
+  private static HttpReply reply(HttpCall call, List<EventLog.Entry> entries) {
+    return Json.reply(call, out -> Json.array(out, entries, EventApi::event))
+        .withHeader(QueryIndexes.HEADER, Long.toUnsignedString(index(entries)));
+  }
+
+  private static void event(JsonWriter out, EventLog.Entry entry) throws IOException {
+    EventTopic topic = entry.topic();
+    Bytes payload = entry.event().payload();
+    out.beginObject();
+    out.name("ID").value(entry.id().toString());
+    out.name("Name").value(topic.name());
+    out.name("Payload");
+    if (payload.isEmpty()) {
+      out.nullValue();
+    } else {
+      out.value(Base64.getEncoder().encodeToString(payload.toByteArray()));
+    }
+    out.name("NodeFilter").value(topic.node());
+    out.name("ServiceFilter").value(topic.service());
+    out.name("TagFilter").value(topic.tag());
+    out.name("Version").value(1);
+    out.name("LTime").value(entry.event().lTime());
+    out.endObject();
+  }
+}

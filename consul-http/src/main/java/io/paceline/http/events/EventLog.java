@@ -1,0 +1,110 @@
+package io.paceline.http.events;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.MembershipListener;
+import io.paceline.gossip.UserEvent;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+
+/** The last {@value #EVENTS_MAX} user events, oldest first. Thread-safe. */
+final class EventLog implements MembershipListener {
+  static final int EVENTS_MAX = 256; // Consul's
+
+  private final Deque<Entry> entries = new ArrayDeque<>(); // guarded by this
+
+  private final List<Expected> expected = new CopyOnWriteArrayList<>();
+  private final Predicate<EventTopic> listed;
+  private final Runnable onAdded;
+  private long added; // guarded by this
+
+  private record Expected(String name, Bytes payload, CompletableFuture<Entry> entry) {}
+
+  /** Lists only the events whose topic passes the test on arrival. */
+  EventLog(Predicate<EventTopic> listed, Runnable onAdded) {
+    this.listed = listed;
+    this.onAdded = onAdded;
+  }
+
+  /** An event, under an id that is the same at each member. */
+  record Entry(UUID id, UserEvent event) {
+    static Entry of(UserEvent event) {
+      byte[] name = event.name().getBytes(StandardCharsets.UTF_8);
+      byte[] payload = event.payload().toByteArray();
+      ByteBuffer all =
+          ByteBuffer.allocate(Long.BYTES + Integer.BYTES + name.length + payload.length);
+      all.putLong(event.lTime()).putInt(name.length).put(name).put(payload);
+      return new Entry(UUID.nameUUIDFromBytes(all.array()), event);
+    }
+
+    EventTopic topic() {
+      return EventTopic.ofSerfName(event.name());
+    }
+
+    /** Derives the index from the two halves of the ID, as Consul does. */
+    long index() {
+      return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
+    }
+  }
+
+  @Override
+  public void onMembership(MembershipEvent event) {}
+
+  @Override
+  public void onUserEvent(UserEvent event) {
+    Entry entry = Entry.of(event);
+    if (listed.test(entry.topic())) {
+      add(entry);
+    }
+    for (Expected fired : expected) {
+      if (fired.name.equals(event.name())
+          && fired.payload.equals(event.payload())
+          && fired.entry.complete(entry)) {
+        return;
+      }
+    }
+  }
+
+  /** Completes with the next matching event, listed or not. Cancel it if no event will come. */
+  CompletableFuture<Entry> expect(String serfName, Bytes payload) {
+    Expected fired = new Expected(serfName, payload, new CompletableFuture<>());
+    expected.add(fired);
+    fired.entry.whenComplete((entry, failure) -> expected.remove(fired));
+    return fired.entry;
+  }
+
+  private void add(Entry entry) {
+    synchronized (this) {
+      if (entries.size() == EVENTS_MAX) {
+        entries.removeFirst();
+      }
+      entries.addLast(entry);
+      added++;
+    }
+    onAdded.run();
+  }
+
+  /** The events with this name, or all events if it is empty. */
+  synchronized List<Entry> list(String name) {
+    List<Entry> listed = new ArrayList<>();
+    for (Entry entry : entries) {
+      if (name.isEmpty() || entry.topic().name().equals(name)) {
+        listed.add(entry);
+      }
+    }
+    return listed;
+  }
+
+  /** The number of events that were ever listed. */
+  synchronized long added() {
+    return added;
+  }
+}

@@ -1,0 +1,157 @@
+package io.paceline.http.health;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.catalog.CatalogRead;
+import io.paceline.http.catalog.ImportingReads;
+import io.paceline.http.filter.ConsulFilters;
+import io.paceline.http.json.ConsulJson;
+import io.paceline.http.json.HealthEntry;
+import io.paceline.http.json.Json;
+import io.paceline.http.json.ShownCheck;
+import io.paceline.http.local.LocalAgent;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpHandler;
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** {@code /v1/health/}: instances together with their checks, and the checks by themselves. */
+public final class HealthApi {
+  private final LocalAgent agent;
+  private final BlockingQueries blocking;
+  private final ImportingReads imports;
+  private volatile LocalOutputs outputs;
+
+  public HealthApi(LocalAgent agent, BlockingQueries blocking) {
+    this.agent = agent;
+    this.blocking = blocking;
+    this.imports = new ImportingReads(agent);
+    this.outputs = new LocalOutputs(agent.name(), List.of());
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes.get(
+        "/v1/health/service/", imports.ofService(CatalogRead::passing, ofService(this::service)));
+    routes.get("/v1/health/checks/", imports.ofService(ofService(this::checks)));
+    get(routes, "/v1/health/node/", this::node);
+    get(routes, "/v1/health/state/", this::state);
+  }
+
+  /** A read that shows one service only. */
+  private HttpHandler ofService(Function<HttpCall, HttpReply> read) {
+    return call ->
+        blocking.answer(
+            call,
+            read,
+            now -> withChecks(CatalogRead.inputs(now, call.rest()), outputs().of(call.rest())));
+  }
+
+  private void get(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
+    routes.get(
+        path,
+        imports.ofAll(
+            call ->
+                blocking.answer(
+                    call,
+                    read,
+                    now ->
+                        List.of(
+                            withChecks(now.version(), outputs()), agent.registry().nodeChecks()))));
+  }
+
+  /** A part of the catalog, and what {@link ShownChecks} adds to its instances. */
+  private Object withChecks(Object part, Object results) {
+    return List.of(part, results, agent.members(), agent.registry().checks());
+  }
+
+  /** As in Consul, a new output sends no notification: it may differ at each run of a check. */
+  private LocalOutputs outputs() {
+    LocalOutputs current = outputs.updated(agent.registry().registrations());
+    outputs = current;
+    return current;
+  }
+
+  /** Only {@code ?passing} fails over: other readers, such as monitoring, want the failures too. */
+  HttpReply service(HttpCall call) {
+    require(call, "service name");
+    CatalogRead read = new CatalogRead(call, agent);
+    HealthStatus worst = CatalogRead.passing(call) ? HealthStatus.PASSING : HealthStatus.CRITICAL;
+    Predicate<HealthEntry> filter = ConsulFilters.of(call, ConsulFilters.HEALTH);
+    ShownChecks shown = new ShownChecks(agent, outputs());
+    if (CatalogRead.passing(call)) {
+      read =
+          read.withFailover(
+              call.rest(),
+              ServiceFilter.atLeast(worst)
+                  .and(entry -> filter.test(new HealthEntry(entry, shown.of(entry)))));
+    }
+    List<HealthEntry> entries =
+        read.service(call.rest()).stream()
+            .filter(ServiceFilter.atLeast(worst))
+            .map(entry -> new HealthEntry(entry, shown.of(entry)))
+            .filter(filter)
+            .toList();
+    return read.reply(out -> Json.array(out, entries, ConsulJson::healthEntry));
+  }
+
+  /** The checks of a service, without those of the nodes that it runs on. */
+  HttpReply checks(HttpCall call) {
+    require(call, "service name");
+    CatalogRead read = new CatalogRead(call, agent);
+    ShownChecks shown = new ShownChecks(agent, outputs());
+    return checks(
+        read,
+        read.service(call.rest()).stream()
+            .flatMap((ServiceEntry entry) -> shown.of(entry).stream())
+            .filter(check -> !check.isOfNode())
+            .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
+            .toList());
+  }
+
+  HttpReply node(HttpCall call) {
+    require(call, "node name");
+    CatalogRead read = new CatalogRead(call, agent);
+    List<ShownCheck> checks =
+        read.catalog()
+            .node(call.rest())
+            .filter(read::admits)
+            .map(
+                node ->
+                    new ShownChecks(agent, outputs())
+                        .ofNode(node, SnapshotBuilder.instancesAt(read.catalog(), node.name())))
+            .orElse(List.of());
+    return checks(
+        read, checks.stream().filter(ConsulFilters.of(call, ConsulFilters.CHECK)).toList());
+  }
+
+  /** All checks in a state, or in {@code any}. */
+  HttpReply state(HttpCall call) {
+    require(call, "check state");
+    CatalogRead read = new CatalogRead(call, agent);
+    ShownChecks shown = new ShownChecks(agent, outputs());
+    String state = call.rest();
+    return checks(
+        read,
+        shown.ofNodes(read.nodes(), read.catalog()).stream()
+            .filter(check -> state.equals("any") || check.check().status().text().equals(state))
+            .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
+            .toList());
+  }
+
+  private static HttpReply checks(CatalogRead read, List<ShownCheck> checks) {
+    return read.reply(out -> ConsulJson.checks(out, checks));
+  }
+
+  private static void require(HttpCall call, String what) {
+    if (call.rest().isEmpty()) {
+      throw new HttpProblem(400, "Missing " + what);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.paceline.http.health;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MemberNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The newest outputs of this agent's checks. Gossip's catalog gets an output up to 5 minutes later,
+ * and Consul's never. Immutable.
+ */
+final class LocalOutputs {
+  private final String self;
+  private final List<ServiceInstance> registrations;
+  private final Map<String, Map<String, List<CheckReport>>> byService =
+      new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+  LocalOutputs(String self, List<ServiceInstance> registrations) {
+    this.self = self;
+    this.registrations = registrations;
+    for (ServiceInstance instance : registrations) {
+      if (!instance.checks().isEmpty()) {
+        byService
+            .computeIfAbsent(instance.service(), name -> new HashMap<>())
+            .put(instance.id(), instance.checks());
+      }
+    }
+  }
+
+  /** The outputs of these registrations. */
+  @SuppressWarnings("ReferenceEquality") // the registry returns the same list until it changes
+  LocalOutputs updated(List<ServiceInstance> current) {
+    return current == registrations ? this : new LocalOutputs(self, current);
+  }
+
+  /** The results of a service's local instances, by instance ID. */
+  Map<String, List<CheckReport>> of(String service) {
+    return byService.getOrDefault(service, Map.of());
+  }
+
+  /** A check of the catalog with its newest output, unless that belongs to another status. */
+  CheckReport newest(ServiceEntry entry, CheckReport check) {
+    if (!MemberNode.isOf(self, entry.node())) {
+      return check;
+    }
+    ServiceInstance instance = entry.instance();
+    for (CheckReport local : of(instance.service()).getOrDefault(instance.id(), List.of())) {
+      String idInConsul = instance.id() + ":" + local.id();
+      if (local.status() == check.status()
+          && (check.id().equals(local.id()) || check.id().equals(idInConsul))) {
+        return check.toBuilder().output(local.output()).build();
+      }
+    }
+    return check;
+  }
+}

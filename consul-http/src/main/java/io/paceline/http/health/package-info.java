@@ -1,0 +1,5 @@
+/** {@code /v1/health/}: instances with their checks. */
+@NullMarked
+package io.paceline.http.health;
+
+import org.jspecify.annotations.NullMarked;

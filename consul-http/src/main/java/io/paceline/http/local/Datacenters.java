@@ -1,0 +1,63 @@
+package io.paceline.http.local;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
+import java.util.Optional;
+
+/**
+ * Resolves {@code ?dc=}. A datacenter is the set of the pool's nodes with the same {@code dc} tag,
+ * or else a linked one.
+ */
+public final class Datacenters {
+  private Datacenters() {}
+
+  /** The datacenter of the pool that a read asks for; rejects one without nodes. */
+  public static String requireKnown(HttpCall call, LocalAgent agent) {
+    String name = call.parameter("dc").orElse("");
+    if (isLocal(name, agent)) {
+      return agent.datacenter();
+    }
+    if (!isInPool(name, agent, agent.catalog())) {
+      throw noPath();
+    }
+    return name;
+  }
+
+  /** The linked datacenter that a read asks for, if any. */
+  public static Optional<RemoteDatacenter> linked(
+      HttpCall call, LocalAgent agent, CatalogSnapshot catalog) {
+    return call.parameter("dc")
+        .flatMap(catalog::remote)
+        .filter(remote -> !isInPool(remote.name(), agent, catalog));
+  }
+
+  /** Whether a read leaves the choice of the datacenter to the agent. */
+  public static boolean isOpen(HttpCall call) {
+    return call.parameter("dc").orElse("").isEmpty();
+  }
+
+  private static boolean isInPool(String name, LocalAgent agent, CatalogSnapshot catalog) {
+    return agent.poolDatacenters().of(catalog).stream().anyMatch(name::equalsIgnoreCase);
+  }
+
+  /** Rejects a write to another datacenter than the agent's. */
+  public static void requireLocal(HttpCall call, LocalAgent agent) {
+    requireLocal(call.parameter("dc").orElse(""), agent);
+  }
+
+  public static void requireLocal(String name, LocalAgent agent) {
+    if (!isLocal(name, agent)) {
+      throw noPath();
+    }
+  }
+
+  private static boolean isLocal(String name, LocalAgent agent) {
+    return name.isEmpty() || name.equalsIgnoreCase(agent.datacenter());
+  }
+
+  private static HttpProblem noPath() {
+    return new HttpProblem(500, "No path to datacenter"); // Consul's status and message
+  }
+}

@@ -1,0 +1,67 @@
+package io.paceline.http.local;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.Member;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * What every endpoint knows about the agent that it answers for. Thread-safe.
+ *
+ * @param name the name of the local node
+ * @param datacenter the datacenter of the local node
+ * @param services the catalog that reads are answered from
+ * @param registry the local registry, through which all registrations change
+ * @param gossip the local member, if the agent is one
+ * @param roundTripsFrom the round-trip times from the named node
+ * @param poolDatacenters an index of the catalog
+ */
+public record LocalAgent(
+    String name,
+    String datacenter,
+    ServiceCatalog services,
+    ServiceRegistry registry,
+    Optional<GossipNode> gossip,
+    Function<String, RoundTrips> roundTripsFrom,
+    PoolDatacenters poolDatacenters) {
+
+  /** The current state of {@link #services}. */
+  public CatalogSnapshot catalog() {
+    return services.snapshot();
+  }
+
+  /** Ordered by name; empty without gossip. */
+  public List<Member> members() {
+    return gossip.isPresent() ? gossip.get().members() : List.of();
+  }
+
+  /** Runs the listener after changes of the catalog or of this node's registrations. */
+  public void watch(Runnable listener) {
+    services.watchAll(snapshot -> listener.run());
+    registry.watchNodeChecks(listener);
+    gossip.ifPresent(node -> node.catalog().watchAll(snapshot -> listener.run()));
+  }
+
+  /** The nodes that some agent writes. With gossip, that excludes those that only Consul has. */
+  public CatalogSnapshot ownedNodes() {
+    return gossip.isPresent() ? gossip.get().catalog().snapshot() : catalog();
+  }
+
+  /** The services of this node. */
+  public List<ServiceInstance> registrations() {
+    return ownServices(registry);
+  }
+
+  /** Without the services of external nodes. */
+  public static List<ServiceInstance> ownServices(ServiceRegistry registry) {
+    return registry.registrations().stream()
+        .filter(service -> service.externalNode().isEmpty())
+        .toList();
+  }
+}

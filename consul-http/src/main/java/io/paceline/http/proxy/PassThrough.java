@@ -1,0 +1,157 @@
+package io.paceline.http.proxy;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.consul.ConsulException;
+import io.paceline.consul.ConsulProxy;
+import io.paceline.consul.ConsulToken;
+import io.paceline.consul.ForwardedRequest;
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.blocking.RequestPool;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import io.paceline.http.unsupported.MissingStoreApi;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+
+/** Passes requests through to Consul's servers, with the caller's token (ADR 33). Thread-safe. */
+public final class PassThrough {
+
+  private static final String SESSIONS_OF_NODE = "/v1/session/node/";
+
+  /** Half of the proxy's 24 threads for requests that do not block. */
+  private static final int SLOW_CLIENTS_MAX = 12;
+
+  private final Semaphore slowClients = new Semaphore(SLOW_CLIENTS_MAX);
+  private final ConsulProxy proxy;
+  private final ConsulToken defaultToken;
+  private final boolean catalogWrites;
+  private final Optional<SessionNode> sessionNode;
+
+  /**
+   * Forwards through a proxy that the caller closes.
+   *
+   * @param defaultToken for requests without a token (Consul: {@code acl.tokens.default})
+   * @param catalogWrites whether {@code /v1/catalog/register} and {@code deregister} are passed
+   *     through too. Sessions, transactions and prepared queries refer to the nodes that they write
+   * @param sessionNode absent if the agent has no node in Consul; a session that names none then
+   *     belongs to the server
+   */
+  public PassThrough(
+      ConsulProxy proxy,
+      ConsulToken defaultToken,
+      boolean catalogWrites,
+      Optional<SessionNode> sessionNode) {
+    this.proxy = proxy;
+    this.defaultToken = defaultToken;
+    this.catalogWrites = catalogWrites;
+    this.sessionNode = sessionNode;
+  }
+
+  /** Whether writes of the catalog go to the servers. */
+  public boolean takesCatalogWrites() {
+    return catalogWrites;
+  }
+
+  /** Adds the endpoints that are forwarded. */
+  public void addTo(Router.Builder routes) {
+    MissingStoreApi.STORE_PATHS.forEach(path -> routes.any(path, this::forward));
+    sessionNode.ifPresent(node -> addSessions(routes, node));
+    if (catalogWrites) {
+      routes
+          .put("/v1/catalog/register", this::forward)
+          .put("/v1/catalog/deregister", this::forward);
+    }
+  }
+
+  /**
+   * Forwards two harmless reads in the background, one for each of the proxy's thread pools. A
+   * first request loads about 30 classes and opens a connection, which triples its time.
+   */
+  public void warmUp() {
+    for (String index : List.of("0", "1")) {
+      HttpCall leader =
+          new HttpCall(
+              "GET", "/v1/status/leader", "", Map.of("index", List.of(index)), Bytes.EMPTY);
+      RequestPool.EXECUTOR.execute(() -> forward(leader));
+    }
+  }
+
+  private void addSessions(Router.Builder routes, SessionNode node) {
+    routes
+        .put("/v1/session/create", call -> forward(call, node.assign(call.body())))
+        .get("/v1/session/list", call -> forward(call).thenApply(node::withoutOwnSession))
+        .get(
+            SESSIONS_OF_NODE,
+            call ->
+                sessionsOf(node.nameInConsul(call.rest()), call)
+                    .thenApply(node::withoutOwnSession));
+  }
+
+  private CompletionStage<HttpReply> sessionsOf(String node, HttpCall call) {
+    return forward(
+        new HttpCall(
+            call.method(),
+            SESSIONS_OF_NODE + node,
+            node,
+            call.query(),
+            call.body(),
+            call.caller()));
+  }
+
+  private CompletionStage<HttpReply> forward(HttpCall call) {
+    return forward(call, CompletableFuture.completedFuture(call.body()));
+  }
+
+  private CompletionStage<HttpReply> forward(HttpCall call, CompletableFuture<Bytes> body) {
+    CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+    ForwardedRequest.Builder request = builder(call, defaultToken);
+    CompletableFuture<CompletableFuture<HttpReply>> sending =
+        body.thenApply(ready -> proxy.send(request.body(ready).build(), relay(call, reply)));
+    sending
+        .thenCompose(sent -> sent.exceptionally(PassThrough::failed))
+        .exceptionally(PassThrough::failed)
+        .thenAccept(reply::complete);
+    call.caller()
+        .onDisconnect(
+            () -> {
+              body.cancel(false);
+              sending.thenAccept(sent -> sent.cancel(false));
+            });
+    return reply;
+  }
+
+  /** The call as a request for the servers, with the default token unless the caller has one. */
+  public static ForwardedRequest request(HttpCall call, ConsulToken defaultToken) {
+    return builder(call, defaultToken).build();
+  }
+
+  private static ForwardedRequest.Builder builder(HttpCall call, ConsulToken defaultToken) {
+    ForwardedRequest.Builder request =
+        ForwardedRequest.builder(call.method(), call.path())
+            .headers(call.caller()::header)
+            .token(call.aclToken().map(ConsulToken::of).orElse(defaultToken))
+            .body(call.body())
+            .blockingFor(BlockingQueries.blockingTime(call));
+    call.query().forEach((name, values) -> values.forEach(value -> request.parameter(name, value)));
+    return request;
+  }
+
+  /** A blocking query may keep its thread for minutes anyway, and has its own limit. */
+  private ResponseRelay relay(HttpCall call, CompletableFuture<HttpReply> reply) {
+    return new ResponseRelay(
+        reply, BlockingQueries.blockingTime(call).isZero() ? slowClients : new Semaphore(1));
+  }
+
+  /** 500 as from a Consul agent without servers: the locks of the official client retry on it. */
+  private static HttpReply failed(Throwable failure) {
+    boolean limited =
+        failure instanceof ConsulException e && e.kind() == ConsulException.Kind.RATE_LIMITED;
+    return HttpReply.text(
+        limited ? 429 : 500, "could not forward the request to Consul: " + failure.getMessage());
+  }
+}

@@ -1,0 +1,81 @@
+package io.paceline.http.proxy;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.consul.ResponseReader;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.HttpStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Copies one response of a server to a client, on a thread of the proxy. A client that has kept
+ * that thread waiting for a second in total is slow. It needs a permit to continue, so that slow
+ * clients cannot take the threads that renew sessions.
+ */
+final class ResponseRelay implements ResponseReader<HttpReply> {
+  /** A shorter response is sent in one piece, which keeps the client's connection open. */
+  private static final int PART_BYTES = 32 << 10;
+
+  private static final Duration SLOW_AFTER = Duration.ofSeconds(1);
+  private static final Duration PART_TIMEOUT = Duration.ofSeconds(10);
+
+  private final CompletableFuture<HttpReply> reply;
+  private final Semaphore slowClients;
+  private long waitedNanos;
+  private boolean hasPermit;
+
+  /**
+   * @param reply completed early for a long response, whose stream is filled afterwards
+   */
+  ResponseRelay(CompletableFuture<HttpReply> reply, Semaphore slowClients) {
+    this.reply = reply;
+    this.slowClients = slowClients;
+  }
+
+  @Override
+  public HttpReply read(int status, Map<String, String> headers, InputStream body)
+      throws IOException {
+    Bytes first = nextPart(body);
+    if (first.size() < PART_BYTES) {
+      return new HttpReply(status, headers, first);
+    }
+    HttpStream stream = new HttpStream(closed -> {});
+    HttpReply streamed = new HttpReply(status, headers, Bytes.EMPTY, Optional.of(stream));
+    put(stream, first);
+    reply.complete(streamed);
+    try {
+      for (Bytes part = nextPart(body); !part.isEmpty(); part = nextPart(body)) {
+        put(stream, part);
+      }
+    } catch (IOException | RuntimeException e) {
+      stream.abort();
+      throw e;
+    } finally {
+      if (hasPermit) {
+        slowClients.release();
+      }
+    }
+    stream.end();
+    return streamed;
+  }
+
+  private static Bytes nextPart(InputStream body) throws IOException {
+    return Bytes.wrap(body.readNBytes(PART_BYTES));
+  }
+
+  private void put(HttpStream stream, Bytes part) throws IOException {
+    long start = System.nanoTime();
+    if (!stream.put(part, SLOW_AFTER.minusNanos(waitedNanos))) {
+      hasPermit = hasPermit || slowClients.tryAcquire();
+      if (!hasPermit || !stream.put(part, PART_TIMEOUT)) {
+        throw new IOException("the client reads the response too slowly");
+      }
+    }
+    waitedNanos += System.nanoTime() - start;
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * Turns the registration of a service, a check or an external node into changes of the registry.
+ */
+@NullMarked
+package io.paceline.http.registration;
+
+import org.jspecify.annotations.NullMarked;

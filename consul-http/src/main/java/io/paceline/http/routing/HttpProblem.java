@@ -1,0 +1,17 @@
+package io.paceline.http.routing;
+
+/** Rejects a request with a plain-text error response. No state has changed. */
+public final class HttpProblem extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final int status;
+
+  public HttpProblem(int status, String sentence) {
+    super(sentence, null, false, false); // an expected error, so no stack trace
+    this.status = status;
+  }
+
+  public HttpReply reply() {
+    return HttpReply.text(status, String.valueOf(getMessage()));
+  }
+}

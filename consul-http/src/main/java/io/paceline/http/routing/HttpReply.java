@@ -1,0 +1,66 @@
+package io.paceline.http.routing;
+
+import io.paceline.catalog.Bytes;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A complete or streaming response.
+ *
+ * @param status the HTTP status code
+ * @param headers all headers except the connection headers and the content length
+ * @param body the content
+ * @param stream replaces the body in a streaming response
+ */
+public record HttpReply(
+    int status, Map<String, String> headers, Bytes body, Optional<HttpStream> stream) {
+  private static final String CONTENT_TYPE = "Content-Type";
+
+  public HttpReply {
+    headers = Collections.unmodifiableMap(new LinkedHashMap<>(headers));
+  }
+
+  public HttpReply(int status, Map<String, String> headers, Bytes body) {
+    this(status, headers, body, Optional.empty());
+  }
+
+  /** An uncacheable response that streams until the client disconnects. */
+  public static HttpReply following(String contentType, HttpStream stream) {
+    Map<String, String> headers = new LinkedHashMap<>();
+    headers.put(CONTENT_TYPE, contentType);
+    headers.put("Cache-Control", "no-store");
+    return new HttpReply(200, headers, Bytes.EMPTY, Optional.of(stream));
+  }
+
+  /** A plain-text response. */
+  public static HttpReply text(int status, String sentence) {
+    return new HttpReply(
+        status, Map.of(CONTENT_TYPE, "text/plain; charset=utf-8"), Bytes.utf8(sentence));
+  }
+
+  /** JSON with status 200. */
+  public static HttpReply json(Bytes json) {
+    return new HttpReply(200, Map.of(CONTENT_TYPE, "application/json"), json);
+  }
+
+  /** An empty success response. As in Consul, its content type is still JSON. */
+  public static HttpReply empty() {
+    return new HttpReply(200, Map.of(CONTENT_TYPE, "application/json; charset=utf-8"), Bytes.EMPTY);
+  }
+
+  public HttpReply withStatus(int value) {
+    return new HttpReply(value, headers, body, stream);
+  }
+
+  public HttpReply withHeader(String name, String value) {
+    return withHeaders(Map.of(name, value));
+  }
+
+  public HttpReply withHeaders(Map<String, String> added) {
+    Map<String, String> more = new LinkedHashMap<>(headers);
+    more.putAll(added);
+    return new HttpReply(status, more, body, stream);
+  }
+}

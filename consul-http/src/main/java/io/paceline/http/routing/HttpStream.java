@@ -1,0 +1,175 @@
+package io.paceline.http.routing;
+
+import io.paceline.catalog.Bytes;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A streaming body. The source offers parts, and the connection takes them as fast as the client
+ * reads. A part that would exceed the buffer limit, {@link #BYTES_MAX}, is rejected; the source
+ * decides how to handle that. Thread-safe.
+ */
+public final class HttpStream {
+  /** The bytes buffered per stream for a slow client. */
+  public static final int BYTES_MAX = 128 << 10;
+
+  private final Consumer<HttpStream> onClosed;
+
+  // Guarded by this.
+  private final Deque<Bytes> parts = new ArrayDeque<>();
+  private int waiting;
+  private boolean ended;
+  private boolean closed;
+  private boolean finite;
+  private boolean aborted;
+  private @Nullable Runnable onOffered;
+  private @Nullable Runnable onDrained;
+
+  /**
+   * Creates a body without a reader.
+   *
+   * @param onClosed called once, on any thread, when the stream stops accepting parts
+   */
+  public HttpStream(Consumer<HttpStream> onClosed) {
+    this.onClosed = onClosed;
+  }
+
+  /** Returns whether the part was accepted. A drained stream accepts any size. */
+  public boolean offer(Bytes part) {
+    Runnable callback;
+    synchronized (this) {
+      boolean full = waiting > 0 && waiting + part.size() > BYTES_MAX;
+      if (ended || closed || full) {
+        return false;
+      }
+      parts.add(part);
+      waiting += part.size();
+      callback = onOffered;
+    }
+    run(callback);
+    return true;
+  }
+
+  /**
+   * As {@link #offer}, but blocks until there is room. For a finite body, written by a single
+   * thread.
+   *
+   * @return false if the client has disconnected, or has not made room within the timeout
+   */
+  public boolean put(Bytes part, Duration timeout) {
+    awaitRoom(part.size(), timeout);
+    return offer(part);
+  }
+
+  private synchronized void awaitRoom(int bytes, Duration timeout) {
+    finite = true;
+    long left = timeout.toNanos();
+    long deadline = System.nanoTime() + left;
+    try {
+      while (!closed && waiting + bytes > BYTES_MAX && left > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+        left = deadline - System.nanoTime();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Closes the connection without the last chunk, so that the client sees an incomplete body. */
+  public void abort() {
+    synchronized (this) {
+      aborted = true;
+      parts.clear(); // or a client that does not read would keep its connection
+    }
+    end();
+  }
+
+  /** Whether the buffer is empty. */
+  public synchronized boolean isDrained() {
+    return parts.isEmpty();
+  }
+
+  /**
+   * Runs a task once, as soon as all offered parts were taken. It replaces a task that still waits.
+   * It may run on the connection's event loop, and does not run after the stream is closed.
+   */
+  public void whenDrained(Runnable task) {
+    synchronized (this) {
+      if (ended || closed) {
+        return;
+      }
+      if (!parts.isEmpty()) {
+        onDrained = task;
+        return;
+      }
+    }
+    task.run();
+  }
+
+  /** Ends the body. Buffered parts are still sent. */
+  public void end() {
+    Runnable callback;
+    synchronized (this) {
+      ended = true;
+      callback = onOffered;
+    }
+    run(callback);
+  }
+
+  private static void run(@Nullable Runnable callback) {
+    if (callback != null) {
+      callback.run();
+    }
+  }
+
+  // The connection's side.
+
+  /** Sets the callback for each offered part. */
+  public synchronized void onOffered(Runnable callback) {
+    onOffered = callback;
+  }
+
+  public @Nullable Bytes poll() {
+    Bytes part;
+    Runnable drained = null;
+    synchronized (this) {
+      part = parts.poll();
+      waiting -= part == null ? 0 : part.size();
+      notifyAll();
+      if (parts.isEmpty()) {
+        drained = onDrained;
+        onDrained = null;
+      }
+    }
+    run(drained);
+    return part;
+  }
+
+  /** Whether ending the body now would make a truncated body look complete. */
+  public synchronized boolean isIncomplete() {
+    return aborted || (finite && !isOver());
+  }
+
+  public synchronized boolean isOver() {
+    return ended && parts.isEmpty();
+  }
+
+  /** The connection takes no more parts. Idempotent. */
+  public void close() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+      parts.clear();
+      notifyAll();
+      onOffered = null;
+      onDrained = null;
+    }
+    onClosed.accept(this);
+  }
+}

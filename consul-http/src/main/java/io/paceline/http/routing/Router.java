@@ -1,0 +1,152 @@
+package io.paceline.http.routing;
+
+import io.paceline.concurrent.Futures;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Dispatches a request by method and path, and turns every failure into a response. A route that
+ * ends in {@code /} matches all paths below it; the remainder is {@link HttpCall#rest}. The route
+ * {@code /} matches only itself. Immutable and thread-safe.
+ */
+public final class Router implements HttpHandler {
+  private static final Logger log = LoggerFactory.getLogger(Router.class);
+
+  private static final String ANY = "*";
+
+  private record Route(String method, HttpHandler handler) {
+    boolean takes(String asked) {
+      return method.equals(ANY) || method.equals(asked);
+    }
+  }
+
+  private final Map<String, Route> routes;
+
+  private Router(Map<String, Route> routes) {
+    this.routes = new LinkedHashMap<>(routes);
+  }
+
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /** Never fails: an error becomes a response with a status of 400 or above. */
+  @Override
+  public CompletionStage<HttpReply> handle(HttpCall call) {
+    CompletionStage<HttpReply> reply;
+    try {
+      reply = dispatch(call);
+    } catch (RuntimeException e) {
+      reply = CompletableFuture.failedStage(e);
+    }
+    // not the call: thousands of blocking queries would keep theirs for minutes
+    String method = call.method();
+    String path = call.path();
+    return reply.exceptionally(failure -> failed(method, path, failure));
+  }
+
+  private CompletionStage<HttpReply> dispatch(HttpCall call) {
+    String key = longestRoute(call.path());
+    Route route = key.isEmpty() ? null : routes.get(key);
+    if (route == null) {
+      return done(HttpReply.text(404, "Invalid URL path: not a recognized HTTP API endpoint\n"));
+    }
+    if (call.method().equals("OPTIONS")) {
+      return done(HttpReply.empty().withHeader("Allow", allow(route)));
+    }
+    if (!route.takes(call.method())) {
+      return done(
+          HttpReply.text(405, "method " + call.method() + " not allowed")
+              .withHeader("Allow", allow(route)));
+    }
+    return route.handler().handle(call.withRest(call.path().substring(key.length())));
+  }
+
+  /** The whole path, or the longest part of it that ends in a slash; "" if there is none. */
+  private String longestRoute(String path) {
+    String candidate = path;
+    while (!candidate.isEmpty() && !routes.containsKey(candidate)) {
+      int slash = candidate.lastIndexOf('/', candidate.length() - 2);
+      candidate = slash <= 0 ? "" : candidate.substring(0, slash + 1);
+    }
+    return candidate;
+  }
+
+  private static String allow(Route route) {
+    return route.method().equals(ANY) ? "OPTIONS,GET,PUT,DELETE" : "OPTIONS," + route.method();
+  }
+
+  private static HttpReply failed(String method, String path, Throwable failure) {
+    Throwable cause = Futures.unwrap(failure);
+    if (cause instanceof HttpProblem problem) {
+      return problem.reply();
+    }
+    if (cause instanceof IllegalArgumentException) {
+      return HttpReply.text(400, String.valueOf(cause.getMessage()));
+    }
+    if (cause instanceof IOException) { // caused by the environment, such as a full disk
+      log.warn("{} {} failed: {}", method, path, cause.getMessage());
+      return HttpReply.text(500, String.valueOf(cause.getMessage()));
+    }
+    log.error("{} {} failed", method, path, cause);
+    return HttpReply.text(500, "internal error, see the agent's log");
+  }
+
+  private static CompletionStage<HttpReply> done(HttpReply reply) {
+    return CompletableFuture.completedStage(reply);
+  }
+
+  /** Collects routes; each path has one method. */
+  public static final class Builder {
+    private final Map<String, Route> routes = new LinkedHashMap<>();
+
+    private Supplier<CompletionStage<Void>> visible = () -> CompletableFuture.completedStage(null);
+
+    private Builder() {}
+
+    /** Sets what the {@link #write} routes that are added from now on wait for. */
+    public Builder afterWrite(Supplier<CompletionStage<Void>> value) {
+      visible = value;
+      return this;
+    }
+
+    public Builder get(String path, HttpHandler handler) {
+      return add("GET", path, handler);
+    }
+
+    public Builder put(String path, HttpHandler handler) {
+      return add("PUT", path, handler);
+    }
+
+    /** Adds a PUT that changes what other routes read. It is answered when they show the change. */
+    public Builder write(String path, HttpHandler handler) {
+      Supplier<CompletionStage<Void>> awaited = visible;
+      return put(
+          path,
+          call ->
+              handler.handle(call).thenCompose(reply -> awaited.get().thenApply(shown -> reply)));
+    }
+
+    /** Adds a route for all methods. */
+    public Builder any(String path, HttpHandler handler) {
+      return add(ANY, path, handler);
+    }
+
+    private Builder add(String method, String path, HttpHandler handler) {
+      if (routes.putIfAbsent(path, new Route(method, handler)) != null) {
+        throw new IllegalArgumentException("two routes for " + path);
+      }
+      return this;
+    }
+
+    public Router build() {
+      return new Router(routes);
+    }
+  }
+}

@@ -1,0 +1,276 @@
+package io.paceline.http.server;
+
+import static io.netty.handler.codec.http.HttpVersion.HTTP_1_1;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.paceline.gossip.netty.Faults;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpCaller;
+import io.paceline.http.routing.HttpHandler;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.HttpStream;
+import io.paceline.http.server.RequestReader.Received;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves one client connection, one request at a time. It reads no further requests while a reply
+ * is pending or the client is not reading. Pipelined requests wait in a queue, which is bounded by
+ * one read of at most 64 KiB. Used on the connection's event loop only.
+ */
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+  /** Asks a connection to close as soon as no reply is pending. */
+  static final Object DRAIN = new Object();
+
+  private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
+
+  /** All that is kept of a request until its reply, which can take minutes. */
+  private record Pending(int bodyBytes, boolean keepAlive) {}
+
+  private final HttpHandler handler;
+  private final RequestReader reader;
+  private final ReadDeadline deadline;
+  private final AtomicInteger streams; // of all connections
+  private final Faults faults;
+
+  private final Deque<Received> queue = new ArrayDeque<>();
+  private boolean answering;
+  private boolean paused; // until the client has read more of its replies
+  private boolean closing; // after the pending reply
+  private boolean over; // the last reply was written
+  private @Nullable StreamWriter streaming;
+  private @Nullable HttpCaller waiting;
+
+  HttpConnection(
+      HttpHandler handler,
+      RequestReader reader,
+      ReadDeadline deadline,
+      AtomicInteger streams,
+      Faults faults) {
+    this.handler = handler;
+    this.reader = reader;
+    this.deadline = deadline;
+    this.streams = streams;
+    this.faults = faults;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    ctx.read();
+    ctx.fireChannelActive();
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
+    if (!ctx.channel().isActive()) {
+      return; // the codec decodes the remaining bytes as a partial request
+    }
+    if (streaming != null) {
+      ctx.close(); // no request can follow a streaming response
+      return;
+    }
+    if (over && !reader.isInsideRequest()) {
+      return;
+    }
+    Received received = reader.read(part);
+    if (received != null) {
+      received.rejection().ifPresent(cause -> count(ctx, cause, received.call()));
+      queue.add(received);
+      if (!answering && !paused) {
+        answerNext(ctx);
+      }
+    } else if (over && !reader.isInsideRequest()) {
+      ctx.close();
+    } else if (part instanceof HttpRequest head && HttpUtil.is100ContinueExpected(head)) {
+      ctx.writeAndFlush(new DefaultFullHttpResponse(HTTP_1_1, HttpResponseStatus.CONTINUE));
+    }
+  }
+
+  /** Without the query, which may hold a token. */
+  private void count(ChannelHandlerContext ctx, Rejection cause, HttpCall call) {
+    faults.count(cause.kind(), ctx.channel().remoteAddress(), call.method() + " " + call.path());
+  }
+
+  /** Continues reading an incomplete request. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    if (!answering && !paused) {
+      ctx.read();
+    }
+    ctx.fireChannelReadComplete();
+  }
+
+  private void answerNext(ChannelHandlerContext ctx) {
+    paused = !ctx.channel().isWritable();
+    Received next = paused ? null : queue.poll();
+    if (next == null) {
+      deadline.onReplyWritten(ctx);
+      if (!paused) {
+        ctx.read();
+      }
+      return;
+    }
+    answering = true;
+    deadline.onRequestRead();
+    CompletionStage<HttpReply> reply =
+        next.rejection().isPresent()
+            ? CompletableFuture.completedStage(next.rejection().get().reply())
+            : handler.handle(next.call());
+    if (next.call().caller().awaitsDisconnect()) {
+      waiting = next.call().caller();
+      waiting.releaseHeaders();
+      if (queue.isEmpty()) {
+        ctx.read(); // NIO notices a closed connection only while it reads
+      }
+    }
+    Pending asked = new Pending(next.call().body().size(), next.keepAlive());
+    reply.whenComplete((made, failure) -> answered(ctx, made, failure, asked));
+  }
+
+  /** Replies synchronously if possible, unless more requests are queued: that would recurse. */
+  private void answered(
+      ChannelHandlerContext ctx,
+      @Nullable HttpReply reply,
+      @Nullable Throwable failure,
+      Pending asked) {
+    if (ctx.executor().inEventLoop() && queue.isEmpty()) {
+      finish(ctx, orFailed(reply, failure), asked);
+    } else {
+      ctx.executor().execute(() -> finish(ctx, orFailed(reply, failure), asked));
+    }
+  }
+
+  private void finish(ChannelHandlerContext ctx, HttpReply reply, Pending asked) {
+    waiting = null;
+    reader.release(asked.bodyBytes());
+    if (reply.stream().isPresent()) {
+      stream(ctx, reply, reply.stream().get());
+    } else {
+      write(ctx, reply, asked.keepAlive() && !closing);
+    }
+  }
+
+  /** A handler must turn every error into a reply, so a failure here is a bug. */
+  private static HttpReply orFailed(@Nullable HttpReply reply, @Nullable Throwable failure) {
+    if (reply != null) {
+      return reply;
+    }
+    log.error("could not respond to a request", failure);
+    return HttpReply.text(500, "internal error");
+  }
+
+  private void write(ChannelHandlerContext ctx, HttpReply reply, boolean keepAlive) {
+    answering = false;
+    FullHttpResponse response =
+        new DefaultFullHttpResponse(
+            HTTP_1_1,
+            HttpResponseStatus.valueOf(reply.status()),
+            Unpooled.wrappedBuffer(reply.body().asByteBuffer()));
+    reply.headers().forEach((name, value) -> response.headers().set(name, value));
+    HttpUtil.setContentLength(response, reply.body().size());
+    HttpUtil.setKeepAlive(response, keepAlive);
+    if (keepAlive) {
+      ctx.writeAndFlush(response);
+      answerNext(ctx);
+    } else {
+      over = true;
+      queue.clear();
+      deadline.onReplyWritten(ctx);
+      ctx.writeAndFlush(response).addListener(written -> closeAfterRequest(ctx));
+    }
+  }
+
+  /**
+   * Discards input briefly before closing. Closing while the client still sends a rejected request
+   * would reset the connection, and the client might never read the reply.
+   */
+  private void closeAfterRequest(ChannelHandlerContext ctx) {
+    if (reader.isInsideRequest()) {
+      deadline.onRejected(ctx);
+    } else {
+      ctx.close();
+    }
+  }
+
+  private void stream(ChannelHandlerContext ctx, HttpReply reply, HttpStream stream) {
+    queue.clear();
+    if (closing || !ctx.channel().isActive()) {
+      stream.close();
+      ctx.close();
+    } else if (streams.incrementAndGet() > HttpLimits.STREAMS_MAX) {
+      streams.decrementAndGet();
+      stream.close();
+      write(ctx, HttpReply.text(503, "too many open streams"), false);
+    } else {
+      streaming = StreamWriter.start(ctx, reply, stream);
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+    if (streaming != null) {
+      streaming.writeOn();
+    } else if (paused && ctx.channel().isWritable()) {
+      answerNext(ctx);
+    }
+    ctx.fireChannelWritabilityChanged();
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    reader.close();
+    if (waiting != null) {
+      waiting.disconnected();
+    }
+    if (streaming != null) {
+      streaming.onDisconnected();
+      streams.decrementAndGet();
+      streaming = null;
+    }
+    ctx.fireChannelInactive();
+  }
+
+  /** On server shutdown, closes the connection after any pending reply. */
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event != DRAIN) {
+      ctx.fireUserEventTriggered(event);
+    } else if (streaming != null) {
+      streaming.end();
+    } else if (answering) {
+      closing = true;
+    } else {
+      ctx.close();
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    if (cause instanceof DecoderException && cause.getCause() != null) {
+      // only the class: the message may contain request data, such as a token
+      String reason = cause.getCause().getClass().getSimpleName();
+      faults.count("connection closed: TLS or HTTP error", ctx.channel().remoteAddress(), reason);
+    } else if (cause instanceof IOException || cause.getCause() instanceof IOException) {
+      log.debug("{} closed: {}", ctx.channel().remoteAddress(), cause.getMessage());
+    } else {
+      faults.bug("HTTP connection", cause);
+    }
+    ctx.close();
+  }
+}

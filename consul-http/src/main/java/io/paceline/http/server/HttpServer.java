@@ -1,0 +1,196 @@
+package io.paceline.http.server;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paceline.catalog.ListenException;
+import io.paceline.catalog.Transport;
+import io.paceline.gossip.netty.Faults;
+import io.paceline.http.routing.HttpHandler;
+import io.paceline.tls.PemTls;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * An HTTP/1.1 server on one address. Handlers run on its single daemon thread. {@link HttpLimits}
+ * lists its limits. It sends no CORS headers, so a page of another origin can neither read a
+ * response nor send a PUT.
+ */
+public final class HttpServer implements AutoCloseable {
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+
+  private final EventLoopGroup loop;
+  private final ChannelGroup connections;
+  private final Channel listener;
+
+  private HttpServer(EventLoopGroup loop, ChannelGroup connections, Channel listener) {
+    this.loop = loop;
+    this.connections = connections;
+    this.listener = listener;
+  }
+
+  /**
+   * Binds and starts the server.
+   *
+   * @param faults counts and logs client errors
+   * @throws BindException if the address cannot be bound
+   */
+  public static HttpServer start(
+      InetSocketAddress address, HttpHandler handler, HttpSecurity security, Faults faults)
+      throws IOException {
+    return start(address, handler, security, faults, HttpLimits.READ_DEADLINE, HttpLimits.IDLE_MAX);
+  }
+
+  static HttpServer start(
+      InetSocketAddress address,
+      HttpHandler handler,
+      HttpSecurity security,
+      Faults faults,
+      Duration readDeadline,
+      Duration idle)
+      throws IOException {
+    boolean epoll = Epoll.isAvailable();
+    IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    EventLoopGroup loop =
+        new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("paceline-http", true), io);
+    ChannelGroup connections = new DefaultChannelGroup(loop.next());
+    Class<? extends ServerChannel> type =
+        epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    ServerBootstrap bootstrap =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(type)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .option(ChannelOption.SO_BACKLOG, 1_024)
+            .childOption(ChannelOption.AUTO_READ, false)
+            .childHandler(
+                new Pipeline(
+                    handler,
+                    new AccessGuard(address, security.token()),
+                    security.tls(),
+                    connections,
+                    faults,
+                    readDeadline,
+                    idle));
+    return bind(bootstrap, address, loop, connections);
+  }
+
+  private static HttpServer bind(
+      ServerBootstrap bootstrap,
+      InetSocketAddress address,
+      EventLoopGroup loop,
+      ChannelGroup connections)
+      throws IOException {
+    var bound = bootstrap.bind(address).awaitUninterruptibly();
+    if (bound.isSuccess()) {
+      return new HttpServer(loop, connections, bound.channel());
+    }
+    stop(loop);
+    throw new ListenException(ListenException.Protocol.HTTP, Transport.TCP, address, bound.cause());
+  }
+
+  /** The listen address, with the actual port if 0 was requested. */
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listener.localAddress();
+  }
+
+  /** Stops listening, sends pending responses and closes all connections. Idempotent. */
+  @Override
+  public void close() {
+    listener.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
+    for (Channel connection : connections) {
+      connection.pipeline().fireUserEventTriggered(HttpConnection.DRAIN);
+    }
+    connections.newCloseFuture().awaitUninterruptibly(CLOSE_MAX.toMillis());
+    connections.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
+    stop(loop);
+  }
+
+  private static void stop(EventLoopGroup loop) {
+    loop.shutdownGracefully(0, CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(CLOSE_MAX.toMillis());
+  }
+
+  /** Builds each connection's chain of handlers, or rejects it when there are too many. */
+  private static final class Pipeline extends ChannelInitializer<Channel> {
+    private final HttpHandler handler;
+    private final AccessGuard guard;
+    private final Optional<PemTls> tls;
+    private final ChannelGroup connections;
+    private final ConnectionSlots slots = new ConnectionSlots(HttpLimits.CONNECTIONS_MAX);
+    private final MemoryBudget bodies = new MemoryBudget(HttpLimits.BODIES_BYTES_MAX);
+    private final AtomicInteger streams = new AtomicInteger();
+    private final Faults faults;
+    private final Duration readDeadline;
+    private final Duration idle;
+
+    Pipeline(
+        HttpHandler handler,
+        AccessGuard guard,
+        Optional<PemTls> tls,
+        ChannelGroup connections,
+        Faults faults,
+        Duration readDeadline,
+        Duration idle) {
+      this.handler = handler;
+      this.guard = guard;
+      this.tls = tls;
+      this.connections = connections;
+      this.faults = faults;
+      this.readDeadline = readDeadline;
+      this.idle = idle;
+    }
+
+    @Override
+    protected void initChannel(Channel channel) {
+      InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
+      if (client == null) { // already disconnected
+        channel.close();
+        return;
+      }
+      if (!slots.take(client.getAddress())) {
+        faults.count("connection rejected: too many connections", client, "");
+        channel.close();
+        return;
+      }
+      channel.closeFuture().addListener(closed -> slots.release(client.getAddress()));
+      connections.add(channel);
+      ReadDeadline deadline = new ReadDeadline(readDeadline, idle, faults);
+      RequestReader reader = new RequestReader(guard, bodies);
+      ChannelPipeline pipeline = channel.pipeline();
+      tls.ifPresent(files -> pipeline.addLast(new SslHandler(files.serverEngine())));
+      pipeline.addLast(deadline);
+      pipeline.addLast(new HttpServerCodec(decoderConfig()));
+      pipeline.addLast(new HttpConnection(handler, reader, deadline, streams, faults));
+    }
+
+    private static HttpDecoderConfig decoderConfig() {
+      return new HttpDecoderConfig()
+          .setMaxInitialLineLength(HttpLimits.REQUEST_LINE_BYTES_MAX)
+          .setMaxHeaderSize(HttpLimits.HEADER_BYTES_MAX)
+          .setHeadersFactory(BoundedHeaders.FACTORY);
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.paceline.http.server;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.concurrent.Future;
+import io.paceline.gossip.netty.Faults;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes a connection that takes too long to send a request, or that is idle too long between two.
+ * Sits before the codec, where it sees bytes. Used on the connection's event loop only.
+ */
+final class ReadDeadline extends ChannelInboundHandlerAdapter {
+  private final Duration request;
+  private final Duration idle;
+  private final Faults faults;
+
+  private boolean insideRequest;
+  private boolean rejected;
+  private @Nullable Future<?> deadline;
+
+  ReadDeadline(Duration request, Duration idle, Faults faults) {
+    this.request = request;
+    this.idle = idle;
+    this.faults = faults;
+  }
+
+  /** The first request is due when the connection opens. */
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    arm(ctx, request);
+    ctx.fireChannelActive();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+    if (!insideRequest) {
+      insideRequest = true;
+      arm(ctx, request);
+    }
+    ctx.fireChannelRead(bytes);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    disarm();
+    ctx.fireChannelInactive();
+  }
+
+  /** The request is complete. The handler's time does not count against the client. */
+  void onRequestRead() {
+    disarm();
+  }
+
+  /** The reply was written. Part of the next request may have arrived already. */
+  void onReplyWritten(ChannelHandlerContext ctx) {
+    insideRequest = false;
+    arm(ctx, idle);
+  }
+
+  /** The reply was written before the request was complete. The client gets time to read it. */
+  void onRejected(ChannelHandlerContext ctx) {
+    rejected = true;
+    insideRequest = true;
+    arm(ctx, HttpLimits.LINGER);
+  }
+
+  private void arm(ChannelHandlerContext ctx, Duration after) {
+    disarm();
+    deadline = ctx.executor().schedule(() -> close(ctx), after.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void close(ChannelHandlerContext ctx) {
+    if (insideRequest && !rejected) {
+      faults.count(
+          "connection closed: its request took too long", ctx.channel().remoteAddress(), "");
+    }
+    ctx.close();
+  }
+
+  private void disarm() {
+    if (deadline != null) {
+      deadline.cancel(false);
+      deadline = null;
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.paceline.http.server;
+
+import io.paceline.http.routing.HttpReply;
+
+/** Why the server rejects a request by itself, before a handler sees it. */
+enum Rejection {
+  MALFORMED(400, "malformed HTTP request"),
+  HOST_COUNT(400, "a request needs one Host header"), // RFC 9112 section 3.2
+  MALFORMED_URL(400, "malformed URL"),
+  FOREIGN_HOST(403, "the Host header does not name this agent"),
+  FOREIGN_PAGE(403, "POST from web pages is not allowed"),
+  NO_TOKEN(403, "Permission denied"), // Consul's status and message
+  BODY_TOO_LONG(413, "the body exceeds " + HttpLimits.BODY_BYTES_MAX + " bytes"),
+  LINE_TOO_LONG(414, "the request line exceeds " + HttpLimits.REQUEST_LINE_BYTES_MAX + " bytes"),
+  HEADERS_TOO_LONG(
+      431,
+      "the headers exceed "
+          + HttpLimits.HEADER_BYTES_MAX
+          + " bytes, or there are more than "
+          + HttpLimits.HEADERS_MAX),
+  BODIES_TOO_LONG(503, "too many request bodies at once; try again");
+
+  private final int status;
+  private final String sentence;
+  private final String kind;
+
+  Rejection(int status, String sentence) {
+    this.status = status;
+    this.sentence = sentence;
+    this.kind = "request rejected: " + sentence;
+  }
+
+  HttpReply reply() {
+    return HttpReply.text(status, sentence);
+  }
+
+  /** For counter and log. */
+  String kind() {
+    return kind;
+  }
+}

@@ -1,0 +1,154 @@
+package io.paceline.http.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.paceline.catalog.Bytes;
+import io.paceline.http.routing.HttpCall;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles one connection's requests from the codec's output. A request is admitted or rejected by
+ * its headers, before its body is buffered. Bodies count against a budget shared by all connections
+ * until {@link #release}. Used on the connection's event loop only.
+ */
+final class RequestReader {
+  /**
+   * A request that was read, or rejected.
+   *
+   * @param call without its body if it was rejected
+   * @param rejection why no handler is to see it
+   * @param keepAlive whether the client may send another one
+   */
+  record Received(HttpCall call, Optional<Rejection> rejection, boolean keepAlive) {}
+
+  private static final HttpCall UNREADABLE = new HttpCall("", "", "", Map.of(), Bytes.EMPTY);
+
+  private final AccessGuard guard;
+  private final MemoryBudget bodies;
+
+  private @Nullable HttpCall call; // without its body, while that is read
+  private boolean keepAlive;
+  private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
+  private int taken; // bytes of the budget, for all requests of this connection
+
+  private boolean rejected;
+  private boolean ended = true;
+
+  RequestReader(AccessGuard guard, MemoryBudget bodies) {
+    this.guard = guard;
+    this.bodies = bodies;
+  }
+
+  /** Takes one part; returns a request when it is whole, or as soon as it is rejected. */
+  @Nullable Received read(HttpObject part) {
+    if (rejected) {
+      ended |= part instanceof LastHttpContent;
+      return null; // the connection is closed after the reply
+    }
+    ended = part instanceof LastHttpContent;
+    if (part.decoderResult().isFailure()) {
+      ended = true; // the codec can no longer find its end
+      return reject(malformed(part.decoderResult().cause()));
+    }
+    Optional<Rejection> rejection =
+        part instanceof HttpRequest head ? begin(head) : append(((HttpContent) part).content());
+    if (rejection.isPresent()) {
+      return reject(rejection.get());
+    }
+    return ended ? whole() : null;
+  }
+
+  private Optional<Rejection> begin(HttpRequest head) {
+    try {
+      RequestTarget.normalize(head);
+      QueryStringDecoder uri =
+          new QueryStringDecoder(
+              head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX);
+      String method = head.method().name();
+      call =
+          new HttpCall(method, uri.path(), "", uri.parameters(), Bytes.EMPTY, guard.caller(head));
+    } catch (IllegalArgumentException e) {
+      return Optional.of(Rejection.MALFORMED_URL);
+    }
+    Optional<Rejection> rejection = guard.rejection(head);
+    if (rejection.isPresent()) {
+      return rejection;
+    }
+    keepAlive = HttpUtil.isKeepAlive(head);
+    return HttpUtil.getContentLength(head, 0L) > HttpLimits.BODY_BYTES_MAX
+        ? Optional.of(Rejection.BODY_TOO_LONG)
+        : Optional.empty();
+  }
+
+  private Optional<Rejection> append(ByteBuf part) {
+    int bytes = part.readableBytes();
+    if (body.size() + bytes > HttpLimits.BODY_BYTES_MAX) {
+      return Optional.of(Rejection.BODY_TOO_LONG);
+    }
+    if (!bodies.take(bytes)) {
+      return Optional.of(Rejection.BODIES_TOO_LONG);
+    }
+    taken += bytes;
+    byte[] copy = new byte[bytes];
+    part.readBytes(copy);
+    body.writeBytes(copy);
+    return Optional.empty();
+  }
+
+  private @Nullable Received whole() {
+    HttpCall begun = call;
+    if (begun == null) {
+      return null; // no request is in progress
+    }
+    Bytes whole = Bytes.wrap(body.toByteArray());
+    call = null;
+    body = new ByteArrayOutputStream(0);
+    return new Received(begun.withBody(whole), Optional.empty(), keepAlive);
+  }
+
+  private Received reject(Rejection cause) {
+    rejected = true;
+    release(body.size());
+    body = new ByteArrayOutputStream(0);
+    HttpCall seen = call == null ? UNREADABLE : call;
+    call = null;
+    return new Received(seen, Optional.of(cause), false);
+  }
+
+  private static Rejection malformed(Throwable cause) {
+    if (cause instanceof TooLongHttpHeaderException) {
+      return Rejection.HEADERS_TOO_LONG;
+    }
+    return cause instanceof TooLongHttpLineException
+        ? Rejection.LINE_TOO_LONG
+        : Rejection.MALFORMED;
+  }
+
+  /** Whether the client is still sending a request, as far as the codec can tell. */
+  boolean isInsideRequest() {
+    return !ended;
+  }
+
+  /** Returns the bytes of a body that is no longer needed to the budget. */
+  void release(int bodyBytes) {
+    int bytes = Math.min(taken, bodyBytes); // nothing after the connection was closed
+    taken -= bytes;
+    bodies.release(bytes);
+  }
+
+  /** The connection is closed. */
+  void close() {
+    release(taken);
+  }
+}

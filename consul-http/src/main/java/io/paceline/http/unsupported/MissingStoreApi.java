@@ -1,0 +1,65 @@
+package io.paceline.http.unsupported;
+
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import io.paceline.ratelimit.TokenBucket;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers key/value, sessions, transactions and prepared queries with 501 in an agent without
+ * {@code --consul}. A 404 would mean "no such key". Thread-safe.
+ */
+public final class MissingStoreApi {
+  /** The APIs whose state only Consul's servers have. */
+  public static final List<String> STORE_PATHS =
+      List.of("/v1/kv/", "/v1/session/", "/v1/txn", "/v1/query", "/v1/query/");
+
+  private static final Logger log = LoggerFactory.getLogger(MissingStoreApi.class);
+
+  private static final String REASON =
+      "key/value, sessions, transactions and prepared queries need Consul's servers; start the agent with --consul";
+  private static final HttpReply REPLY =
+      HttpReply.text(501, REASON).withHeader("X-Consul-Index", "1");
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
+
+  private final Map<String, TokenBucket> warnings = new HashMap<>();
+
+  public void addTo(Router.Builder routes) {
+    STORE_PATHS.forEach(api -> routes.any(api, call -> reject(api, call)));
+  }
+
+  /** A blocking query is held for its wait time, so that a watcher does not spin. */
+  private CompletionStage<HttpReply> reject(String api, HttpCall call) {
+    warn(api);
+    Duration wait = BlockingQueries.blockingTime(call);
+    CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+    if (wait.isZero()) {
+      reply.complete(REPLY);
+    } else {
+      reply.completeOnTimeout(REPLY, wait.toNanos(), TimeUnit.NANOSECONDS);
+      call.caller().onDisconnect(() -> reply.complete(REPLY)); // frees the timer
+    }
+    return reply;
+  }
+
+  /** Without the rest of the path: the ID of a session or a prepared query grants access. */
+  private synchronized void warn(String api) {
+    TokenBucket ofApi = warnings.computeIfAbsent(api, key -> TokenBucket.onePer(LOG_INTERVAL));
+    if (ofApi.tryTake(System.nanoTime())) {
+      log.warn(
+          "rejected a request to {} with 501; the client gets no configuration or locks: {}",
+          api,
+          REASON);
+    }
+  }
+}

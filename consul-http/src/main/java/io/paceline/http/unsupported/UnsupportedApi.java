@@ -1,0 +1,37 @@
+package io.paceline.http.unsupported;
+
+import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The parts of Consul's API that have no counterpart in a peer-to-peer cluster. They return 501
+ * with a reason, because a client could mistake an empty response or a 404 for real data.
+ */
+public final class UnsupportedApi {
+  public static final String WAN = "Paceline has no WAN pool: all datacenters share one pool";
+
+  private UnsupportedApi() {}
+
+  public static void addTo(Router.Builder routes) {
+
+    refuse(routes, "Paceline has no ACLs", "acl/", "agent/token/");
+    refuse(routes, "Paceline has no servers to administer", "operator/", "snapshot");
+    refuse(routes, WAN, "coordinate/datacenters");
+    refuse(routes, MESH, "connect/", "agent/connect/", "config", "config/", "discovery-chain/");
+    refuse(routes, MESH, "catalog/gateway-services/", "peering/", "peerings", "exported-services");
+  }
+
+  private static void refuse(Router.Builder routes, String reason, String... paths) {
+    for (String path : paths) {
+      routes.any("/v1/" + path, call -> missing(reason));
+    }
+  }
+
+  private static final String MESH = "Paceline has no service mesh";
+
+  private static CompletionStage<HttpReply> missing(String sentence) {
+    throw new HttpProblem(501, sentence);
+  }
+}

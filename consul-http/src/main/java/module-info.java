@@ -1,0 +1,34 @@
+/**
+ * Consul's HTTP API for any catalog and registry. Start with {@link io.paceline.http.HttpApi}.
+ */
+@SuppressWarnings("module") // The agent is compiled later.
+module io.paceline.http {
+  requires static transitive io.paceline.consul;
+  requires transitive io.paceline.gossip;
+  requires com.github.benmanes.caffeine;
+  requires com.google.gson;
+  requires io.netty.buffer;
+  requires io.netty.codec;
+  requires io.netty.codec.http;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.netty.transport;
+  requires io.netty.transport.classes.epoll;
+  requires io.paceline.tls;
+  requires org.slf4j;
+
+  exports io.paceline.http;
+  exports io.paceline.http.checks;
+  exports io.paceline.http.proxy;
+  exports io.paceline.http.routing;
+
+  // Not API.
+  exports io.paceline.http.changes to
+      io.paceline.sidecar;
+  exports io.paceline.http.json to
+      io.paceline.sidecar;
+  exports io.paceline.http.registration to
+      io.paceline.sidecar;
+  exports io.paceline.http.server to
+      io.paceline.sidecar;
+}

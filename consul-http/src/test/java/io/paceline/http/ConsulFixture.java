@@ -1,0 +1,59 @@
+package io.paceline.http;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The catalog that the recorded answers of Consul were taken from. */
+public final class ConsulFixture {
+  public static final String SELF = "srv1";
+
+  private ConsulFixture() {}
+
+  public static TestCatalog catalog() {
+    TestCatalog catalog = new TestCatalog().with(node(SELF, "127.0.0.1", Map.of(), Map.of()));
+    catalog.with(node("n1", "10.0.0.1", Map.of("rack", "r1"), wan("10.0.0.1", "198.51.100.1")));
+    catalog.with(node("n2", "10.0.0.2", Map.of(), Map.of()));
+    catalog.with(node("n3", "10.0.0.3", Map.of(), Map.of()));
+    catalog.with(
+        ServiceInstance.builder("web")
+            .id("webA")
+            .node("n1")
+            .address("10.0.0.5")
+            .port(8080)
+            .tags("v2", "blue")
+            .meta(Map.of("version", "2"))
+            .weights(Weights.of(10, 1))
+            .build());
+    catalog.with(web("webB", "n1", 8081).tags("v1").build());
+    catalog.with(
+        web("webC", "n2", 8082)
+            .checks(List.of(check("c", HealthStatus.CRITICAL, "connection refused")))
+            .build());
+    catalog.with(
+        web("webD", "n3", 8083).checks(List.of(check("d", HealthStatus.WARNING, ""))).build());
+    return catalog.with(ServiceInstance.builder("consul").node(SELF).port(18_300).build());
+  }
+
+  private static NodeEntry node(
+      String name, String address, Map<String, String> meta, Map<String, String> tagged) {
+    return NodeEntry.builder(name, address, "dc1").meta(meta).taggedAddresses(tagged).build();
+  }
+
+  private static Map<String, String> wan(String lan, String wan) {
+    return new TreeMap<>(Map.of("lan", lan, "wan", wan));
+  }
+
+  private static ServiceInstance.Builder web(String id, String node, int port) {
+    return ServiceInstance.builder("web").id(id).node(node).port(port);
+  }
+
+  private static CheckReport check(String id, HealthStatus status, String output) {
+    return CheckReport.builder(id, status).output(output).build();
+  }
+}

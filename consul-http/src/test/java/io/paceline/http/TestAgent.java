@@ -1,0 +1,106 @@
+package io.paceline.http;
+
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.http.local.LocalAgent;
+import io.paceline.http.local.PoolDatacenters;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** The HTTP API of a real node on loopback, called without an HTTP server. */
+public final class TestAgent implements AutoCloseable {
+  public final GossipNode node;
+  public final LocalAgent local;
+  final HttpApi api;
+  public Function<String, RoundTrips> roundTrips = member -> RoundTrips.UNKNOWN;
+
+  /** Answers from the node's own catalog. */
+  public TestAgent(String name) {
+    this(name, GossipNode::catalog);
+  }
+
+  public TestAgent(String name, Function<GossipNode, ServiceCatalog> catalog) {
+    this(GossipConfig.lan(name).bind("127.0.0.1", 0).build(), catalog);
+  }
+
+  TestAgent(GossipConfig config, Function<GossipNode, ServiceCatalog> catalog) {
+    try {
+      node = GossipNode.start(config);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    ServiceCatalog services = catalog.apply(node);
+    Function<String, RoundTrips> estimates = member -> roundTrips.apply(member);
+    local =
+        new LocalAgent(
+            node.name(),
+            "dc1",
+            services,
+            node.catalog(),
+            Optional.of(node),
+            estimates,
+            new PoolDatacenters());
+    api =
+        HttpApi.builder(services, node.catalog(), node.name())
+            .gossip(node)
+            .roundTripsFrom(estimates)
+            .build();
+  }
+
+  public ServiceRegistry registry() {
+    return node.catalog();
+  }
+
+  /** Returns when this agent's catalog has all nodes of the peer's. */
+  public void join(TestAgent peer) {
+    Collection<NodeEntry> expected = peer.local.catalog().nodes();
+    CompletableFuture<Void> known = new CompletableFuture<>();
+    local
+        .services()
+        .watchAll(
+            catalog -> {
+              if (catalog.nodes().containsAll(expected)) {
+                known.complete(null);
+              }
+            },
+            ForkJoinPool.commonPool());
+    node.join(List.of(PeerAddress.of(peer.node.localMember().address()).toString())).join();
+    known.orTimeout(1, TimeUnit.MINUTES).join();
+  }
+
+  /** Single quotes in the body stand for double quotes. */
+  public static HttpCall call(String method, String uri, String body) {
+    QueryStringDecoder parsed = new QueryStringDecoder(uri);
+    Bytes json = Bytes.utf8(body.replace('\'', '"'));
+    return new HttpCall(method, parsed.path(), "", parsed.parameters(), json);
+  }
+
+  public CompletableFuture<HttpReply> send(String method, String uri, String body) {
+    return api.handle(call(method, uri, body)).toCompletableFuture();
+  }
+
+  public HttpReply get(String uri) {
+    return send("GET", uri, "").join();
+  }
+
+  @Override
+  public void close() {
+    node.shutdown();
+  }
+}

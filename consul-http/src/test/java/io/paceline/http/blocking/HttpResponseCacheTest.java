@@ -1,0 +1,71 @@
+package io.paceline.http.blocking;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.http.TestAgent;
+import io.paceline.http.TestCatalog;
+import io.paceline.http.routing.HttpReply;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HttpResponseCacheTest {
+  private final TestCatalog catalog = new TestCatalog();
+  private final HttpResponseCache cache = new HttpResponseCache(catalog);
+  private int reads;
+
+  @Test
+  void serves_a_response_again_until_its_inputs_or_parameters_differ() {
+    get("/a", "first", 1);
+    get("/a?index=5&wait=1s&token=t", "first", 1);
+    assertThat(reads).isOne();
+
+    get("/a", "second", 1);
+    get("/a?passing", "second", 1);
+    assertThat(reads).isEqualTo(3);
+  }
+
+  @Test
+  void does_not_keep_an_order_by_round_trip() {
+    get("/a?near=_agent", "", 1);
+    get("/a?near=_agent", "", 1);
+    assertThat(reads).isEqualTo(2);
+  }
+
+  @Test
+  void evicts_the_least_recently_used_response_but_none_for_one_that_cannot_fit() {
+    int third = HttpResponseCache.BYTES_MAX / 3;
+    List.of("/a", "/b", "/a", "/c").forEach(path -> get(path, "", third));
+    get("/huge", "", HttpResponseCache.BYTES_MAX);
+    get("/a", "", third);
+    assertThat(reads).isEqualTo(4);
+
+    get("/b", "", third);
+    assertThat(reads).isEqualTo(5);
+  }
+
+  @Test
+  void does_not_keep_a_response_if_the_catalog_changed_during_the_read() {
+    cache.get(
+        TestAgent.call("GET", "/a", ""),
+        call -> {
+          catalog.with(NodeEntry.builder("n", "10.0.0.1", "dc1").build());
+          return HttpReply.empty();
+        },
+        now -> "");
+
+    get("/a", "", 1);
+    assertThat(reads).isOne();
+  }
+
+  private void get(String uri, String inputs, int size) {
+    cache.get(
+        TestAgent.call("GET", uri, ""),
+        call -> {
+          reads++;
+          return HttpReply.json(Bytes.wrap(new byte[size]));
+        },
+        now -> inputs);
+  }
+}
