@@ -2,6 +2,7 @@ package io.paceline.validation;
 
 import static java.util.Objects.requireNonNull;
 
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +42,15 @@ public final class Arguments {
       throw new IllegalArgumentException(what + " (" + value + ") must be 0 to 65535");
     }
     return value;
+  }
+
+  /** An address whose host name has been resolved. */
+  public static InetSocketAddress resolved(String what, InetSocketAddress address) {
+    if (address.isUnresolved()) {
+      throw new IllegalArgumentException(
+          what + " (" + address.getHostString() + ") cannot be resolved");
+    }
+    return address;
   }
 
   /** A name of 1 to 255 bytes without control characters. */

@@ -5,11 +5,14 @@ import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.NettyDriver;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +29,9 @@ final class AddressMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
   private static final long INTERVAL_SECONDS = 5;
 
-  private final GossipConfig config;
+  private final Optional<InetSocketAddress> advertise;
+  private final Optional<String> network;
+  private final Predicate<InetAddress> allowed;
   private final NettyDriver driver;
   private final NodeEvents events;
   private final OwnedThreads thread;
@@ -35,11 +40,24 @@ final class AddressMonitor implements AutoCloseable {
   private boolean onDefaultRoute; // confined to the monitor's thread once it runs
   private boolean warned;
 
-  AddressMonitor(GossipConfig config, NettyDriver driver, NodeEvents events) {
-    this.config = config;
+  /**
+   * @param advertise the configured address to advertise
+   * @param network the interface or CIDR block to follow
+   * @param allowed the addresses that the allow-list accepts
+   */
+  AddressMonitor(
+      String nodeName,
+      Optional<InetSocketAddress> advertise,
+      Optional<String> network,
+      Predicate<InetAddress> allowed,
+      NettyDriver driver,
+      NodeEvents events) {
+    this.advertise = advertise;
+    this.network = network;
+    this.allowed = allowed;
     this.driver = driver;
     this.events = events;
-    this.thread = new OwnedThreads("paceline-" + config.name() + "-addresses");
+    this.thread = new OwnedThreads("paceline-" + nodeName + "-addresses");
     this.executor = new ScheduledThreadPoolExecutor(1, thread);
   }
 
@@ -49,16 +67,14 @@ final class AddressMonitor implements AutoCloseable {
    * @throws IOException if this host has no usable address
    */
   PeerAddress choose() throws IOException {
-    PeerAddress chosen =
-        AdvertisedAddress.choose(
-            config.advertise(), driver.address(), config.settings().joinPolicy::allows);
-    onDefaultRoute = LocalAddress.isOnDefaultRoute(chosen.ip());
+    PeerAddress chosen = AdvertisedAddress.choose(advertise, driver.address(), allowed);
+    onDefaultRoute = AdvertisedAddress.isOnDefaultRoute(chosen.ip());
     return chosen;
   }
 
   /** Starts monitoring if the address can change. */
   void start() {
-    if (config.network().isPresent() || (isWildcard() && config.advertise().isEmpty())) {
+    if (network.isPresent() || (isWildcard() && advertise.isEmpty())) {
       executor.scheduleWithFixedDelay(
           this::check, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
@@ -102,14 +118,24 @@ final class AddressMonitor implements AutoCloseable {
   }
 
   private Optional<InetAddress> find() throws IOException {
-    if (config.network().isPresent()) {
-      return LocalAddress.findPresent(config.network().get());
+    if (network.isPresent()) {
+      return findPresent(network.get());
     }
     Optional<InetAddress> found =
-        AdvertisedAddress.find(driver.address(), config.settings().joinPolicy::allows)
-            .filter(ip -> !onDefaultRoute || LocalAddress.isOnDefaultRoute(ip));
-    found.ifPresent(ip -> onDefaultRoute = LocalAddress.isOnDefaultRoute(ip));
+        AdvertisedAddress.find(driver.address(), allowed)
+            .filter(ip -> !onDefaultRoute || AdvertisedAddress.isOnDefaultRoute(ip));
+    found.ifPresent(ip -> onDefaultRoute = AdvertisedAddress.isOnDefaultRoute(ip));
     return found;
+  }
+
+  /** As {@link LocalAddress#find}, but absent if the host has no such address at the moment. */
+  private static Optional<InetAddress> findPresent(String template) throws IOException {
+    try {
+      return Optional.of(LocalAddress.find(template));
+    } catch (BindException | IllegalArgumentException e) {
+      LOG.debug("no address for {}", template, e);
+      return Optional.empty();
+    }
   }
 
   private static String text(InetAddress ip) {

@@ -2,12 +2,17 @@ package io.paceline.gossip;
 
 import io.paceline.gossip.message.PeerAddress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +23,23 @@ import org.slf4j.LoggerFactory;
  */
 final class AdvertisedAddress {
   private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddress.class);
+
+  /** Private ranges as in go-sockaddr: forwardable, but not on the Internet (RFC 6890). */
+  private static final List<Cidr> PRIVATE =
+      Stream.of(
+              "10.0.0.0/8",
+              "172.16.0.0/12",
+              "192.168.0.0/16",
+              "100.64.0.0/10",
+              "198.18.0.0/15",
+              "fc00::/7")
+          .map(Cidr::parse)
+          .toList();
+
+  /** A DNS root server, used only for a route lookup; nothing is sent to it. */
+  private static final List<String> FAR_AWAY = List.of("198.41.0.4", "2001:503:ba3e::2:30");
+
+  private static final int DISCARD_PORT = 9;
 
   private AdvertisedAddress() {}
 
@@ -57,11 +79,45 @@ final class AdvertisedAddress {
    */
   static Optional<InetAddress> find(InetSocketAddress bound, Predicate<InetAddress> allowed)
       throws IOException {
-    return LocalAddress.privateAddress(allowed.and(address -> isReached(address, bound)));
+    return best(
+        defaultRoute(), LocalAddress.all(), allowed.and(address -> isReached(address, bound)));
   }
 
   /** The IPv6 wildcard also accepts IPv4, but not vice versa. */
   private static boolean isReached(InetAddress address, InetSocketAddress wildcard) {
     return address instanceof Inet4Address || !(wildcard.getAddress() instanceof Inet4Address);
+  }
+
+  /** A private address. Prefers the default route, then IPv4, then the first interface. */
+  static Optional<InetAddress> best(
+      List<InetAddress> defaultRoute, List<InetAddress> all, Predicate<InetAddress> usable) {
+    return all.stream()
+        .filter(usable.and(AdvertisedAddress::isPrivate))
+        .min(
+            Comparator.comparing((InetAddress address) -> !defaultRoute.contains(address))
+                .thenComparing(address -> !(address instanceof Inet4Address)));
+  }
+
+  /** Whether this is a source address of the default route. */
+  static boolean isOnDefaultRoute(InetAddress address) {
+    return defaultRoute().contains(address);
+  }
+
+  private static boolean isPrivate(InetAddress address) {
+    return PRIVATE.stream().anyMatch(block -> block.contains(address));
+  }
+
+  /** The source addresses of the default routes. */
+  private static List<InetAddress> defaultRoute() {
+    List<InetAddress> from = new ArrayList<>();
+    for (String farAway : FAR_AWAY) {
+      try (DatagramSocket socket = new DatagramSocket()) {
+        socket.connect(new InetSocketAddress(InetAddress.getByName(farAway), DISCARD_PORT));
+        from.add(socket.getLocalAddress());
+      } catch (IOException | UncheckedIOException e) {
+        LOG.debug("no route to {}", farAway, e);
+      }
+    }
+    return from;
   }
 }

@@ -2,6 +2,7 @@ package io.paceline.gossip;
 
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.files.AtomicFile;
+import io.paceline.files.FileProblem;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
 import java.io.IOException;
@@ -86,9 +87,9 @@ final class DataDirectory implements AutoCloseable {
       }
       channel.close();
     } catch (IOException e) {
-      throw DataDirectoryException.of(directory, file, e);
+      throw unusable(directory, file, e);
     }
-    throw DataDirectoryException.inUse(directory);
+    throw inUse(directory);
   }
 
   private static boolean isLocked(FileChannel channel) throws IOException {
@@ -179,7 +180,7 @@ final class DataDirectory implements AutoCloseable {
     try {
       return file.read(bytesMax);
     } catch (FileSystemException e) {
-      throw DataDirectoryException.of(directory, file.path(), e);
+      throw unusable(directory, file.path(), e);
     }
   }
 
@@ -210,5 +211,29 @@ final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("could not release the lock on the data directory", e);
     }
+  }
+
+  private static DataDirectoryException inUse(Path directory) {
+    return new DataDirectoryException(
+        "could not use data directory "
+            + directory
+            + ": it is in use by another node: stop that one, or give each node a directory of its"
+            + " own",
+        true);
+  }
+
+  /**
+   * @param file the directory, or the file in it that cannot be used
+   */
+  private static DataDirectoryException unusable(Path directory, Path file, IOException cause) {
+    DataDirectoryException failure =
+        new DataDirectoryException(
+            "could not use data directory "
+                + directory
+                + (file.equals(directory) ? ": " : ": " + file.getFileName() + ": ")
+                + FileProblem.describe(file, directory, cause),
+            false);
+    failure.initCause(cause);
+    return failure;
   }
 }

@@ -1,13 +1,27 @@
 package io.paceline.gossip;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.collect.OrderedMap;
+import io.paceline.gossip.engine.EngineConfig;
+import io.paceline.gossip.engine.JoinPolicy;
+import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.internal.GossipSecurity;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.netty.NettyDriver;
+import io.paceline.gossip.serf.SerfConfig;
+import io.paceline.gossip.wan.Pool;
+import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
+import io.paceline.gossip.wire.WireLimits;
+import io.paceline.gossip.wire.WireOptions;
 import io.paceline.validation.Arguments;
+import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -15,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a {@link GossipNode}. Immutable. Start with a preset and override settings
@@ -26,162 +39,317 @@ import org.jspecify.annotations.Nullable;
  *     GossipConfig.lan("web-1").bind("10.0.0.5", 7946).seeds("10.0.0.1").key(key).build();
  * }</pre>
  */
-public final class GossipConfig {
+@AutoValue
+public abstract class GossipConfig {
   /** The port of memberlist and Serf. */
-  public static final int DEFAULT_PORT = 7946;
+  public static final int DEFAULT_PORT = PeerAddress.DEFAULT_PORT;
 
-  private final NodeSettings settings;
+  GossipConfig() {}
 
-  private GossipConfig(NodeSettings settings) {
-    this.settings = settings;
+  /** A builder with the defaults: a cluster of one on loopback, with the timing of {@link #lan}. */
+  public static Builder builder(String name) {
+    return new AutoValue_GossipConfig.Builder()
+        .name(name)
+        .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), DEFAULT_PORT))
+        .seeds(List.of())
+        .tags(Map.of())
+        .tuning(GossipTuning.lan().build())
+        .leaveTimeout(Duration.ofSeconds(5))
+        .keys(List.of())
+        .verifyIncoming(true)
+        .verifyOutgoing(true)
+        .allowUnencrypted(false)
+        .allow(List.of())
+        .accept(JoinPolicy.ALL.accept())
+        .merge(JoinPolicy.ALL.merge())
+        .compression(true)
+        .checkTargets(address -> true)
+        .wan(WanConfig.builder().build());
   }
 
   /** A builder with the timing for one datacenter, the default of Serf and Consul. */
   public static Builder lan(String name) {
-    return new Builder(new NodeSettings(name, GossipTuning.lan().build()));
+    return builder(name);
   }
 
   /** A builder with the timing for a cluster across datacenters. */
   public static Builder wan(String name) {
-    return new Builder(new NodeSettings(name, GossipTuning.wan().build()));
+    return builder(name).tuning(GossipTuning.wan().build());
   }
 
   /** A builder with the timing for a single host, for development and tests. */
   public static Builder local(String name) {
-    return new Builder(new NodeSettings(name, GossipTuning.local().build()));
+    return builder(name).tuning(GossipTuning.local().build());
   }
 
   /** A builder initialized with these settings. */
-  public Builder toBuilder() {
-    return new Builder(settings.copy());
-  }
+  public abstract Builder toBuilder();
 
   /** The node's name. It must be unique in the cluster; a duplicate causes a name conflict. */
-  public String name() {
-    return settings.name;
-  }
+  public abstract String name();
 
   /** The UDP and TCP address to listen on; port 0 selects a free port. */
-  public InetSocketAddress bind() {
-    return settings.bind;
-  }
+  public abstract InetSocketAddress bind();
 
   /** If absent, the bound address is advertised or, for a wildcard, a private address. */
-  public Optional<InetSocketAddress> advertise() {
-    return settings.advertise;
-  }
+  public abstract Optional<InetSocketAddress> advertise();
 
   /** The interface or CIDR block in which the node follows address changes. */
-  public Optional<String> network() {
-    return settings.network;
-  }
+  public abstract Optional<String> network();
 
   /** The members to join through. Their names are resolved again while the node runs. */
-  public List<String> seeds() {
-    return settings.seeds;
-  }
+  public abstract List<String> seeds();
 
   /** The node's initial metadata, at most 512 bytes encoded. */
-  public Map<String, String> tags() {
-    return settings.tags;
-  }
+  public abstract Map<String, String> tags();
 
   /** The timers and limits of failure detection and gossip. */
-  public GossipTuning tuning() {
-    return settings.tuning;
-  }
+  public abstract GossipTuning tuning();
 
   /** How long {@link GossipNode#close} waits for a graceful leave. */
-  public Duration leaveTimeout() {
-    return settings.leaveTimeout;
-  }
+  public abstract Duration leaveTimeout();
 
   /** Whether a node with keys rejects unencrypted messages. */
-  public boolean verifyIncoming() {
-    return settings.verifyIncoming;
-  }
+  public abstract boolean verifyIncoming();
 
   /** Whether a node with keys encrypts its messages. */
-  public boolean verifyOutgoing() {
-    return settings.verifyOutgoing;
-  }
+  public abstract boolean verifyOutgoing();
 
   /** Whether unencrypted gossip is allowed on a non-loopback address. */
-  public boolean allowUnencrypted() {
-    return settings.allowUnencrypted;
-  }
+  public abstract boolean allowUnencrypted();
 
   /** The allowed addresses of peers; empty allows all. */
-  public List<Cidr> allow() {
-    return settings.joinPolicy.allow();
-  }
+  public abstract List<Cidr> allow();
 
   /** The label that separates this cluster from others on the network. */
-  public Optional<String> label() {
-    return Optional.of(settings.label).filter(label -> !label.isEmpty());
-  }
+  public abstract Optional<String> label();
 
   /** Whether outgoing messages are compressed; peers accept both forms. */
-  public boolean compression() {
-    return settings.compression;
-  }
+  public abstract boolean compression();
 
   /** Where the node stores state across restarts; if absent, nothing is stored. */
-  public Optional<Path> dataDirectory() {
-    return settings.dataDirectory;
-  }
+  public abstract Optional<Path> dataDirectory();
 
   /** The datacenter whose Consul LAN pool the node joins. */
-  public Optional<String> consulLanPool() {
-    return settings.consulLanPool.map(ConsulLanPool::datacenter);
-  }
+  public abstract Optional<String> consulLanPool();
 
   /** How the node takes part in linking datacenters. */
-  public WanConfig wanConfig() {
-    return settings.wan;
-  }
+  public abstract WanConfig wan();
 
-  NodeSettings settings() {
-    return settings;
-  }
+  abstract List<Bytes> keys();
 
+  abstract Predicate<Member> accept();
+
+  abstract Predicate<List<Member>> merge();
+
+  abstract Predicate<? super InetAddress> checkTargets();
+
+  /** Omits the keys, which are secrets. */
   @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof GossipConfig that && settings.values().equals(that.settings.values());
-  }
-
-  @Override
-  public int hashCode() {
-    return settings.values().hashCode();
-  }
-
-  @Override
-  public String toString() {
+  public final String toString() {
     return "GossipConfig[name=%s, bind=%s, seeds=%s]".formatted(name(), bind(), seeds());
   }
 
-  /**
-   * Builds a configuration; most nodes need a bind address, seeds and a key. Setters throw {@link
-   * IllegalArgumentException} for an invalid value. Not thread-safe.
-   */
-  public static final class Builder {
-    private final NodeSettings settings;
+  // ---- the settings of each layer ----
 
-    private Builder(NodeSettings settings) {
-      this.settings = settings;
+  final GossipSecurity security() {
+    return new GossipSecurity(keys(), verifyIncoming(), verifyOutgoing(), allowUnencrypted());
+  }
+
+  final JoinPolicy joinPolicy() {
+    return new JoinPolicy(allow(), accept(), merge());
+  }
+
+  final SerfConfig serf() {
+    return consulLanPool().isPresent()
+        ? SerfConfig.consul(tuning().swim())
+        : SerfConfig.of(tuning().swim());
+  }
+
+  final EngineConfig engine(PeerAddress address, boolean hasKeys, int wanPort) {
+    return EngineConfig.of(name(), address, announced(tags(), wanPort), tuning().swim())
+        .withSerf(serf())
+        .withJoinPolicy(joinPolicy())
+        .withAuthenticated(hasKeys && verifyIncoming());
+  }
+
+  final NettyDriver.Settings driver(Optional<Keyring> keyring) {
+    WireOptions wire =
+        new WireOptions(
+            label().orElse(""),
+            keyring.orElse(null),
+            compression(),
+            verifyIncoming(),
+            verifyOutgoing());
+    return new NettyDriver.Settings(
+        name(), bind(), wire, tuning().streamTimeout(), joinPolicy()::allows);
+  }
+
+  /**
+   * The tags announced to peers, given the node's own tags and its bound WAN port.
+   *
+   * @throws IllegalArgumentException if they are too large, or Consul would reject one
+   */
+  final Map<String, String> announced(Map<String, String> own, int wanPort) {
+    Map<String, String> all =
+        new LinkedHashMap<>(
+            consulLanPool()
+                .map(ConsulLanPool::new)
+                .map(pool -> pool.announced(name(), own))
+                .orElse(own));
+    all.putAll(Pool.tags(wan(), wanPort));
+    return requireTags(all);
+  }
+
+  /** Adds the default port to seeds that have none; Consul's LAN pool has its own default. */
+  final List<String> withPort(List<String> written) {
+    int port = consulLanPool().isPresent() ? ConsulLanPool.DEFAULT_PORT : DEFAULT_PORT;
+    return written.stream()
+        .map(seed -> HostAndPort.parse(seed, port).toString())
+        .distinct()
+        .toList();
+  }
+
+  // ---- the rules ----
+
+  private void check() {
+    Arguments.name("node name", name());
+    Arguments.resolved("bind address", bind());
+    seeds().forEach(seed -> HostAndPort.parse(seed, DEFAULT_PORT));
+    requireTags(tags());
+    keys().forEach(GossipSecurity::requireKey);
+    label().ifPresent(GossipConfig::requireLabel);
+    Arguments.notNegative("leave timeout", leaveTimeout());
+    advertise().ifPresent(this::requireAdvertisable);
+    requireNoZone(advertise().orElse(bind()).getAddress());
+    security().requireEncryption(bind());
+    announced(tags(), 65_535); // validates them together with the added tags
+    if (wan().isCandidate()) {
+      checkCandidate(wan(), bind().getAddress());
     }
+    if (consulLanPool().isPresent() && label().isPresent()) {
+      throw new IllegalArgumentException(
+          "Consul's pool does not support a label: " + label().get());
+    }
+  }
+
+  private static void checkCandidate(WanConfig wan, InetAddress gossip) {
+    InetAddress ip = wan.bind().map(InetSocketAddress::getAddress).orElse(gossip);
+    if (!ip.isLoopbackAddress() && wan.caFile().isEmpty()) {
+      throw new IllegalArgumentException(
+          "the WAN port on " + ip.getHostAddress() + " needs a CA, a certificate and a key");
+    }
+    if (!ip.equals(gossip) && !ip.isAnyLocalAddress() && !gossip.isAnyLocalAddress()) {
+      throw new IllegalArgumentException(
+          "WAN bind address (%s) must be the gossip address (%s) or a wildcard"
+              .formatted(ip.getHostAddress(), gossip.getHostAddress()));
+    }
+  }
+
+  private static void requireLabel(String label) {
+    int labelBytes = Bytes.utf8(label).size();
+    if (labelBytes > WireLimits.LABEL_BYTES) {
+      throw new IllegalArgumentException(
+          "label must have at most " + WireLimits.LABEL_BYTES + " bytes, has " + labelBytes);
+    }
+  }
+
+  private void requireAdvertisable(InetSocketAddress address) {
+    Arguments.resolved("advertised address", address);
+    requireNoZone(address.getAddress());
+    if (address.getAddress().isAnyLocalAddress()) {
+      throw new IllegalArgumentException(
+          "advertised address ("
+              + address.getAddress().getHostAddress()
+              + ") must be one that peers can reach, not a wildcard");
+    }
+    requireAllowed("advertised address", address.getAddress());
+  }
+
+  /** Messages cannot carry a zone, and zones are local to each host (RFC 4007). */
+  private static void requireNoZone(InetAddress advertised) {
+    if (advertised instanceof Inet6Address && advertised.isLinkLocalAddress()) {
+      throw new IllegalArgumentException(
+          "link-local address "
+              + advertised.getHostAddress()
+              + " cannot be used by peers: bind to or advertise another address");
+    }
+  }
+
+  /** Peers with the same allow-list would reject a node outside it. */
+  final void requireAllowed(String what, InetAddress address) {
+    if (!joinPolicy().allows(address)) {
+      throw new IllegalArgumentException(
+          what
+              + " ("
+              + address.getHostAddress()
+              + ") must be in the node's own allow-list "
+              + allow());
+    }
+  }
+
+  private static Map<String, String> requireTags(Map<String, String> tags) {
+    int bytes = LayeredEngine.meta(tags).size();
+    if (bytes > WireLimits.META_BYTES) {
+      throw new IllegalArgumentException(
+          "tags must have at most "
+              + WireLimits.META_BYTES
+              + " bytes encoded, have "
+              + bytes
+              + " including those added by the catalog"
+              + (tags.keySet().stream().anyMatch(Pool::isWanTag)
+                  ? ", the WAN join addresses and the exports; export by prefix or tag"
+                  : ""));
+    }
+    return OrderedMap.copyOf(tags);
+  }
+
+  /**
+   * A node bound to loopback cannot reach a seed on another host. Seed names are resolved here only
+   * for such a node. An unresolvable name is accepted, because it may resolve later.
+   */
+  final void requireReachableSeeds() {
+    InetAddress bound = bind().getAddress();
+    if (!bound.isLoopbackAddress() || advertise().isPresent()) {
+      return;
+    }
+    for (String seed : seeds()) {
+      if (isOnAnotherHost(HostAndPort.parse(seed, DEFAULT_PORT).host())) {
+        throw new IllegalArgumentException(
+            "seed "
+                + seed
+                + " is on another host, but the node is bound to "
+                + bound.getHostAddress()
+                + ", which reaches this host only: add .bind(\"0.0.0.0\", 7946).key(clusterKey)"
+                + " in Java, or --bind 0.0.0.0 --key-file FILE for an agent");
+      }
+    }
+  }
+
+  private static boolean isOnAnotherHost(String host) {
+    try {
+      for (InetAddress address : InetAddress.getAllByName(host)) {
+        if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false; // not resolvable yet
+    }
+  }
+
+  /** Builds a configuration; most nodes need a bind address, seeds and a key. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+
+    Builder() {}
 
     /** Replaces the name passed to the preset. */
-    public Builder name(String value) {
-      settings.name = ConfigRules.requireName(value);
-      return this;
-    }
+    public abstract Builder name(String value);
 
     /** The address to listen on. Default: port 7946 on loopback. */
-    public Builder bind(InetSocketAddress value) {
-      settings.bind = ConfigRules.requireResolved("bind address", value);
-      return this;
-    }
+    public abstract Builder bind(InetSocketAddress value);
 
     /**
      * The host name or IP address to listen on, resolved immediately. Port 0 selects a free port.
@@ -191,10 +359,7 @@ public final class GossipConfig {
     }
 
     /** The address advertised from behind NAT. See {@link GossipConfig#advertise()}. */
-    public Builder advertise(InetSocketAddress value) {
-      settings.advertise = Optional.of(ConfigRules.requireAdvertisable(value));
-      return this;
-    }
+    public abstract Builder advertise(InetSocketAddress value);
 
     /** The host name or IP address to advertise, resolved immediately. */
     public Builder advertise(String host, int port) {
@@ -206,16 +371,10 @@ public final class GossipConfig {
      * LocalAddress#find} selected {@code bind} (or {@code advertise}, if bound to a wildcard). The
      * node follows changes of this host's address there. Default: none.
      */
-    public Builder network(String value) {
-      settings.network = Optional.of(value);
-      return this;
-    }
+    public abstract Builder network(String value);
 
     /** Replaces the seeds, {@code HOST} or {@code HOST:PORT}. Default: none, a cluster of one. */
-    public Builder seeds(List<String> value) {
-      settings.seeds = ConfigRules.requireSeeds(value);
-      return this;
-    }
+    public abstract Builder seeds(List<String> value);
 
     /** Replaces the seeds, {@code HOST} or {@code HOST:PORT}. */
     public Builder seeds(String... value) {
@@ -223,23 +382,17 @@ public final class GossipConfig {
     }
 
     /** Replaces all tags. */
-    public Builder tags(Map<String, String> value) {
-      settings.tags = ConfigRules.requireTags(value);
-      return this;
-    }
+    public abstract Builder tags(Map<String, String> value);
 
     /** Adds one tag. */
     public Builder tag(String key, String value) {
-      Map<String, String> tags = new LinkedHashMap<>(settings.tags);
+      Map<String, String> tags = new LinkedHashMap<>(tags());
       tags.put(key, value);
       return tags(tags);
     }
 
     /** The timing of failure detection and gossip. Default: the preset's timing. */
-    public Builder tuning(GossipTuning value) {
-      settings.tuning = requireNonNull(value, "tuning");
-      return this;
-    }
+    public abstract Builder tuning(GossipTuning value);
 
     /** One AES key of 16, 24 or 32 bytes; it is copied. */
     public Builder key(byte[] value) {
@@ -250,11 +403,7 @@ public final class GossipConfig {
      * Several keys, the primary first: all decrypt, the primary encrypts. With a data directory,
      * later key rotations survive a restart until other keys are configured here.
      */
-    public Builder keys(List<Bytes> value) {
-      value.forEach(GossipSecurity::requireKey);
-      settings.keys = List.copyOf(value);
-      return this;
-    }
+    public abstract Builder keys(List<Bytes> value);
 
     /**
      * The {@link #keys} as {@code paceline keygen} writes them: one key in base64, or Serf's
@@ -271,72 +420,47 @@ public final class GossipConfig {
      * cluster to encryption: on all nodes, add keys with both checks off, then enable {@code
      * verifyOutgoing}, then this check.
      */
-    public Builder verifyIncoming(boolean value) {
-      settings.verifyIncoming = value;
-      return this;
-    }
+    public abstract Builder verifyIncoming(boolean value);
 
     /**
      * Whether to encrypt outgoing messages. Default: true. Disable it only while migrating a
      * cluster to encryption; see {@link #verifyIncoming}.
      */
-    public Builder verifyOutgoing(boolean value) {
-      settings.verifyOutgoing = value;
-      return this;
-    }
+    public abstract Builder verifyOutgoing(boolean value);
 
     /** Accepts packets, streams and members only from these CIDR blocks. */
-    public Builder allow(List<Cidr> value) {
-      settings.joinPolicy = settings.joinPolicy.withAllow(value);
-      return this;
-    }
+    public abstract Builder allow(List<Cidr> value);
 
     /**
      * A hook that decides whether to admit a peer that is new, rejoins or changes its tags
      * (memberlist: {@code AliveDelegate}). It runs on the event loop, so it must not block or call
      * the node. An exception rejects the peer. Without a key, the input is an unverified claim.
      */
-    public Builder accept(Predicate<Member> value) {
-      settings.joinPolicy = settings.joinPolicy.withAccept(value);
-      return this;
-    }
+    public abstract Builder accept(Predicate<Member> value);
 
     /**
      * A hook that checks the peer's member list during a join, under the rules of {@link #accept}
      * (memberlist: {@code MergeDelegate}). A rejection cancels the push/pull; gossip can still add
      * members.
      */
-    public Builder merge(Predicate<List<Member>> value) {
-      settings.joinPolicy = settings.joinPolicy.withMerge(value);
-      return this;
-    }
+    public abstract Builder merge(Predicate<List<Member>> value);
 
     /**
      * Required to listen on a non-loopback address without a key, or with {@code verifyIncoming} or
      * {@code verifyOutgoing} off.
      */
-    public Builder allowUnencrypted(boolean value) {
-      settings.allowUnencrypted = value;
-      return this;
-    }
+    public abstract Builder allowUnencrypted(boolean value);
 
     /** Keeps clusters that share a network apart. Default: none. */
     public Builder label(String value) {
-      settings.label = ConfigRules.requireLabel(value);
-      return this;
+      return label(Arguments.unlessEmpty("label", value));
     }
 
     /** Whether to compress outgoing messages. Default: true, as in memberlist. */
-    public Builder compression(boolean value) {
-      settings.compression = value;
-      return this;
-    }
+    public abstract Builder compression(boolean value);
 
     /** The directory for state that survives a restart, created if necessary. Default: none. */
-    public Builder dataDirectory(Path value) {
-      settings.dataDirectory = Optional.of(value);
-      return this;
-    }
+    public abstract Builder dataDirectory(Path value);
 
     /**
      * Makes the node a client in Consul's LAN pool. The servers then register it in their catalog,
@@ -344,41 +468,47 @@ public final class GossipConfig {
      * without a port use 8301. Of Consul's tags, only {@code id} and {@code build} can be
      * overridden.
      */
-    public Builder consulLanPool(String datacenter) {
-      settings.consulLanPool = Optional.of(new ConsulLanPool(datacenter));
-      return this;
-    }
+    public abstract Builder consulLanPool(String datacenter);
 
     /**
      * Restricts the addresses that health checks may connect to, for nodes that accept check
      * definitions from clients. Default: all addresses. A host name is resolved on each run. Unless
      * all of its addresses are allowed, the result is critical and nothing is sent.
      */
-    public Builder checkTargets(Predicate<? super InetAddress> value) {
-      settings.checkTargets = requireNonNull(value, "checkTargets");
-      return this;
-    }
+    public abstract Builder checkTargets(Predicate<? super InetAddress> value);
 
     /** Links to other datacenters. Default: the node imports through the gateways of its pool. */
-    public Builder wan(WanConfig value) {
-      settings.wan = requireNonNull(value, "wan");
-      return this;
-    }
+    public abstract Builder wan(WanConfig value);
 
     /** The time limit of the leave in {@link GossipNode#close}; zero skips it. Default: 5 s. */
-    public Builder leaveTimeout(Duration value) {
-      settings.leaveTimeout = Arguments.notNegative("leave timeout", value);
-      return this;
-    }
+    public abstract Builder leaveTimeout(Duration value);
 
     /**
      * Builds the configuration.
      *
-     * @throws IllegalArgumentException if settings contradict each other; the message names them
+     * @throws IllegalArgumentException if a setting is invalid or contradicts another; the message
+     *     names them
      */
     public GossipConfig build() {
-      ConfigRules.check(settings);
-      return new GossipConfig(settings.copy());
+      seeds(List.copyOf(seeds()));
+      tags(OrderedMap.copyOf(tags()));
+      keys(List.copyOf(keys()));
+      allow(List.copyOf(allow()));
+      GossipConfig config = autoBuild();
+      config.check();
+      return config;
     }
+
+    abstract Builder label(Optional<String> value);
+
+    abstract List<String> seeds();
+
+    abstract Map<String, String> tags();
+
+    abstract List<Bytes> keys();
+
+    abstract List<Cidr> allow();
+
+    abstract GossipConfig autoBuild();
   }
 }

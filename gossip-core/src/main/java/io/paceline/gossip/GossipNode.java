@@ -10,6 +10,7 @@ import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.LayeredEngine;
+import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.gossip.serf.KeyManager;
@@ -19,6 +20,8 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +32,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member of a gossip cluster that runs in this process. It discovers peers, detects their
@@ -40,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * operation, or if the Lamport time (up to 8 more bytes) takes a message over its size limit.
  */
 public final class GossipNode implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GossipNode.class);
+
   private final GossipConfig config;
   private final NodeMemory memory;
   private final NodeEvents events;
@@ -50,36 +57,38 @@ public final class GossipNode implements AutoCloseable {
   private final ClusterKeyring keyring;
   private final AddressMonitor addresses;
   private final RequestRules rules;
-  private final NodeShutdown shutdown;
+
   private final List<Command.LastPeer> lastPeers;
+
+  /** Before it is set, a leave would notify no peer and only erase the stored peer list. */
+  private volatile boolean gossiping;
 
   private GossipNode(GossipConfig config, NodeMemory memory) throws IOException {
     this.config = config;
     this.memory = memory;
     this.lastPeers = memory.lastPeers(); // before the first state replaces them
     this.events = new NodeEvents(memory, config.seeds().isEmpty(), this::onNameLost);
-    Optional<StoredKeys> keys = memory.keys(config.settings().keys);
-    this.driver = NettyDriver.bind(config.settings().driver(keys.map(StoredKeys::ring)), events);
-    this.wan = new NodeWan(config, driver, events);
+    Optional<StoredKeys> keys = memory.keys(config.keys());
+    this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
+    this.wan = new NodeWan(config.wan(), config.network().isPresent(), driver, events);
     this.catalog =
-        new NodeCatalog(config.name(), driver, events, wan, memory, config.settings().checkTargets);
-    this.rules = new RequestRules(config.settings().serf(), config.name());
+        new NodeCatalog(config.name(), driver, events, wan, memory, config.checkTargets());
+    this.rules = new RequestRules(config.serf(), config.name());
     this.queries = new NodeQueries(driver, events, rules);
     this.keyring = new ClusterKeyring(queries, keys.isPresent());
-    this.addresses = new AddressMonitor(config, driver, events);
-    List<Runnable> steps =
-        List.of(
-            addresses::close,
-            catalog::close,
-            wan::close,
-            driver::close,
-            events::close,
-            memory::close);
-    this.shutdown = new NodeShutdown(config, driver, events, steps);
+    this.addresses =
+        new AddressMonitor(
+            config.name(),
+            config.advertise(),
+            config.network(),
+            config.joinPolicy()::allows,
+            driver,
+            events);
+
     try {
       PeerAddress address = addresses.choose();
-      ConfigRules.requireAllowed("address", address.ip(), config.settings().joinPolicy);
-      PlaintextWarning.warn(driver.address(), config.settings().security(), keys.isPresent());
+      config.requireAllowed("address", address.ip());
+      config.security().warnIfOpen(driver.address(), keys.isPresent());
       wan.bind();
       startEngine(keys, address);
       addresses.start();
@@ -92,7 +101,7 @@ public final class GossipNode implements AutoCloseable {
   }
 
   private void startEngine(Optional<StoredKeys> stored, PeerAddress address) throws IOException {
-    EngineConfig configured = config.settings().engine(address, stored.isPresent(), wan.port());
+    EngineConfig configured = config.engine(address, stored.isPresent(), wan.port());
     EngineConfig engineConfig = configured.withLastEpoch(memory.lastEpoch());
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
@@ -119,7 +128,7 @@ public final class GossipNode implements AutoCloseable {
    * #startGossip}. In between, a process can start other servers that may fail.
    */
   public static GossipNode bind(GossipConfig config) throws IOException {
-    ConfigRules.requireReachableSeeds(config);
+    config.requireReachableSeeds();
     NodeMemory memory = NodeMemory.open(config.name(), config.dataDirectory());
     try {
       return new GossipNode(config, memory);
@@ -131,7 +140,7 @@ public final class GossipNode implements AutoCloseable {
 
   /** Starts to respond to peers and joins in the background. Call it once, after {@link #bind}. */
   public void startGossip() {
-    shutdown.onGossipStarted();
+    gossiping = true;
     driver.receive();
     wan.start();
     if (!config.seeds().isEmpty()) {
@@ -168,7 +177,7 @@ public final class GossipNode implements AutoCloseable {
   }
 
   private CompletableFuture<Void> join(List<String> seeds, CompletableFuture<Integer> result) {
-    List<String> withPort = config.settings().withPort(seeds);
+    List<String> withPort = config.withPort(seeds);
     return driver.command(
         new Command.Join(withPort),
         () -> {
@@ -236,7 +245,7 @@ public final class GossipNode implements AutoCloseable {
    *     required by Consul's pool
    */
   public CompletableFuture<Void> setTags(Map<String, String> tags) {
-    Command set = new Command.SetTags(config.settings().announced(tags, wan.port()));
+    Command set = new Command.SetTags(config.announced(tags, wan.port()));
     return driver.command(set, () -> null);
   }
 
@@ -328,7 +337,18 @@ public final class GossipNode implements AutoCloseable {
 
   /** The coordinates of this node and of all peers that have acked one of its pings, by name. */
   public CompletableFuture<Map<String, NetworkCoordinate>> coordinates() {
-    return driver.read(GossipEngine::coordinates).thenApply(NetworkCoordinate::of);
+    return driver.read(GossipEngine::coordinates).thenApply(GossipNode::toPublic);
+  }
+
+  private static Map<String, NetworkCoordinate> toPublic(Map<String, Coordinate> byMember) {
+    Map<String, NetworkCoordinate> all = new LinkedHashMap<>();
+    byMember.forEach(
+        (member, at) ->
+            all.put(
+                member,
+                NetworkCoordinate.of(
+                    at.vector().toArray(), at.error(), at.adjustment(), at.height())));
+    return Collections.unmodifiableMap(all);
   }
 
   /** Reports the keys of {@link #coordinates}, now and after they change, one call at a time. */
@@ -356,7 +376,12 @@ public final class GossipNode implements AutoCloseable {
     requireNonNull(name, "name");
     return driver
         .read(engine -> engine.suspicionHistory(name))
-        .thenApply(history -> SuspicionEvent.of(history, Instant.now(), System.nanoTime()));
+        .thenApply(
+            history -> {
+              Instant now = Instant.now();
+              long nowNanos = System.nanoTime();
+              return history.stream().map(entry -> entry.toEvent(now, nowNanos)).toList();
+            });
   }
 
   /**
@@ -374,7 +399,13 @@ public final class GossipNode implements AutoCloseable {
    */
   @Override
   public void close() {
-    shutdown.leaveAndStop();
+    offLoop(
+        () -> {
+          if (gossiping && !config.leaveTimeout().isZero()) {
+            leaveAndWait();
+          }
+          shutdown();
+        });
   }
 
   /**
@@ -383,10 +414,44 @@ public final class GossipNode implements AutoCloseable {
    * unless a join hook called it: then the node stops in the background.
    */
   public void shutdown() {
-    shutdown.stop();
+    offLoop(
+        () -> {
+          addresses.close();
+          catalog.close();
+          wan.close();
+          driver.close();
+          events.close();
+          memory.close();
+        });
   }
 
   private void onNameLost(PeerAddress winner) {
-    shutdown.onNameLost(winner);
+    String reason = "the name \"" + config.name() + "\" belongs to the process at " + winner;
+    LOG.error("{}: closing this node", reason);
+    driver.stop(reason + "; this node is closed");
+    shutdown();
+  }
+
+  private void leaveAndWait() {
+    driver.command(new Command.Leave(), () -> null);
+    try {
+      if (!events.awaitLeftOrClosed(config.leaveTimeout())) {
+        LOG.warn(
+            "{} did not finish its leave within {} ms; stopping, so peers may declare it dead",
+            config.name(),
+            config.leaveTimeout().toMillis());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The event loop can wait neither for its own broadcasts nor for its own end. */
+  private void offLoop(Runnable task) {
+    if (driver.isLoopThread()) {
+      new Thread(task, "paceline-" + config.name() + "-closer").start();
+    } else {
+      task.run();
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.paceline.gossip;
 
+import com.google.auto.value.AutoValue;
+import io.paceline.gossip.swim.Mechanism;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimConfig.Admission;
 import io.paceline.gossip.swim.SwimConfig.Gossip;
@@ -7,28 +9,30 @@ import io.paceline.gossip.swim.SwimConfig.Probe;
 import io.paceline.gossip.swim.SwimConfig.PushPull;
 import io.paceline.gossip.swim.SwimConfig.Suspicion;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.EnumSet;
 
 /**
  * The timers and limits of failure detection and gossip. The presets are memberlist's. All members
  * of a cluster should use the same timers. Immutable.
  */
-public final class GossipTuning {
-  // Defaults and rules live in the engine's settings; this class selects which ones are public.
-  private final SwimConfig swim;
+@AutoValue
+public abstract class GossipTuning {
 
-  private GossipTuning(SwimConfig swim) {
-    this.swim = swim;
+  GossipTuning() {}
+
+  /** A builder with the default timing, that of {@link #lan}. */
+  public static Builder builder() {
+    return lan();
   }
 
   /** A builder with the preset for one datacenter. */
   public static Builder lan() {
-    return new Builder(SwimConfig.lan());
+    return preset(SwimConfig.lan());
   }
 
   /** A builder with the preset for a cluster across datacenters. */
   public static Builder wan() {
-    return new Builder(SwimConfig.wan());
+    return preset(SwimConfig.wan());
   }
 
   /**
@@ -36,233 +40,151 @@ public final class GossipTuning {
    * 1 s, which a starting JVM on a busy host exceeds in its first join.
    */
   public static Builder local() {
-    return new Builder(SwimConfig.local()).streamTimeout(Duration.ofSeconds(10));
+    return preset(SwimConfig.local()).streamTimeout(Duration.ofSeconds(10));
+  }
+
+  private static Builder preset(SwimConfig swim) {
+    return new AutoValue_GossipTuning.Builder()
+        .probeInterval(swim.probe().interval())
+        .probeTimeout(swim.probe().timeout())
+        .indirectChecks(swim.probe().indirectChecks())
+        .tcpFallback(swim.probe().tcpFallback())
+        .healthMultiplierMax(swim.probe().healthMultiplierMax())
+        .suspicionMultiplier(swim.suspicion().multiplier())
+        .suspicionTimeoutMaxMultiplier(swim.suspicion().timeoutMaxMultiplier())
+        .gossipInterval(swim.gossip().interval())
+        .gossipNodes(swim.gossip().nodes())
+        .gossipToTheDeadTime(swim.gossip().toTheDead())
+        .retransmitMultiplier(swim.gossip().retransmitMultiplier())
+        .pushPullInterval(swim.pushPull().interval())
+        .streamTimeout(swim.pushPull().streamTimeout())
+        .membersMax(swim.admission().membersMax());
   }
 
   /** A builder initialized with these settings. */
-  public Builder toBuilder() {
-    return new Builder(swim);
-  }
+  public abstract Builder toBuilder();
 
   /** The protocol period. Failure detection time grows in proportion. */
-  public Duration probeInterval() {
-    return swim.probe().interval();
-  }
+  public abstract Duration probeInterval();
 
   /** The wait for a direct ack; best the 99th percentile of the round trip. */
-  public Duration probeTimeout() {
-    return swim.probe().timeout();
-  }
+  public abstract Duration probeTimeout();
 
   /** How many peers are asked to probe indirectly; 0 disables indirect probes. */
-  public int indirectChecks() {
-    return swim.probe().indirectChecks();
-  }
+  public abstract int indirectChecks();
 
   /** Whether a ping over TCP is sent along with the indirect probes. */
-  public boolean tcpFallback() {
-    return swim.probe().tcpFallback();
-  }
+  public abstract boolean tcpFallback();
 
   /** The most that poor local health stretches the probe interval (memberlist: awareness). */
-  public int healthMultiplierMax() {
-    return swim.probe().healthMultiplierMax();
-  }
+  public abstract int healthMultiplierMax();
 
   /** The shortest suspicion timeout is this × log10(members) × the probe interval. */
-  public int suspicionMultiplier() {
-    return swim.suspicion().multiplier();
-  }
+  public abstract int suspicionMultiplier();
 
   /** An unconfirmed suspicion lasts this many times the shortest timeout. */
-  public int suspicionTimeoutMaxMultiplier() {
-    return swim.suspicion().timeoutMaxMultiplier();
-  }
+  public abstract int suspicionTimeoutMaxMultiplier();
 
   /** How often queued broadcasts are sent. */
-  public Duration gossipInterval() {
-    return swim.gossip().interval();
-  }
+  public abstract Duration gossipInterval();
 
   /** How many random members receive broadcasts in each gossip interval. */
-  public int gossipNodes() {
-    return swim.gossip().nodes();
-  }
+  public abstract int gossipNodes();
 
   /** How long dead members still receive gossip, so that they can refute. */
-  public Duration gossipToTheDeadTime() {
-    return swim.gossip().toTheDead();
-  }
+  public abstract Duration gossipToTheDeadTime();
 
   /** Each broadcast is sent this × ceil(log10(members + 1)) times. */
-  public int retransmitMultiplier() {
-    return swim.gossip().retransmitMultiplier();
-  }
+  public abstract int retransmitMultiplier();
 
   /** The time between push/pulls; beyond 32 members it grows with log2(members). */
-  public Duration pushPullInterval() {
-    return swim.pushPull().interval();
-  }
+  public abstract Duration pushPullInterval();
 
   /** The time limit of one exchange over TCP (memberlist: TCPTimeout). */
-  public Duration streamTimeout() {
-    return swim.pushPull().streamTimeout();
-  }
+  public abstract Duration streamTimeout();
 
   /** The limit of alive and suspect members; further ones are rejected. */
-  public int membersMax() {
-    return swim.admission().membersMax();
+  public abstract int membersMax();
+
+  /** The engine's settings, which hold the defaults and the rules. */
+  final SwimConfig swim() {
+    return new SwimConfig(
+        new Probe(
+            probeInterval(),
+            probeTimeout(),
+            indirectChecks(),
+            tcpFallback(),
+            healthMultiplierMax()),
+        new Suspicion(suspicionMultiplier(), suspicionTimeoutMaxMultiplier()),
+        new Gossip(gossipInterval(), gossipNodes(), gossipToTheDeadTime(), retransmitMultiplier()),
+        new PushPull(pushPullInterval(), streamTimeout()),
+        new Admission(membersMax()),
+        EnumSet.allOf(Mechanism.class));
   }
 
-  SwimConfig swim() {
-    return swim;
-  }
+  /** Overrides settings of a preset. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof GossipTuning that && swim.equals(that.swim);
-  }
-
-  @Override
-  public int hashCode() {
-    return swim.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return swim.toString();
-  }
-
-  /**
-   * Overrides settings of a preset. Setters throw {@link IllegalArgumentException} unless the value
-   * is positive; only {@link #indirectChecks} accepts 0. Not thread-safe.
-   */
-  public static final class Builder {
-    private SwimConfig swim;
-
-    private Builder(SwimConfig swim) {
-      this.swim = swim;
-    }
+    Builder() {}
 
     /** Sets the probe interval and the probe timeout, which must be shorter. */
     public Builder probe(Duration interval, Duration timeout) {
-      Probe old = swim.probe();
-      swim =
-          swim.withProbe(
-              new Probe(
-                  interval,
-                  timeout,
-                  old.indirectChecks(),
-                  old.tcpFallback(),
-                  old.healthMultiplierMax()));
-      return this;
+      return probeInterval(interval).probeTimeout(timeout);
     }
 
     /** Sets {@link GossipTuning#indirectChecks()}. */
-    public Builder indirectChecks(int value) {
-      Probe old = swim.probe();
-      swim =
-          swim.withProbe(
-              new Probe(
-                  old.interval(),
-                  old.timeout(),
-                  value,
-                  old.tcpFallback(),
-                  old.healthMultiplierMax()));
-      return this;
-    }
+    public abstract Builder indirectChecks(int value);
 
     /** Sets {@link GossipTuning#tcpFallback()}. */
-    public Builder tcpFallback(boolean value) {
-      Probe old = swim.probe();
-      swim =
-          swim.withProbe(
-              new Probe(
-                  old.interval(),
-                  old.timeout(),
-                  old.indirectChecks(),
-                  value,
-                  old.healthMultiplierMax()));
-      return this;
-    }
+    public abstract Builder tcpFallback(boolean value);
 
     /** Sets {@link GossipTuning#healthMultiplierMax()}. */
-    public Builder healthMultiplierMax(int value) {
-      Probe old = swim.probe();
-      swim =
-          swim.withProbe(
-              new Probe(
-                  old.interval(), old.timeout(), old.indirectChecks(), old.tcpFallback(), value));
-      return this;
-    }
+    public abstract Builder healthMultiplierMax(int value);
 
     /** Sets {@link GossipTuning#suspicionMultiplier()}. */
-    public Builder suspicionMultiplier(int value) {
-      swim = swim.withSuspicion(new Suspicion(value, swim.suspicion().timeoutMaxMultiplier()));
-      return this;
-    }
+    public abstract Builder suspicionMultiplier(int value);
 
     /** Sets {@link GossipTuning#suspicionTimeoutMaxMultiplier()}. */
-    public Builder suspicionTimeoutMaxMultiplier(int value) {
-      swim = swim.withSuspicion(new Suspicion(swim.suspicion().multiplier(), value));
-      return this;
-    }
+    public abstract Builder suspicionTimeoutMaxMultiplier(int value);
 
     /** Sets {@link GossipTuning#gossipInterval()}. */
-    public Builder gossipInterval(Duration value) {
-      Gossip old = swim.gossip();
-      swim =
-          swim.withGossip(
-              new Gossip(value, old.nodes(), old.toTheDead(), old.retransmitMultiplier()));
-      return this;
-    }
+    public abstract Builder gossipInterval(Duration value);
 
     /** Sets {@link GossipTuning#gossipNodes()}. */
-    public Builder gossipNodes(int value) {
-      Gossip old = swim.gossip();
-      swim =
-          swim.withGossip(
-              new Gossip(old.interval(), value, old.toTheDead(), old.retransmitMultiplier()));
-      return this;
-    }
+    public abstract Builder gossipNodes(int value);
 
     /** Sets {@link GossipTuning#gossipToTheDeadTime()}. */
-    public Builder gossipToTheDeadTime(Duration value) {
-      Gossip old = swim.gossip();
-      swim =
-          swim.withGossip(
-              new Gossip(old.interval(), old.nodes(), value, old.retransmitMultiplier()));
-      return this;
-    }
+    public abstract Builder gossipToTheDeadTime(Duration value);
 
     /** Sets {@link GossipTuning#retransmitMultiplier()}. */
-    public Builder retransmitMultiplier(int value) {
-      Gossip old = swim.gossip();
-      swim = swim.withGossip(new Gossip(old.interval(), old.nodes(), old.toTheDead(), value));
-      return this;
-    }
+    public abstract Builder retransmitMultiplier(int value);
 
     /** Sets {@link GossipTuning#pushPullInterval()}. */
-    public Builder pushPullInterval(Duration value) {
-      swim = swim.withPushPull(new PushPull(value, swim.pushPull().streamTimeout()));
-      return this;
-    }
+    public abstract Builder pushPullInterval(Duration value);
 
     /** Sets {@link GossipTuning#streamTimeout()}. */
-    public Builder streamTimeout(Duration value) {
-      swim = swim.withPushPull(new PushPull(swim.pushPull().interval(), value));
-      return this;
-    }
+    public abstract Builder streamTimeout(Duration value);
 
     /** Sets {@link GossipTuning#membersMax()}. */
-    public Builder membersMax(int value) {
-      swim = swim.withAdmission(new Admission(value));
-      return this;
+    public abstract Builder membersMax(int value);
+
+    /**
+     * Builds the settings.
+     *
+     * @throws IllegalArgumentException unless all values are positive; only {@link #indirectChecks}
+     *     may be 0
+     */
+    public GossipTuning build() {
+      GossipTuning tuning = autoBuild();
+      tuning.swim(); // checks the values
+      return tuning;
     }
 
-    /** Builds the settings. */
-    public GossipTuning build() {
-      return new GossipTuning(swim);
-    }
+    abstract Builder probeInterval(Duration value);
+
+    abstract Builder probeTimeout(Duration value);
+
+    abstract GossipTuning autoBuild();
   }
 }

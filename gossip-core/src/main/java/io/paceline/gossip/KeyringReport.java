@@ -1,70 +1,54 @@
 package io.paceline.gossip;
 
-import io.paceline.gossip.serf.KeyResponses;
-import java.util.LinkedHashMap;
+import com.google.auto.value.AutoValue;
+import io.paceline.collect.OrderedMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** The result of an operation of {@link ClusterKeyring}. Immutable. */
-public final class KeyringReport {
-  private final KeyResponses result;
+/** The result of an operation of {@code ClusterKeyring}. Immutable. */
+@AutoValue
+public abstract class KeyringReport {
 
-  KeyringReport(KeyResponses result) {
-    this.result = result;
+  KeyringReport() {}
+
+  /** A report; the collections are copied. */
+  public static KeyringReport of(
+      List<String> responded,
+      List<String> unresponsive,
+      Map<String, String> errors,
+      Map<String, Integer> keyCounts,
+      Map<String, Integer> primaryKeyCounts) {
+    return new AutoValue_KeyringReport(
+        List.copyOf(responded),
+        List.copyOf(unresponsive),
+        OrderedMap.copyOf(errors),
+        OrderedMap.copyOf(keyCounts),
+        OrderedMap.copyOf(primaryKeyCounts));
   }
 
   /** Whether the operation succeeded on every member. */
-  public boolean isComplete() {
-    return result.isComplete();
+  public final boolean isComplete() {
+    return unresponsive().isEmpty() && errors().isEmpty();
   }
 
   /** The members that responded, with or without an error, in order of arrival. */
-  public List<String> responded() {
-    return List.copyOf(result.responses().keySet());
-  }
+  public abstract List<String> responded();
 
   /** The alive or leaving members that did not respond, by name. They may lack the key. */
-  public List<String> unresponsive() {
-    return result.unresponsive();
-  }
+  public abstract List<String> unresponsive();
 
   /** The error message of each member on which the operation failed, in order of arrival. */
-  public Map<String, String> errors() {
-    Map<String, String> errors = new LinkedHashMap<>();
-    result
-        .responses()
-        .forEach(
-            (member, response) -> {
-              if (!response.result()) {
-                errors.put(member, response.message());
-              }
-            });
-    return errors;
-  }
+  public abstract Map<String, String> errors();
 
   /** How many members have each key, by its base64 text; only after a listing. */
-  public Map<String, Integer> keyCounts() {
-    return result.keyCounts();
-  }
+  public abstract Map<String, Integer> keyCounts();
 
   /** How many members encrypt with each key, by its base64 text; only after a listing. */
-  public Map<String, Integer> primaryKeyCounts() {
-    return result.primaryKeyCounts();
-  }
+  public abstract Map<String, Integer> primaryKeyCounts();
 
+  /** Omits the keys, which are secrets. */
   @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof KeyringReport that && result.equals(that.result);
-  }
-
-  @Override
-  public int hashCode() {
-    return result.hashCode();
-  }
-
-  @Override
-  public String toString() {
+  public final String toString() {
     return "KeyringReport[responded=%s, errors=%s, unresponsive=%s]"
         .formatted(responded(), errors(), unresponsive());
   }

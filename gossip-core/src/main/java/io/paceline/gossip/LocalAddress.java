@@ -3,9 +3,7 @@ package io.paceline.gossip;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,11 +12,9 @@ import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,23 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalAddress {
   private static final Logger LOG = LoggerFactory.getLogger(LocalAddress.class);
-
-  /** Private ranges as in go-sockaddr: forwardable, but not on the Internet (RFC 6890). */
-  private static final List<Cidr> PRIVATE =
-      Stream.of(
-              "10.0.0.0/8",
-              "172.16.0.0/12",
-              "192.168.0.0/16",
-              "100.64.0.0/10",
-              "198.18.0.0/15",
-              "fc00::/7")
-          .map(Cidr::parse)
-          .toList();
-
-  /** A DNS root server, used only for a route lookup; nothing is sent to it. */
-  private static final List<String> FAR_AWAY = List.of("198.41.0.4", "2001:503:ba3e::2:30");
-
-  private static final int DISCARD_PORT = 9;
 
   private LocalAddress() {}
 
@@ -136,25 +115,6 @@ public final class LocalAddress {
   }
 
   /**
-   * A private address of this host. Prefers the default route, then IPv4, then the first interface.
-   * A public address is never chosen.
-   *
-   * @param usable which addresses may be chosen
-   */
-  static Optional<InetAddress> privateAddress(Predicate<InetAddress> usable) throws IOException {
-    return best(defaultRoute(), all(), usable);
-  }
-
-  static Optional<InetAddress> best(
-      List<InetAddress> defaultRoute, List<InetAddress> all, Predicate<InetAddress> usable) {
-    return all.stream()
-        .filter(usable.and(LocalAddress::isPrivate))
-        .min(
-            Comparator.comparing((InetAddress address) -> !defaultRoute.contains(address))
-                .thenComparing(address -> !(address instanceof Inet4Address)));
-  }
-
-  /**
    * The interface or CIDR block named in an argument of {@link #parse}; absent if it names neither.
    */
   public static Optional<String> network(String text) throws IOException {
@@ -165,41 +125,8 @@ public final class LocalAddress {
     return written ? Optional.of(host) : Optional.empty();
   }
 
-  /** As {@link #find}, but absent if the host has no such address at the moment. */
-  static Optional<InetAddress> findPresent(String template) throws IOException {
-    try {
-      return Optional.of(find(template));
-    } catch (BindException | IllegalArgumentException e) {
-      LOG.debug("no address for {}", template, e);
-      return Optional.empty();
-    }
-  }
-
-  /** Whether this is a source address of the default route. */
-  static boolean isOnDefaultRoute(InetAddress address) {
-    return defaultRoute().contains(address);
-  }
-
-  static boolean isPrivate(InetAddress address) {
-    return PRIVATE.stream().anyMatch(block -> block.contains(address));
-  }
-
-  /** The source addresses of the default routes. */
-  private static List<InetAddress> defaultRoute() {
-    List<InetAddress> from = new ArrayList<>();
-    for (String farAway : FAR_AWAY) {
-      try (DatagramSocket socket = new DatagramSocket()) {
-        socket.connect(new InetSocketAddress(InetAddress.getByName(farAway), DISCARD_PORT));
-        from.add(socket.getLocalAddress());
-      } catch (IOException | UncheckedIOException e) {
-        LOG.debug("no route to {}", farAway, e);
-      }
-    }
-    return from;
-  }
-
   /** All addresses of all interfaces that are up, in the order of the interfaces. */
-  static List<InetAddress> all() throws SocketException {
+  public static List<InetAddress> all() throws SocketException {
     return NetworkInterface.networkInterfaces()
         .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
         .flatMap(LocalAddress::addresses)

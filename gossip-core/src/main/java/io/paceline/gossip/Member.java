@@ -1,75 +1,53 @@
 package io.paceline.gossip;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.auto.value.AutoValue;
 import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.message.Versions;
+import io.paceline.validation.Arguments;
 import java.net.InetSocketAddress;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** A member of the cluster at one moment, as the local node sees it. Immutable. */
-public final class Member {
-  private final String name;
-  private final InetSocketAddress address;
-  private final Map<String, String> tags;
-  private final MemberStatus status;
-  private final boolean suspect;
-  private final VersionRange protocolVersions;
-  private final VersionRange delegateVersions;
-  private final long incarnation;
+@AutoValue
+public abstract class Member {
 
-  private Member(Builder builder) {
-    this.name = builder.name;
-    this.address = builder.address;
-    this.tags = builder.tags;
-    this.status = builder.status;
-    this.suspect = builder.suspect;
-    this.protocolVersions = builder.protocolVersions;
-    this.delegateVersions = builder.delegateVersions;
-    this.incarnation = builder.incarnation;
-  }
+  private static final VersionRange PROTOCOL =
+      VersionRange.of(
+          Versions.SERF.protocolMin(),
+          Versions.SERF.protocolMax(),
+          Versions.SERF.protocolCurrent());
+
+  private static final VersionRange DELEGATE =
+      VersionRange.of(
+          Versions.SERF.delegateMin(),
+          Versions.SERF.delegateMax(),
+          Versions.SERF.delegateCurrent());
+
+  Member() {}
 
   /** Its name, unique in the cluster. */
-  public String name() {
-    return name;
-  }
+  public abstract String name();
 
   /** Where it listens for gossip; always resolved. */
-  public InetSocketAddress address() {
-    return address;
-  }
+  public abstract InetSocketAddress address();
 
   /** Its metadata, at most 512 bytes encoded. */
-  public Map<String, String> tags() {
-    return tags;
-  }
+  public abstract Map<String, String> tags();
 
   /** Its Serf status. */
-  public MemberStatus status() {
-    return status;
-  }
+  public abstract MemberStatus status();
 
   /** Whether it is suspected and has not refuted yet. */
-  public boolean suspect() {
-    return suspect;
-  }
+  public abstract boolean suspect();
 
   /** Its versions of memberlist's protocol. */
-  public VersionRange protocolVersions() {
-    return protocolVersions;
-  }
+  public abstract VersionRange protocolVersions();
 
   /** Its versions of Serf's protocol (memberlist: delegate). */
-  public VersionRange delegateVersions() {
-    return delegateVersions;
-  }
+  public abstract VersionRange delegateVersions();
 
   /** Its incarnation number; a higher one overrides older broadcasts about it. */
-  public long incarnation() {
-    return incarnation;
-  }
+  public abstract long incarnation();
 
   /**
    * A builder, for instance to test a listener or a join hook.
@@ -77,114 +55,55 @@ public final class Member {
    * @throws IllegalArgumentException if the address is not resolved
    */
   public static Builder builder(String name, InetSocketAddress address) {
-    return new Builder(
-        requireNonNull(name, "name"), ConfigRules.requireResolved("address", address));
+    return new AutoValue_Member.Builder()
+        .name(name)
+        .address(Arguments.resolved("address", address))
+        .tags(Map.of())
+        .status(MemberStatus.ALIVE)
+        .suspect(false)
+        .protocolVersions(PROTOCOL)
+        .delegateVersions(DELEGATE)
+        .incarnation(1);
   }
 
   /** A builder initialized with these values. */
-  public Builder toBuilder() {
-    Builder builder = new Builder(name, address);
-    builder.tags = tags;
-    builder.status = status;
-    builder.suspect = suspect;
-    builder.protocolVersions = protocolVersions;
-    builder.delegateVersions = delegateVersions;
-    builder.incarnation = incarnation;
-    return builder;
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof Member that
-        && name.equals(that.name)
-        && address.equals(that.address)
-        && tags.equals(that.tags)
-        && status.equals(that.status)
-        && suspect == that.suspect
-        && protocolVersions.equals(that.protocolVersions)
-        && delegateVersions.equals(that.delegateVersions)
-        && incarnation == that.incarnation;
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(
-        name, address, tags, status, suspect, protocolVersions, delegateVersions, incarnation);
-  }
-
-  @Override
-  public String toString() {
-    return "Member[name=%s, address=%s, tags=%s, status=%s, suspect=%s, protocolVersions=%s, delegateVersions=%s, incarnation=%s]"
-        .formatted(
-            name, address, tags, status, suspect, protocolVersions, delegateVersions, incarnation);
-  }
+  public abstract Builder toBuilder();
 
   /** Builds a member. Not thread-safe. */
-  public static final class Builder {
-    private static final VersionRange PROTOCOL =
-        VersionRange.of(
-            Versions.SERF.protocolMin(),
-            Versions.SERF.protocolMax(),
-            Versions.SERF.protocolCurrent());
-    private static final VersionRange DELEGATE =
-        VersionRange.of(
-            Versions.SERF.delegateMin(),
-            Versions.SERF.delegateMax(),
-            Versions.SERF.delegateCurrent());
+  @AutoValue.Builder
+  public abstract static class Builder {
 
-    private final String name;
-    private final InetSocketAddress address;
-    private Map<String, String> tags = Map.of();
-    private MemberStatus status = MemberStatus.ALIVE;
-    private boolean suspect;
-    private VersionRange protocolVersions = PROTOCOL;
-    private VersionRange delegateVersions = DELEGATE;
-    private long incarnation = 1;
-
-    private Builder(String name, InetSocketAddress address) {
-      this.name = name;
-      this.address = address;
-    }
+    Builder() {}
 
     /** See {@link Member#tags()}. Default: none. */
-    public Builder tags(Map<String, String> value) {
-      tags = OrderedMap.copyOf(value);
-      return this;
-    }
+    public abstract Builder tags(Map<String, String> value);
 
     /** See {@link Member#status()}. Default: alive. */
-    public Builder status(MemberStatus value) {
-      status = requireNonNull(value, "status");
-      return this;
-    }
+    public abstract Builder status(MemberStatus value);
 
     /** See {@link Member#suspect()}. Default: false. */
-    public Builder suspect(boolean value) {
-      suspect = value;
-      return this;
-    }
+    public abstract Builder suspect(boolean value);
 
     /** See {@link Member#protocolVersions()}. Default: Paceline's. */
-    public Builder protocolVersions(VersionRange value) {
-      protocolVersions = requireNonNull(value, "protocolVersions");
-      return this;
-    }
+    public abstract Builder protocolVersions(VersionRange value);
 
     /** See {@link Member#delegateVersions()}. Default: Paceline's. */
-    public Builder delegateVersions(VersionRange value) {
-      delegateVersions = requireNonNull(value, "delegateVersions");
-      return this;
-    }
+    public abstract Builder delegateVersions(VersionRange value);
 
     /** See {@link Member#incarnation()}. Default: 1. */
-    public Builder incarnation(long value) {
-      incarnation = value;
-      return this;
-    }
+    public abstract Builder incarnation(long value);
 
     /** Builds the member. */
     public Member build() {
-      return new Member(this);
+      return tags(OrderedMap.copyOf(tags())).autoBuild();
     }
+
+    abstract Builder name(String value);
+
+    abstract Builder address(InetSocketAddress value);
+
+    abstract Map<String, String> tags();
+
+    abstract Member autoBuild();
   }
 }

@@ -46,7 +46,7 @@ final class NodeEvents implements EngineOwner {
   private final Consumer<PeerAddress> onNameLost;
 
   private volatile @Nullable NodeState state;
-  private volatile @Nullable NodeWan wan;
+  private volatile @Nullable EngineOwner wan;
   private volatile @Nullable InetSocketAddress nameConflictWinner;
 
   /**
@@ -60,8 +60,11 @@ final class NodeEvents implements EngineOwner {
     this.onNameLost = onNameLost;
   }
 
-  /** Call it before the engine starts. */
-  void feed(NodeWan fed) {
+  /**
+   * Also passes states and membership events to the links of datacenters. Call it before the engine
+   * starts.
+   */
+  void feed(EngineOwner fed) {
     wan = fed;
   }
 
@@ -78,7 +81,7 @@ final class NodeEvents implements EngineOwner {
         seeds.onPeer();
       }
     }
-    NodeWan fed = wan;
+    EngineOwner fed = wan;
     if (fed != null) {
       fed.onState(newState);
     }
@@ -89,9 +92,9 @@ final class NodeEvents implements EngineOwner {
   public void onEvent(EngineEvent event) {
     if (event instanceof EngineEvent.Membership membership) {
       feeds.forEach(feed -> feed.offer(membership.event()));
-      NodeWan fed = wan;
+      EngineOwner fed = wan;
       if (fed != null) {
-        fed.onMember(membership.event().member());
+        fed.onEvent(event);
       }
     } else if (event instanceof EngineEvent.UserEventReceived received) {
       feeds.forEach(feed -> feed.offer(received.event()));
@@ -100,7 +103,7 @@ final class NodeEvents implements EngineOwner {
     } else if (event instanceof EngineEvent.QueryProgressed progressed) {
       queries.onProgress(progressed.token(), progressed.progress());
     } else if (event instanceof EngineEvent.KeysOperated operated) {
-      queries.onKeysOperated(operated.token(), new KeyringReport(operated.report()));
+      queries.onKeysOperated(operated.token(), operated.responses().report());
     } else {
       onLifecycleEvent(event);
     }

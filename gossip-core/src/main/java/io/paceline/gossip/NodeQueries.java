@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.QueryProgress.Finished;
 import io.paceline.gossip.engine.Command;
@@ -12,7 +13,10 @@ import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.gossip.serf.KeyOperation;
 import io.paceline.gossip.serf.ReceivedQuery;
 import io.paceline.gossip.serf.RequestRules;
+import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -114,7 +118,7 @@ final class NodeQueries {
         return;
       }
       try {
-        executor.execute(() -> handle(new Query(received, NodeQueries.this::respond)));
+        executor.execute(() -> handle(new Received(received)));
       } catch (RejectedExecutionException e) {
         room.release();
         LOG.warn("executor rejected the handler of query {}; dropping the query", name, e);
@@ -132,8 +136,72 @@ final class NodeQueries {
     }
   }
 
-  private CompletableFuture<Void> respond(long number, Bytes payload) {
-    rules.requireResponse(payload);
-    return driver.command(new Command.Respond(number, payload), () -> null);
+  /** A query as its handler sees it. */
+  private final class Received implements Query {
+    private final ReceivedQuery query;
+
+    Received(ReceivedQuery query) {
+      this.query = query;
+    }
+
+    @Override
+    public String name() {
+      return query.name();
+    }
+
+    @Override
+    public Bytes payload() {
+      return query.payload();
+    }
+
+    @Override
+    public String source() {
+      return query.source();
+    }
+
+    @Override
+    public Duration timeLeft() {
+      return Duration.ofNanos(Math.max(0, query.deadlineNanos() - System.nanoTime()));
+    }
+
+    @Override
+    public CompletableFuture<Void> respond(byte[] payload) {
+      Bytes copy = Bytes.copyOf(payload);
+      rules.requireResponse(copy);
+      return driver.command(new Command.Respond(query.number(), copy), () -> null);
+    }
+
+    @Override
+    public String toString() {
+      return "Query[" + name() + " from " + source() + ", " + payload().size() + " bytes]";
+    }
+  }
+
+  /**
+   * Delivers the progress of one query, or the calls of one handler, in order. The queue is
+   * bounded: each member acks and responds once, and pending handler calls have a limit. Safe for
+   * use by many threads.
+   */
+  private static final class QueryFeed<T> {
+    private final Consumer<? super T> listener;
+    private final CoalescedTask task;
+    private final Queue<T> waiting = new ConcurrentLinkedQueue<>();
+
+    QueryFeed(Consumer<? super T> listener, Executor executor) {
+      this.listener = requireNonNull(listener, "listener");
+      this.task = new CoalescedTask("a query listener", this::deliver, executor);
+    }
+
+    void offer(T item) {
+      waiting.add(item);
+      task.wake();
+    }
+
+    private void deliver() {
+      while (!waiting.isEmpty()) {
+        T item = waiting.remove();
+        task.call(() -> listener.accept(item));
+      }
+    }
   }
 }

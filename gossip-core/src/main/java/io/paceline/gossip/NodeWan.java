@@ -9,6 +9,8 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.gossip.engine.EngineEvent;
+import io.paceline.gossip.netty.EngineOwner;
 import io.paceline.gossip.netty.NettyDriver;
 import io.paceline.gossip.netty.NodeState;
 import io.paceline.gossip.netty.WanDriver;
@@ -18,7 +20,6 @@ import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * engine starts when the pool has a candidate for gateway.
  */
 @SuppressWarnings("ReferenceEquality") // engines return the same object if nothing changed
-final class NodeWan implements Wan, AutoCloseable {
+final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   private final WanConfig config;
   private final boolean addressMayChange;
   private final NettyDriver node;
@@ -62,9 +63,12 @@ final class NodeWan implements Wan, AutoCloseable {
   /** Kept, so that a status reads only the members that have changed since the last one. */
   private volatile @Nullable Pool idlePool;
 
-  NodeWan(GossipConfig gossip, NettyDriver node, NodeEvents events) {
-    this.config = gossip.wanConfig();
-    this.addressMayChange = gossip.network().isPresent();
+  /**
+   * @param addressMayChange whether the node follows its host's address in a network
+   */
+  NodeWan(WanConfig config, boolean addressMayChange, NettyDriver node, NodeEvents events) {
+    this.config = config;
+    this.addressMayChange = addressMayChange;
     this.node = node;
     this.events = events;
     this.names = new ImportedNames(this::hasInstances, System::nanoTime, this::onNamesChanged);
@@ -79,11 +83,15 @@ final class NodeWan implements Wan, AutoCloseable {
     if (!config.isCandidate()) {
       return;
     }
-    List<Path> files = config.tls();
+
     Optional<PemTls> tls =
-        files.isEmpty()
+        config.caFile().isEmpty()
             ? Optional.empty()
-            : Optional.of(PemTls.mutual(files.get(0), files.get(1), files.get(2)));
+            : Optional.of(
+                PemTls.mutual(
+                    config.caFile().get(),
+                    config.certificateFile().orElseThrow(),
+                    config.keyFile().orElseThrow()));
     WanDriver created = new WanDriver(node, tls, this::publish);
     driver = created;
     InetAddress ip = node.address().getAddress();
@@ -111,16 +119,19 @@ final class NodeWan implements Wan, AutoCloseable {
     feedSoon();
   }
 
-  /** On the gossip engine's thread. */
-  void onMember(Member member) {
-    if (driver == null && Pool.isCandidate(member)) {
+  @Override
+  public void onEvent(EngineEvent event) {
+    if (driver == null
+        && event instanceof EngineEvent.Membership change
+        && Pool.isCandidate(change.event().member())) {
       driver = new WanDriver(node, Optional.empty(), this::publish);
       feedSoon();
     }
   }
 
-  /** On the gossip engine's thread. Only a candidate needs the catalog. */
-  void onState(NodeState state) {
+  /** Only a candidate needs the catalog. */
+  @Override
+  public void onState(NodeState state) {
     if (config.isCandidate() || state.members() != members) {
       feedSoon();
     }

@@ -42,7 +42,7 @@ record RememberedPeer(String name, PeerAddress address, Optional<Instant> lastSe
   }
 
   private static PeerAddress address(String text) {
-    HostAndPort address = HostAndPort.parse(text, GossipConfig.DEFAULT_PORT);
+    HostAndPort address = HostAndPort.parse(text, PeerAddress.DEFAULT_PORT);
     if (!address.isIpAddress()) { // a name would have to be resolved
       throw new IllegalArgumentException("not an IP address");
     }

@@ -1,55 +1,24 @@
 package io.paceline.gossip;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import com.google.auto.value.AutoValue;
 
 /** The versions of one protocol, as a {@link Member} announces them. Immutable. */
-public final class VersionRange {
-  private final int min;
-  private final int max;
-  private final int current;
+@AutoValue
+public abstract class VersionRange {
 
-  private VersionRange(int min, int max, int current) {
-    this.min = min;
-    this.max = max;
-    this.current = current;
-  }
+  VersionRange() {}
 
   /** A range. It is not validated, because peers can announce any numbers. */
   public static VersionRange of(int min, int max, int current) {
-    return new VersionRange(min, max, current);
+    return new AutoValue_VersionRange(min, max, current);
   }
 
   /** The lowest version that the member understands. */
-  public int min() {
-    return min;
-  }
+  public abstract int min();
 
   /** The highest version that the member understands. */
-  public int max() {
-    return max;
-  }
+  public abstract int max();
 
   /** The version that the member speaks. */
-  public int current() {
-    return current;
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof VersionRange that
-        && min == that.min
-        && max == that.max
-        && current == that.current;
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(min, max, current);
-  }
-
-  @Override
-  public String toString() {
-    return "VersionRange[min=%s, max=%s, current=%s]".formatted(min, max, current);
-  }
+  public abstract int current();
 }

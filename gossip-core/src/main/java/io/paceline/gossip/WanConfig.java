@@ -1,5 +1,6 @@
 package io.paceline.gossip;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.WanLimits;
 import io.paceline.gossip.wan.WanNames;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How a node takes part in linking datacenters. Immutable. A member that only imports needs none of
@@ -18,158 +18,95 @@ import org.jspecify.annotations.Nullable;
  * <p>Join addresses and exports apply to the whole datacenter. They are announced in the member's
  * tags, and count towards their 512 bytes.
  */
-public final class WanConfig {
+@AutoValue
+public abstract class WanConfig {
   /** The WAN port, as in Consul. */
   public static final int DEFAULT_PORT = 8302;
 
   /** An instance with this tag is exported. */
   public static final String EXPORT_TAG = "paceline-export";
 
-  private final Builder settings;
-
-  private WanConfig(Builder settings) {
-    this.settings = settings;
-  }
+  WanConfig() {}
 
   /** A builder for a member that is no candidate, exports nothing and imports on demand. */
   public static Builder builder() {
-    return new Builder();
+    return new AutoValue_WanConfig.Builder()
+        .candidate(false)
+        .join(List.of())
+        .verifyNames(false)
+        .joinOnly(false)
+        .exports(List.of())
+        .imports(List.of())
+        .failoverOrder(List.of())
+        .externalSource(false);
   }
 
   /** A builder initialized with these settings. */
-  public Builder toBuilder() {
-    return settings.copy();
-  }
+  public abstract Builder toBuilder();
 
   /** Whether the node listens on the WAN port, and can be elected as a gateway. */
-  public boolean isCandidate() {
-    return settings.candidate || bind().isPresent() || !join().isEmpty() || !tls().isEmpty();
+  public final boolean isCandidate() {
+    return candidate() || bind().isPresent() || !join().isEmpty() || caFile().isPresent();
   }
+
+  abstract boolean candidate();
 
   /** Candidates of other datacenters, as {@code HOST[:PORT]}. */
-  public List<String> join() {
-    return settings.join;
-  }
+  public abstract List<String> join();
 
   /** The configured address of the WAN port. */
-  public Optional<InetSocketAddress> bind() {
-    return settings.bind;
-  }
+  public abstract Optional<InetSocketAddress> bind();
 
   /** The address that other datacenters dial, if it is not the member's. */
-  public Optional<HostAndPort> advertise() {
-    return settings.advertise;
-  }
+  public abstract Optional<HostAndPort> advertise();
 
   /** Whether a gateway's certificate must name its datacenter. */
-  public boolean verifyNames() {
-    return settings.verifyNames;
-  }
+  public abstract boolean verifyNames();
 
   /** Whether only join addresses are dialled. */
-  public boolean joinOnly() {
-    return settings.joinOnly;
-  }
+  public abstract boolean joinOnly();
 
   /** The patterns of exported services. */
-  public List<String> exports() {
-    return settings.exports;
-  }
+  public abstract List<String> exports();
 
   /** The services that this member imports before any query. */
-  public List<String> imports() {
-    return settings.imports;
-  }
+  public abstract List<String> imports();
 
   /** How long the instances of an unreachable datacenter are kept; absent for the default. */
-  public Optional<Duration> staleTime() {
-    return settings.staleTime;
-  }
+  public abstract Optional<Duration> staleTime();
 
   /** The preferred datacenters, in lower case. */
-  public List<String> failoverOrder() {
-    return settings.failoverOrder;
-  }
+  public abstract List<String> failoverOrder();
 
   /** Whether the exported services come from {@link Wan#exportFrom}. */
-  public boolean externalSource() {
-    return settings.externalSource;
-  }
+  public abstract boolean externalSource();
 
-  /** The CA, the certificate and the key, or nothing. */
-  List<Path> tls() {
-    return settings.tls;
-  }
+  /** The CA of mutual TLS; present together with the certificate and the key. */
+  public abstract Optional<Path> caFile();
 
-  private List<Object> values() {
-    return List.of(
-        isCandidate(),
-        join(),
-        bind(),
-        advertise(),
-        tls(),
-        verifyNames(),
-        joinOnly(),
-        exports(),
-        imports(),
-        staleTime(),
-        failoverOrder(),
-        externalSource());
-  }
+  /** This node's certificate for mutual TLS. */
+  public abstract Optional<Path> certificateFile();
+
+  /** The certificate's private key. */
+  public abstract Optional<Path> keyFile();
 
   @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof WanConfig that && values().equals(that.values());
-  }
-
-  @Override
-  public int hashCode() {
-    return values().hashCode();
-  }
-
-  @Override
-  public String toString() {
+  public final String toString() {
     return "WanConfig[join=%s, exports=%s, imports=%s]".formatted(join(), exports(), imports());
   }
 
-  /** Setters throw {@link IllegalArgumentException} for an invalid value. Not thread-safe. */
-  public static final class Builder {
-    private boolean candidate;
-    private List<String> join = List.of();
-    private Optional<InetSocketAddress> bind = Optional.empty();
-    private Optional<HostAndPort> advertise = Optional.empty();
-    private List<Path> tls = List.of();
-    private boolean verifyNames;
-    private boolean joinOnly;
-    private List<String> exports = List.of();
-    private List<String> imports = List.of();
-    private Optional<Duration> staleTime = Optional.empty();
-    private List<String> failoverOrder = List.of();
-    private boolean externalSource;
+  /**
+   * Setters throw {@link IllegalArgumentException} for an invalid value, so that a caller can name
+   * the option that it came from. Not thread-safe.
+   */
+  @AutoValue.Builder
+  public abstract static class Builder {
 
-    private Builder() {}
+    Builder() {}
 
-    private Builder copy() {
-      Builder copy = new Builder();
-      copy.candidate = candidate;
-      copy.join = join;
-      copy.bind = bind;
-      copy.advertise = advertise;
-      copy.tls = tls;
-      copy.verifyNames = verifyNames;
-      copy.joinOnly = joinOnly;
-      copy.exports = exports;
-      copy.imports = imports;
-      copy.staleTime = staleTime;
-      copy.failoverOrder = failoverOrder;
-      copy.externalSource = externalSource;
-      return copy;
-    }
-
-    /** Makes the node a candidate, as {@link #join}, {@link #bind} and {@link #tls} also do. */
+    /** Makes the node a candidate, as {@link #join}, {@link #bind} and {@link #caFile} also do. */
     public Builder candidate(boolean value) {
-      candidate = value;
-      return this;
+      return setCandidate(value);
     }
 
     /**
@@ -178,36 +115,50 @@ public final class WanConfig {
      */
     public Builder join(List<String> value) {
       value.forEach(address -> HostAndPort.parse(address, DEFAULT_PORT));
-      join = List.copyOf(value);
-      return this;
+      return setJoin(List.copyOf(value));
     }
 
     /**
      * The WAN port. Members reach it at the node's gossip address, so the IP must be that or a
-     * wildcard. Default: port 8302 of the gossip address, or of all addresses with {@link
-     * GossipConfig.Builder#network}; on loopback a free port if that is taken.
+     * wildcard. Default: port 8302 of the gossip address, or of all addresses with {@code
+     * GossipConfig.Builder.network}; on loopback a free port if that is taken.
      */
     public Builder bind(InetSocketAddress value) {
-      bind = Optional.of(ConfigRules.requireResolved("WAN bind address", value));
-      return this;
+      return setBind(Arguments.resolved("WAN bind address", value));
+    }
+
+    /**
+     * The host name or IP address of the WAN port, resolved immediately. Port 0 selects a free
+     * port.
+     */
+    public Builder bind(String host, int port) {
+      return bind(new InetSocketAddress(host, port));
     }
 
     /**
      * The {@code HOST[:PORT]} that other datacenters dial. Default: the member's IP and WAN port.
      */
     public Builder advertise(String value) {
-      advertise = Optional.of(HostAndPort.parse(value, DEFAULT_PORT));
-      return this;
+      return setAdvertise(HostAndPort.parse(value, DEFAULT_PORT));
     }
 
     /**
-     * PEM files for mutual TLS, reloaded when they change; required beyond loopback. Every
-     * certificate of the CA is accepted, so use a CA for this purpose only, or {@link
-     * #verifyNames}.
+     * The CA for mutual TLS, which is required beyond loopback. All three files are in PEM format,
+     * and are reloaded when they change. Every certificate of the CA is accepted, so use a CA for
+     * this purpose only, or {@link #verifyNames}.
      */
-    public Builder tls(Path ca, Path certificate, Path key) {
-      tls = List.of(ca, certificate, key);
-      return this;
+    public Builder caFile(Path value) {
+      return setCaFile(value);
+    }
+
+    /** This node's certificate, issued by the CA of {@link #caFile}. */
+    public Builder certificateFile(Path value) {
+      return setCertificateFile(value);
+    }
+
+    /** The private key of {@link #certificateFile}. */
+    public Builder keyFile(Path value) {
+      return setKeyFile(value);
     }
 
     /**
@@ -216,8 +167,7 @@ public final class WanConfig {
      * match. Default: false.
      */
     public Builder verifyNames(boolean value) {
-      verifyNames = value;
-      return this;
+      return setVerifyNames(value);
     }
 
     /**
@@ -225,8 +175,7 @@ public final class WanConfig {
      * spoke. Default: false, a gateway also dials all gateways that it learns of.
      */
     public Builder joinOnly(boolean value) {
-      joinOnly = value;
-      return this;
+      return setJoinOnly(value);
     }
 
     /**
@@ -241,8 +190,7 @@ public final class WanConfig {
             pattern,
             "be NAME, PREFIX*, * or tag:TAG");
       }
-      exports = List.copyOf(value);
-      return this;
+      return setExports(List.copyOf(value));
     }
 
     /** The services to import before their first query: names, or {@code *}. */
@@ -254,8 +202,7 @@ public final class WanConfig {
             name,
             "be a service's name or *");
       }
-      imports = List.copyOf(value);
-      return this;
+      return setImports(List.copyOf(value));
     }
 
     /**
@@ -267,8 +214,7 @@ public final class WanConfig {
           value.compareTo(Duration.ofNanos(WanLimits.TIMEOUT_NANOS)) >= 0
               && value.compareTo(Duration.ofNanos(WanLimits.AGE_NANOS)) <= 0;
       Arguments.require(valid, "stale time", value, "be between 5 seconds and 30 days");
-      staleTime = Optional.of(value);
-      return this;
+      return setStaleTime(value);
     }
 
     /**
@@ -284,8 +230,7 @@ public final class WanConfig {
       value.forEach(
           name ->
               Arguments.require(WanNames.isValid(name), "datacenter", name, "be 1 to 255 bytes"));
-      failoverOrder = value.stream().map(WanNames::fold).toList();
-      return this;
+      return setFailoverOrder(value.stream().map(WanNames::fold).toList());
     }
 
     /**
@@ -293,21 +238,56 @@ public final class WanConfig {
      * a datacenter has such candidates, only they are elected. Default: false.
      */
     public Builder externalSource(boolean value) {
-      externalSource = value;
-      return this;
+      return setExternalSource(value);
     }
 
     /**
      * Builds the configuration.
      *
-     * @throws IllegalArgumentException for {@link #verifyNames} without {@link #tls}
+     * @throws IllegalArgumentException if only some of the files for TLS are set, or none with
+     *     {@link #verifyNames}
      */
     public WanConfig build() {
-      if (verifyNames && tls.isEmpty()) {
+      WanConfig config = autoBuild();
+      boolean tls = config.caFile().isPresent();
+      if (config.certificateFile().isPresent() != tls || config.keyFile().isPresent() != tls) {
+        throw new IllegalArgumentException("a CA, a certificate and a key must be set together");
+      }
+      if (config.verifyNames() && !tls) {
         throw new IllegalArgumentException(
             "verifying the names of gateways needs a CA, a certificate and a key");
       }
-      return new WanConfig(copy());
+      return config;
     }
+
+    abstract Builder setCandidate(boolean value);
+
+    abstract Builder setJoin(List<String> value);
+
+    abstract Builder setBind(InetSocketAddress value);
+
+    abstract Builder setAdvertise(HostAndPort value);
+
+    abstract Builder setCaFile(Path value);
+
+    abstract Builder setCertificateFile(Path value);
+
+    abstract Builder setKeyFile(Path value);
+
+    abstract Builder setVerifyNames(boolean value);
+
+    abstract Builder setJoinOnly(boolean value);
+
+    abstract Builder setExports(List<String> value);
+
+    abstract Builder setImports(List<String> value);
+
+    abstract Builder setStaleTime(Duration value);
+
+    abstract Builder setFailoverOrder(List<String> value);
+
+    abstract Builder setExternalSource(boolean value);
+
+    abstract WanConfig autoBuild();
   }
 }

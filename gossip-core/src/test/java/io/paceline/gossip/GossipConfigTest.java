@@ -3,23 +3,14 @@ package io.paceline.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.internal.GossipSecurity;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class GossipConfigTest {
-  private static void assertThrowsAtTheCall(Runnable call, String... words) {
-    assertThatThrownBy(call::run)
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContainingAll(words);
-  }
 
   private static void assertRefused(GossipConfig.Builder config, String... words) {
     assertThatThrownBy(config::build)
@@ -52,9 +43,8 @@ final class GossipConfigTest {
     GossipConfig.Builder open = GossipConfig.lan("a").bind("0.0.0.0", 7946);
 
     assertRefused(open, "0.0.0.0", "without a key", "allowUnencrypted");
-    assertThat(open.allowUnencrypted(true).build().settings().security().keys()).isEmpty();
-    assertThat(open.allowUnencrypted(false).key(new byte[16]).build().settings().security().keys())
-        .hasSize(1);
+    assertThat(open.allowUnencrypted(true).build().security().keys()).isEmpty();
+    assertThat(open.allowUnencrypted(false).key(new byte[16]).build().security().keys()).hasSize(1);
   }
 
   @Test
@@ -63,24 +53,9 @@ final class GossipConfigTest {
 
     assertRefused(keyed.verifyIncoming(false), "not verified in both directions");
     assertRefused(keyed.verifyIncoming(true).verifyOutgoing(false), "not verified");
-    assertThat(keyed.allowUnencrypted(true).build().settings().security().verifyOutgoing())
-        .isFalse();
+    assertThat(keyed.allowUnencrypted(true).build().security().verifyOutgoing()).isFalse();
     assertThat(GossipConfig.lan("a").key(new byte[16]).verifyIncoming(false).build())
         .isEqualTo(GossipConfig.lan("a").key(new byte[16]).verifyIncoming(false).build());
-  }
-
-  @Test
-  void the_plaintext_warning_names_each_risk() {
-    assertThat(risk(false, true, true).orElseThrow()).contains("NOT ENCRYPTED", "join");
-    assertThat(risk(true, false, true).orElseThrow())
-        .contains("ACCEPTS UNENCRYPTED", "verifyIncoming");
-    assertThat(risk(true, true, false).orElseThrow()).contains("SENT UNENCRYPTED");
-    assertThat(risk(true, false, false).orElseThrow()).contains("verifyOutgoing", "verifyIncoming");
-    assertThat(risk(true, true, true)).isEmpty();
-  }
-
-  private static Optional<String> risk(boolean keys, boolean incoming, boolean outgoing) {
-    return PlaintextWarning.risk(new GossipSecurity(List.of(), incoming, outgoing, true), keys);
   }
 
   @Test
@@ -94,13 +69,12 @@ final class GossipConfigTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 15, 17, 31, 33})
   void a_key_of_a_wrong_length_is_rejected(int bytes) {
-    assertThrowsAtTheCall(
-        () -> GossipConfig.lan("a").key(new byte[bytes]), "16, 24 or 32", "has " + bytes);
+    assertRefused(GossipConfig.lan("a").key(new byte[bytes]), "16, 24 or 32", "has " + bytes);
   }
 
   @Test
   void tags_are_bounded_as_they_are_encoded() {
-    assertThrowsAtTheCall(() -> GossipConfig.lan("a").tag("role", "x".repeat(600)), "512");
+    assertRefused(GossipConfig.lan("a").tag("role", "x".repeat(600)), "512");
   }
 
   @Test
@@ -108,7 +82,7 @@ final class GossipConfigTest {
     GossipConfig config = GossipConfig.lan("a").tag("team", "x").consulLanPool("dc1").build();
 
     assertThat(config.tags()).containsOnlyKeys("team");
-    Map<String, String> announced = config.settings().announced(config.tags(), 0);
+    Map<String, String> announced = config.announced(config.tags(), 0);
     assertThat(announced)
         .containsEntry("role", "node")
         .containsEntry("dc", "dc1")
@@ -118,11 +92,9 @@ final class GossipConfigTest {
     assertThat(announced.get("build")).startsWith("1.14.11");
     String id = String.valueOf(announced.get("id"));
     assertThat(UUID.fromString(id)).hasToString(id);
-    assertThat(config.toBuilder().name("b").build().settings().announced(Map.of(), 0).get("id"))
+    assertThat(config.toBuilder().name("b").build().announced(Map.of(), 0).get("id"))
         .isNotEqualTo(id);
-    assertThat(config.settings().announced(Map.of(), 0).get("id"))
-        .as("after a restart")
-        .isEqualTo(id);
+    assertThat(config.announced(Map.of(), 0).get("id")).as("after a restart").isEqualTo(id);
     assertThat(config.toBuilder().build()).isEqualTo(config);
   }
 
@@ -130,9 +102,7 @@ final class GossipConfigTest {
   void rejects_settings_that_consuls_servers_would_reject() {
     GossipConfig.Builder config = GossipConfig.lan("a");
 
-    assertThatThrownBy(() -> config.consulLanPool("Dc 1"))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContainingAll("\"Dc 1\"", "lower-case");
+    assertRefused(config.consulLanPool("Dc 1"), "\"Dc 1\"", "lower-case");
     config.consulLanPool("dc1");
     assertRefused(config.tags(Map.of("role", "consul")), "role=consul", "must be node");
     assertRefused(config.tags(Map.of("dc", "dc2")), "dc=dc2", "must be dc1");
@@ -147,46 +117,34 @@ final class GossipConfigTest {
   void seed_without_a_port_has_that_of_its_pool() {
     List<String> seeds = List.of("db1", "db1:1", "::1");
 
-    assertThat(GossipConfig.lan("a").build().settings().withPort(seeds))
+    assertThat(GossipConfig.lan("a").build().withPort(seeds))
         .containsExactly("db1:7946", "db1:1", "[::1]:7946");
-    assertThat(GossipConfig.lan("a").consulLanPool("dc1").build().settings().withPort(seeds))
+    assertThat(GossipConfig.lan("a").consulLanPool("dc1").build().withPort(seeds))
         .containsExactly("db1:8301", "db1:1", "[::1]:8301");
   }
 
   @Test
   void names_are_bounded_and_fit_a_log() {
-    assertThrowsAtTheCall(() -> GossipConfig.lan(""), "1 to 255", "has 0");
-    assertThrowsAtTheCall(() -> GossipConfig.lan("\u00e9".repeat(128)), "has 256");
-    assertThrowsAtTheCall(() -> GossipConfig.lan("a\nb"), "control");
+    assertRefused(GossipConfig.lan(""), "1 to 255", "has 0");
+    assertRefused(GossipConfig.lan("\u00e9".repeat(128)), "has 256");
+    assertRefused(GossipConfig.lan("a\nb"), "control");
   }
 
   @Test
   void a_wildcard_cannot_be_advertised() {
-    assertThrowsAtTheCall(() -> GossipConfig.lan("a").advertise("0.0.0.0", 7946), "wildcard");
+    assertRefused(GossipConfig.lan("a").advertise("0.0.0.0", 7946), "wildcard");
   }
 
   @Test
   void a_link_local_address_of_ipv6_cannot_be_advertised() {
-    assertThrowsAtTheCall(
-        () -> GossipConfig.lan("a").advertise("fe80::1", 7946), "fe80", "cannot be used by peers");
+    assertRefused(
+        GossipConfig.lan("a").advertise("fe80::1", 7946), "fe80", "cannot be used by peers");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "a:0", "10.0.0.0/8"})
   void rejects_a_malformed_seed_and_quotes_it(String seed) {
-    assertThrowsAtTheCall(() -> GossipConfig.lan("a").seeds(seed), "\"" + seed + "\"");
-  }
-
-  @Test
-  void an_advertised_address_without_a_port_gets_the_bound_one() throws Exception {
-    InetSocketAddress bound = new InetSocketAddress(InetAddress.getLoopbackAddress(), 4711);
-    InetAddress ip = InetAddress.getByAddress(new byte[] {10, 0, 0, 1});
-
-    assertThat(
-            AdvertisedAddress.choose(Optional.of(new InetSocketAddress(ip, 0)), bound, a -> true))
-        .hasToString("10.0.0.1:4711");
-    assertThat(AdvertisedAddress.choose(Optional.empty(), bound, a -> true))
-        .hasToString("127.0.0.1:4711");
+    assertRefused(GossipConfig.lan("a").seeds(seed), "\"" + seed + "\"");
   }
 
   @Test

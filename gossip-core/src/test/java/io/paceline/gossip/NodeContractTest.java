@@ -169,9 +169,9 @@ final class NodeContractTest {
     assertRejected(() -> a.handleQuery("_serf_ping", received::complete), "reserved");
     assertRejected(() -> a.keyring().install(new byte[3]), "has 3");
     assertRejected(() -> request.filterTag("role", "("), "RE2");
-    assertRejected(() -> request.timeout(Duration.ofHours(2)), "PT2H");
-    assertRejected(() -> config("a").leaveTimeout(Duration.ofSeconds(-1)), "negative");
-    assertRejected(() -> GossipTuning.lan().gossipNodes(0), "at least 1");
+    assertRejected(() -> request.timeout(Duration.ofHours(2)).build(), "PT2H");
+    assertRejected(() -> config("a").leaveTimeout(Duration.ofSeconds(-1)).build(), "negative");
+    assertRejected(() -> GossipTuning.lan().gossipNodes(0).build(), "at least 1");
   }
 
   private static void assertRejected(Runnable call, String words) {

@@ -118,7 +118,9 @@ final class WanTest {
             member("east", "e")
                 .wan(
                     candidate()
-                        .tls(ca.file(), wrong.certificate(), wrong.key())
+                        .caFile(ca.file())
+                        .certificateFile(wrong.certificate())
+                        .keyFile(wrong.key())
                         .join(at(origin))
                         .build()));
     GossipNode distrusting =
@@ -304,7 +306,10 @@ final class WanTest {
   private static WanConfig.Builder tls(TestCa trusted, TestCa issuer, String name)
       throws IOException {
     TestCa.Issued issued = issuer.issue(name);
-    return candidate().tls(trusted.file(), issued.certificate(), issued.key());
+    return candidate()
+        .caFile(trusted.file())
+        .certificateFile(issued.certificate())
+        .keyFile(issued.key());
   }
 
   private static List<String> at(GossipNode node) {

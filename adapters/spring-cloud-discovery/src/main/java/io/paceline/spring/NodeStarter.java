@@ -143,7 +143,7 @@ final class NodeStarter {
     List<Path> files =
         Stream.of(ca, certificate, key).filter(file -> !file.isEmpty()).map(Path::of).toList();
     if (files.size() == 3) {
-      config.tls(files.get(0), files.get(1), files.get(2));
+      config.caFile(files.get(0)).certificateFile(files.get(1)).keyFile(files.get(2));
     } else if (!files.isEmpty()) {
       throw new IllegalArgumentException("ca-file, cert-file and key-file must be set together");
     }

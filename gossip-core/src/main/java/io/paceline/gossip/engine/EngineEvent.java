@@ -50,7 +50,7 @@ public sealed interface EngineEvent {
   record QueryProgressed(long token, QueryProgress progress) implements EngineEvent {}
 
   /** The result of a {@link Command.OperateKeys}. */
-  record KeysOperated(long token, KeyResponses report) implements EngineEvent {}
+  record KeysOperated(long token, KeyResponses responses) implements EngineEvent {}
 
   /**
    * Another process keeps the local member's name: the node must shut down.

@@ -37,11 +37,6 @@ public record JoinPolicy(
     requireNonNull(merge, "merge");
   }
 
-  /** A copy with another {@code allow} rule. */
-  public JoinPolicy withAllow(List<Cidr> value) {
-    return new JoinPolicy(value, accept, merge);
-  }
-
   /** A copy with another {@code accept} rule. */
   public JoinPolicy withAccept(Predicate<Member> value) {
     return new JoinPolicy(allow, value, merge);

@@ -1,7 +1,6 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.SwimMath;
@@ -49,7 +48,7 @@ final class SeedJoiner {
     long resolvedNanos;
 
     Seed(String name) {
-      isIpAddress = HostAndPort.parse(name, GossipConfig.DEFAULT_PORT).isIpAddress();
+      isIpAddress = HostAndPort.parse(name, PeerAddress.DEFAULT_PORT).isIpAddress();
     }
   }
 

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * it caches its text, which a cluster view needs for every member.
  */
 public final class PeerAddress implements Comparable<PeerAddress> {
+
+  /** The port of memberlist and Serf. */
+  public static final int DEFAULT_PORT = 7946;
+
   private final InetAddress ip;
   private final int port;
 

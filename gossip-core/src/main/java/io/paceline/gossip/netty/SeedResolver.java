@@ -2,7 +2,6 @@ package io.paceline.gossip.netty;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.validation.DisplayText;
 import java.net.InetAddress;
@@ -89,7 +88,7 @@ final class SeedResolver implements AutoCloseable {
   }
 
   private Found find(String seed) {
-    HostAndPort parsed = HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT);
+    HostAndPort parsed = HostAndPort.parse(seed, PeerAddress.DEFAULT_PORT);
     try {
       List<PeerAddress> others = new ArrayList<>();
       boolean local = false;

@@ -1,7 +1,9 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.collect.OrderedMap;
+import io.paceline.gossip.KeyringReport;
 import io.paceline.gossip.message.KeyResponse;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,5 +44,18 @@ public record KeyResponses(Map<String, KeyResponse> responses, List<String> unre
       }
     }
     return counts;
+  }
+
+  /** What the caller of the operation is told. */
+  public KeyringReport report() {
+    Map<String, String> errors = new LinkedHashMap<>();
+    responses.forEach(
+        (member, response) -> {
+          if (!response.result()) {
+            errors.put(member, response.message());
+          }
+        });
+    return KeyringReport.of(
+        List.copyOf(responses.keySet()), unresponsive, errors, keyCounts(), primaryKeyCounts());
   }
 }

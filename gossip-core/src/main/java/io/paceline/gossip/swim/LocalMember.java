@@ -1,6 +1,7 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.SuspicionEvent;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;
@@ -129,8 +130,8 @@ final class LocalMember {
   void refute(long nowNanos, long accusedIncarnation, String by, String what) {
     if (raiseIncarnationAbove(accusedIncarnation)) {
       SwimMember local = member();
-      note(nowNanos, SuspicionRecord.Kind.SUSPECTED, accusedIncarnation, by, what);
-      note(nowNanos, SuspicionRecord.Kind.REFUTED, local.incarnation(), local.name(), "");
+      note(nowNanos, SuspicionEvent.Kind.SUSPECTED, accusedIncarnation, by, what);
+      note(nowNanos, SuspicionEvent.Kind.REFUTED, local.incarnation(), local.name(), "");
       core.health().apply(1);
       core.counters().increment(SwimCounter.REFUTATIONS);
     }
@@ -154,7 +155,7 @@ final class LocalMember {
   }
 
   private void note(
-      long nowNanos, SuspicionRecord.Kind kind, long incarnation, String by, String detail) {
+      long nowNanos, SuspicionEvent.Kind kind, long incarnation, String by, String detail) {
     core.suspicionHistory()
         .add(core.localName(), new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
   }

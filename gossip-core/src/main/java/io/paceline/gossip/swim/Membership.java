@@ -1,11 +1,11 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.gossip.SuspicionEvent.Kind;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.gossip.swim.SuspicionRecord.Kind;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 

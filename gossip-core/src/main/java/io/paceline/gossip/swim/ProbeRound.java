@@ -1,5 +1,6 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.gossip.SuspicionEvent;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,6 @@ final class ProbeRound {
             + " of "
             + nacksExpected;
     return new SuspicionRecord(
-        nowNanos, SuspicionRecord.Kind.PROBE_FAILED, target.incarnation(), "", detail);
+        nowNanos, SuspicionEvent.Kind.PROBE_FAILED, target.incarnation(), "", detail);
   }
 }

@@ -1,5 +1,8 @@
 package io.paceline.gossip.swim;
 
+import io.paceline.gossip.SuspicionEvent;
+import java.time.Instant;
+
 /**
  * One entry in a member's suspicion history.
  *
@@ -9,23 +12,13 @@ package io.paceline.gossip.swim;
  * @param by the reporting member; empty for the local node
  * @param detail human-readable: the missing acks, or the number of confirmations
  */
-public record SuspicionRecord(long atNanos, Kind kind, long incarnation, String by, String detail) {
+public record SuspicionRecord(
+    long atNanos, SuspicionEvent.Kind kind, long incarnation, String by, String detail) {
 
-  /** What happened to the member. */
-  public enum Kind {
-    /** A local probe received no ack. */
-    PROBE_FAILED,
-    /** It became suspect. */
-    SUSPECTED,
-    /** Another member confirmed the suspicion, which shortens its timeout. */
-    CONFIRMED,
-    /** It refuted the suspicion with a higher incarnation. */
-    REFUTED,
-    /** It was declared dead. */
-    DECLARED_DEAD,
-    /** It left gracefully. */
-    LEFT,
-    /** It is back after it was dead or had left. */
-    BACK
+  /**
+   * Converts engine time to wall-clock time; {@code now} and {@code nowNanos} are the same instant.
+   */
+  public SuspicionEvent toEvent(Instant now, long nowNanos) {
+    return SuspicionEvent.of(now.minusNanos(nowNanos - atNanos), kind, incarnation, by, detail);
   }
 }

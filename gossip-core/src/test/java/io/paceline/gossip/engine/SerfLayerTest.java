@@ -99,7 +99,7 @@ class SerfLayerTest {
     KeyResponses report =
         a.emitted.stream()
             .filter(KeysOperated.class::isInstance)
-            .map(event -> ((KeysOperated) event).report())
+            .map(event -> ((KeysOperated) event).responses())
             .findFirst()
             .orElseThrow();
     assertThat(report.responses()).containsOnlyKeys("a", "b", "c");

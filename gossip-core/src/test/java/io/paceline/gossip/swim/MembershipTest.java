@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.SuspicionEvent;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;
@@ -164,9 +165,9 @@ class MembershipTest {
     assertThat(a.swim.suspicionHistory("b"))
         .extracting(SuspicionRecord::kind, SuspicionRecord::by)
         .containsExactly(
-            tuple(SuspicionRecord.Kind.SUSPECTED, "c"),
-            tuple(SuspicionRecord.Kind.CONFIRMED, "d"),
-            tuple(SuspicionRecord.Kind.DECLARED_DEAD, "d"));
+            tuple(SuspicionEvent.Kind.SUSPECTED, "c"),
+            tuple(SuspicionEvent.Kind.CONFIRMED, "d"),
+            tuple(SuspicionEvent.Kind.DECLARED_DEAD, "d"));
     assertThat(a.swim.counters().count(SwimCounter.DEATHS)).isEqualTo(1);
   }
 

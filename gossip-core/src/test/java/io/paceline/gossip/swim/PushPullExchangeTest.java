@@ -6,6 +6,7 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.SuspicionEvent;
 import io.paceline.gossip.message.ErrorMessage;
 import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;
@@ -63,7 +64,7 @@ class PushPullExchangeTest {
     a.swim.onStream(a.nowNanos, INCOMING, ours);
     assertThat(a.swim.suspicionHistory("b"))
         .extracting(SuspicionRecord::kind)
-        .containsExactly(SuspicionRecord.Kind.SUSPECTED, SuspicionRecord.Kind.CONFIRMED);
+        .containsExactly(SuspicionEvent.Kind.SUSPECTED, SuspicionEvent.Kind.CONFIRMED);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.paceline.gossip.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.gossip.SuspicionEvent;
 import org.junit.jupiter.api.Test;
 
 class SuspicionHistoryTest {
@@ -39,6 +40,6 @@ class SuspicionHistoryTest {
   }
 
   private static SuspicionRecord suspected(long incarnation) {
-    return new SuspicionRecord(0, SuspicionRecord.Kind.SUSPECTED, incarnation, "c", "");
+    return new SuspicionRecord(0, SuspicionEvent.Kind.SUSPECTED, incarnation, "c", "");
   }
 }

@@ -81,7 +81,7 @@ final class WanArguments {
           "--wan-ca-file, --wan-cert-file and --wan-key-file must be given together");
     }
     new TlsFiles(certificate.get(), key.get()).read(ca); // so that validate finds their faults
-    config.tls(ca.get(), certificate.get(), key.get());
+    config.caFile(ca.get()).certificateFile(certificate.get()).keyFile(key.get());
     return true;
   }
 
