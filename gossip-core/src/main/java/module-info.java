@@ -20,22 +20,25 @@ module io.paceline.gossip {
   requires org.slf4j;
 
   exports io.paceline.gossip;
+  exports io.paceline.gossip.cluster;
+  exports io.paceline.gossip.host;
+  exports io.paceline.gossip.wan;
 
   // Not API.
-  exports io.paceline.gossip.catalog to
-      io.paceline.benchmarks,
-      io.paceline.http,
-      io.paceline.sidecar;
   exports io.paceline.gossip.engine to
+      io.paceline.benchmarks,
       io.paceline.simulator;
-  exports io.paceline.gossip.internal to
-      io.paceline.sidecar;
   exports io.paceline.gossip.message to
       io.paceline.benchmarks,
       io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator;
-  exports io.paceline.gossip.netty to
+  exports io.paceline.gossip.node to
+      io.paceline.sidecar;
+  exports io.paceline.gossip.regex to
+      io.paceline.http;
+  exports io.paceline.gossip.replication to
+      io.paceline.benchmarks,
       io.paceline.http,
       io.paceline.sidecar;
   exports io.paceline.gossip.serf to
@@ -45,7 +48,12 @@ module io.paceline.gossip {
   exports io.paceline.gossip.swim to
       io.paceline.benchmarks,
       io.paceline.simulator;
-  exports io.paceline.gossip.wan to
+  exports io.paceline.gossip.transport to
+      io.paceline.http,
+      io.paceline.sidecar;
+  exports io.paceline.gossip.wan.engine to
+      io.paceline.simulator;
+  exports io.paceline.gossip.wan.limits to
       io.paceline.simulator;
   exports io.paceline.gossip.wire to
       io.paceline.benchmarks,

@@ -13,7 +13,7 @@ import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,9 @@
 package io.paceline.gossip;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.internal.GossipSecurity;
+import io.paceline.gossip.cluster.KeyringReport;
+import io.paceline.gossip.node.GossipSecurity;
+import io.paceline.gossip.node.NodeQueries;
 import io.paceline.gossip.serf.KeyOperation;
 import java.util.concurrent.CompletableFuture;
 

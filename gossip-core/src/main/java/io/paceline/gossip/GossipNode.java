@@ -5,16 +5,37 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.gossip.QueryProgress.Finished;
+import io.paceline.gossip.cluster.GossipCatalog;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.cluster.NetworkCoordinate;
+import io.paceline.gossip.cluster.QueryHandler;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.netty.NettyDriver;
+import io.paceline.gossip.node.AddressMonitor;
+import io.paceline.gossip.node.NodeCatalog;
+import io.paceline.gossip.node.NodeEvents;
+import io.paceline.gossip.node.NodeMetrics;
+import io.paceline.gossip.node.NodeQueries;
+import io.paceline.gossip.node.OffLoopExecutor;
 import io.paceline.gossip.serf.KeyManager;
 import io.paceline.gossip.serf.RequestRules;
+import io.paceline.gossip.storage.NodeStore;
+import io.paceline.gossip.storage.StoredKeys;
+import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.gossip.wan.Wan;
+import io.paceline.gossip.wan.node.NodeWan;
+import io.paceline.gossip.wan.node.WanMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -48,7 +69,7 @@ public final class GossipNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GossipNode.class);
 
   private final GossipConfig config;
-  private final NodeMemory memory;
+  private final NodeStore memory;
   private final NodeEvents events;
   private final NettyDriver driver;
   private final NodeWan wan;
@@ -63,7 +84,7 @@ public final class GossipNode implements AutoCloseable {
   /** Before it is set, a leave would notify no peer and only erase the stored peer list. */
   private volatile boolean gossiping;
 
-  private GossipNode(GossipConfig config, NodeMemory memory) throws IOException {
+  private GossipNode(GossipConfig config, NodeStore memory) throws IOException {
     this.config = config;
     this.memory = memory;
     this.lastPeers = memory.lastPeers(); // before the first state replaces them
@@ -129,7 +150,7 @@ public final class GossipNode implements AutoCloseable {
    */
   public static GossipNode bind(GossipConfig config) throws IOException {
     config.requireReachableSeeds();
-    NodeMemory memory = NodeMemory.open(config.name(), config.dataDirectory());
+    NodeStore memory = NodeStore.open(config.name(), config.dataDirectory());
     try {
       return new GossipNode(config, memory);
     } catch (IOException | RuntimeException e) {

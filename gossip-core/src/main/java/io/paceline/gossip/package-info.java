@@ -1,5 +1,6 @@
 /**
- * The public gossip API: start a {@code GossipNode}, list members, and register and watch services.
+ * A member of a gossip cluster in this process: configure it with {@code GossipConfig} and start a
+ * {@code GossipNode}.
  */
 @NullMarked
 package io.paceline.gossip;

@@ -3,6 +3,8 @@ package io.paceline.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.host.Cidr;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;

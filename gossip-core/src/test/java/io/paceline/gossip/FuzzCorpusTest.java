@@ -1,7 +1,7 @@
 package io.paceline.gossip;
 
-import io.paceline.gossip.catalog.CatalogFuzz;
-import io.paceline.gossip.wan.WanFuzz;
+import io.paceline.gossip.replication.CatalogFuzz;
+import io.paceline.gossip.wan.engine.WanFuzz;
 import io.paceline.gossip.wire.LzwFuzz;
 import io.paceline.gossip.wire.MsgpackFuzz;
 import io.paceline.gossip.wire.PacketFuzz;

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** The protocol engines are deterministic, and only the transport knows sockets. */
+/** The protocol engines are deterministic, and only the transports know sockets. */
 @AnalyzeClasses(packages = "io.paceline.gossip", importOptions = DoNotIncludeTests.class)
 final class GossipArchitectureTest {
   /** Packages with injected time and randomness, so that runs are reproducible. */
@@ -35,9 +35,10 @@ final class GossipArchitectureTest {
     "io.paceline.gossip.message",
     "io.paceline.gossip.swim",
     "io.paceline.gossip.serf",
-    "io.paceline.gossip.catalog",
+    "io.paceline.gossip.replication",
     "io.paceline.gossip.engine",
-    "io.paceline.gossip.wan"
+    "io.paceline.gossip.wan.engine",
+    "io.paceline.gossip.wan.limits"
   };
 
   @ArchTest
@@ -55,10 +56,11 @@ final class GossipArchitectureTest {
               Keyring.class);
 
   @ArchTest
-  static final ArchRule onlyNettyPackageKnowsNettysTransport =
+  static final ArchRule onlyTheTransportsKnowSockets =
       noClasses()
           .that()
-          .resideOutsideOfPackage("io.paceline.gossip.netty..")
+          .resideOutsideOfPackages(
+              "io.paceline.gossip.transport", "io.paceline.gossip.wan.transport")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty.channel..", "io.netty.bootstrap..");

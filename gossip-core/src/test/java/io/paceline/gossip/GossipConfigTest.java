@@ -3,6 +3,7 @@ package io.paceline.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.gossip.host.Cidr;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.paceline.gossip.catalog.CatalogCounter;
+import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.message.MessageType;
+import io.paceline.gossip.replication.CatalogCounter;
 import io.paceline.gossip.serf.SerfDrop;
 import io.paceline.gossip.swim.SwimCounter;
+import io.paceline.gossip.wan.WanConfig;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -4,29 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Starts real nodes on loopback, and waits for their members and services. */
-final class LoopbackNodes {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+public final class LoopbackNodes {
+  public static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final List<GossipNode> nodes = new ArrayList<>();
 
-  static GossipConfig.Builder config(String name) {
+  public static GossipConfig.Builder config(String name) {
     return GossipConfig.local(name).bind("127.0.0.1", 0);
   }
 
-  GossipNode start(GossipConfig.Builder config) throws IOException {
+  public GossipNode start(GossipConfig.Builder config) throws IOException {
     GossipNode node = GossipNode.start(config.build());
     nodes.add(node);
     return node;
   }
 
   /** Starts a node and joins it to another node's cluster. */
-  GossipNode start(GossipConfig.Builder config, GossipNode seed) throws IOException {
+  public GossipNode start(GossipConfig.Builder config, GossipNode seed) throws IOException {
     GossipNode node = start(config);
     assertThat(node.join(List.of(seedOf(seed))).join()).isEqualTo(1);
     return node;
@@ -36,11 +38,11 @@ final class LoopbackNodes {
     return node.address().getAddress().getHostAddress() + ":" + node.address().getPort();
   }
 
-  void shutdown() {
+  public void shutdown() {
     nodes.forEach(GossipNode::shutdown);
   }
 
-  static void awaitStatus(GossipNode seenBy, GossipNode member, MemberStatus status) {
+  public static void awaitStatus(GossipNode seenBy, GossipNode member, MemberStatus status) {
     await(member.name() + " is " + status + " at " + seenBy.name())
         .atMost(PATIENCE)
         .until(() -> seenBy.member(member.name()).map(Member::status).orElse(null) == status);
@@ -53,7 +55,7 @@ final class LoopbackNodes {
         .toList();
   }
 
-  static void awaitInstances(GossipNode node, String service, String... expected) {
+  public static void awaitInstances(GossipNode node, String service, String... expected) {
     await(service + " at " + node.name())
         .atMost(PATIENCE)
         .until(() -> instances(node, service).equals(List.of(expected)));

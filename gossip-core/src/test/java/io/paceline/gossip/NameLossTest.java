@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Ports;
 import java.io.IOException;

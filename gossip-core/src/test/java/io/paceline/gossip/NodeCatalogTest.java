@@ -12,6 +12,7 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.gossip.cluster.GossipCatalog;
 import io.paceline.testing.Allocation;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.Query;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,9 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Subscription;
-import io.paceline.gossip.QueryProgress.Acknowledged;
-import io.paceline.gossip.QueryProgress.Finished;
-import io.paceline.gossip.QueryProgress.Responded;
+import io.paceline.gossip.cluster.KeyringReport;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.Query;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryProgress.Acknowledged;
+import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryProgress.Responded;
+import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.cluster.SuspicionEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

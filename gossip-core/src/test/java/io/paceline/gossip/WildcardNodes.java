@@ -2,6 +2,7 @@ package io.paceline.gossip;
 
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

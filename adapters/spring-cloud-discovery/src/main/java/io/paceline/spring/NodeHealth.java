@@ -2,8 +2,8 @@ package io.paceline.spring;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.paceline.spring;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ListenException;
-import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.LocalAddress;
-import io.paceline.gossip.WanConfig;
+import io.paceline.gossip.host.DataDirectoryException;
+import io.paceline.gossip.host.LocalAddress;
+import io.paceline.gossip.wan.WanConfig;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;

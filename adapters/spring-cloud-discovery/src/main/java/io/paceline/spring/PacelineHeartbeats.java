@@ -2,8 +2,8 @@ package io.paceline.spring;
 
 import io.paceline.catalog.Subscription;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.MembershipListener;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

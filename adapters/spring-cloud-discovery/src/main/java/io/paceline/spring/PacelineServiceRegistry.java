@@ -3,7 +3,7 @@ package io.paceline.spring;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipCatalog;
+import io.paceline.gossip.cluster.GossipCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

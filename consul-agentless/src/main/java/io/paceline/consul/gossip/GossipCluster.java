@@ -5,8 +5,8 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.consul.Cluster;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public final class GossipCluster implements Cluster {
         : snapshot(event.member());
   }
 
-  private static Member snapshot(io.paceline.gossip.Member member) {
+  private static Member snapshot(io.paceline.gossip.cluster.Member member) {
     Status status =
         switch (member.status()) {
           case ALIVE, LEAVING -> Status.ALIVE;

@@ -4,7 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.http.routing.HttpStream;
 import java.util.Collections;
 import java.util.Iterator;

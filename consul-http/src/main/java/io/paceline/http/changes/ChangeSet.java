@@ -6,7 +6,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.MemberNode;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.serf.Members;
 import io.paceline.http.catalog.PacelineApi;
 import io.paceline.http.json.ConsulJson;

@@ -1,9 +1,9 @@
 package io.paceline.http.changes;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.MembershipListener;
-import io.paceline.gossip.UserEvent;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,6 +1,6 @@
 package io.paceline.http.checks;
 
-import io.paceline.gossip.Cidr;
+import io.paceline.gossip.host.Cidr;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

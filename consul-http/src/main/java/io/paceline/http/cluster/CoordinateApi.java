@@ -10,7 +10,7 @@ import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.NetworkCoordinate;
+import io.paceline.gossip.cluster.NetworkCoordinate;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Vector;
 import io.paceline.http.blocking.BlockingQueries;

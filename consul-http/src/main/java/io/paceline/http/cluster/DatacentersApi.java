@@ -5,7 +5,7 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.WanStatus;
+import io.paceline.gossip.wan.WanStatus;
 import io.paceline.http.json.Json;
 import io.paceline.http.routing.Router;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import com.google.gson.stream.JsonWriter;
 import io.paceline.concurrent.Futures;
 import io.paceline.gossip.ClusterKeyring;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.KeyringReport;
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.http.json.Json;
 import io.paceline.http.json.JsonInput;
 import io.paceline.http.routing.HttpCall;

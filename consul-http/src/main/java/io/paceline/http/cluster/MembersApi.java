@@ -4,7 +4,7 @@ import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.json.ConsulJson;

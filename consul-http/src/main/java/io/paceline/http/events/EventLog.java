@@ -1,9 +1,9 @@
 package io.paceline.http.events;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.MembershipListener;
-import io.paceline.gossip.UserEvent;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.UserEvent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package io.paceline.http.events;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.serf.BoundedPattern;
+import io.paceline.gossip.regex.BoundedPattern;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;

@@ -4,7 +4,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.http.json.ConsulJson;
 import io.paceline.http.json.HealthEntry;
 import io.paceline.http.json.ShownCheck;

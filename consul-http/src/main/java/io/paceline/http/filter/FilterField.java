@@ -1,6 +1,6 @@
 package io.paceline.http.filter;
 
-import io.paceline.gossip.serf.BoundedPattern;
+import io.paceline.gossip.regex.BoundedPattern;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

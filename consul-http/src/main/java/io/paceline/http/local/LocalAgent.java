@@ -6,7 +6,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
-import io.paceline.gossip.netty.Faults;
+import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpCaller;
 import io.paceline.http.routing.HttpHandler;

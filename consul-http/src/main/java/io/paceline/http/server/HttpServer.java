@@ -22,7 +22,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paceline.catalog.ListenException;
 import io.paceline.catalog.Transport;
-import io.paceline.gossip.netty.Faults;
+import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.tls.PemTls;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.paceline.http.server;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
-import io.paceline.gossip.netty.Faults;
+import io.paceline.gossip.transport.Faults;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
-import io.paceline.gossip.Cidr;
+import io.paceline.gossip.host.Cidr;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.json.JsonInput;
 import io.paceline.http.routing.HttpProblem;

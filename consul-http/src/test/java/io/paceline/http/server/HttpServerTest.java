@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.netty.Faults;
+import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpReply;

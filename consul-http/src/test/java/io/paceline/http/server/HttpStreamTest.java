@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.netty.Faults;
+import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
 import java.io.BufferedReader;

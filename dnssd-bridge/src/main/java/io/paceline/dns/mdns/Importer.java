@@ -2,8 +2,8 @@ package io.paceline.dns.mdns;
 
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.gossip.GossipCatalog;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.cluster.GossipCatalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.paceline.dns.mdns;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.GossipCatalog;
+import io.paceline.gossip.cluster.GossipCatalog;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.engine;
 
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.QueryProgress;
-import io.paceline.gossip.UserEvent;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.ReceivedQuery;
 import io.paceline.gossip.serf.SerfEvents;

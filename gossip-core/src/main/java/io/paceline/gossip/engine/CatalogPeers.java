@@ -2,9 +2,9 @@ package io.paceline.gossip.engine;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Suspicion;
-import io.paceline.gossip.catalog.CatalogPeer;
-import io.paceline.gossip.catalog.CatalogProtocol;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.replication.CatalogPeer;
+import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.swim.SwimMember;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -2,9 +2,9 @@ package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Transport;
-import io.paceline.gossip.catalog.CatalogOutbox;
-import io.paceline.gossip.catalog.CatalogPeer;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.replication.CatalogOutbox;
+import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.swim.SwimProtocol;
 
 /** Sends the catalog's messages as user messages of the SWIM layer. */

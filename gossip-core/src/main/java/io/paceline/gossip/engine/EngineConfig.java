@@ -1,8 +1,8 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.collect.OrderedMap;
-import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.collect.OrderedMap;
-import io.paceline.gossip.catalog.CatalogCounter;
+import io.paceline.gossip.replication.CatalogCounter;
 import io.paceline.gossip.serf.SerfDrop;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.SwimCounter;

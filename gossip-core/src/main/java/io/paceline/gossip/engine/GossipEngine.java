@@ -2,7 +2,7 @@ package io.paceline.gossip.engine;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;

@@ -2,8 +2,8 @@ package io.paceline.gossip.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.paceline.gossip.Cidr;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.host.Cidr;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.Predicate;

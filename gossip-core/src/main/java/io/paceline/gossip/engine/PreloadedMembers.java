@@ -1,7 +1,7 @@
 package io.paceline.gossip.engine;
 
-import io.paceline.gossip.catalog.CatalogPeer;
-import io.paceline.gossip.catalog.PreloadedPeers;
+import io.paceline.gossip.replication.CatalogPeer;
+import io.paceline.gossip.replication.PreloadedPeers;
 import io.paceline.gossip.serf.PreloadedEntries;
 import io.paceline.gossip.swim.MemberIndex;
 import io.paceline.gossip.swim.SwimMember;

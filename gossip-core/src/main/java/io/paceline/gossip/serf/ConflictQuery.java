@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.swim.SwimMember;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.gossip.UserEvent;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
 import java.util.ArrayList;

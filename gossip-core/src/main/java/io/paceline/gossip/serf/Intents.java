@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.JoinIntent;
 import io.paceline.gossip.message.LeaveIntent;
 import io.paceline.gossip.message.SerfState;

@@ -1,10 +1,10 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.QueryProgress;
-import io.paceline.gossip.QueryProgress.Finished;
-import io.paceline.gossip.QueryProgress.Responded;
-import io.paceline.gossip.QueryRequest;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryProgress.Responded;
+import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.KeyRequest;
 import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.QueryMessage;

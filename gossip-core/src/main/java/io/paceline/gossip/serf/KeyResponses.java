@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.collect.OrderedMap;
-import io.paceline.gossip.KeyringReport;
+import io.paceline.gossip.cluster.KeyringReport;
 import io.paceline.gossip.message.KeyResponse;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.SwimMember;
 import java.util.Map;

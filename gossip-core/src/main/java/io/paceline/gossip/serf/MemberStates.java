@@ -1,13 +1,13 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.MembershipEvent.Failed;
-import io.paceline.gossip.MembershipEvent.Joined;
-import io.paceline.gossip.MembershipEvent.Left;
-import io.paceline.gossip.MembershipEvent.Reaped;
-import io.paceline.gossip.MembershipEvent.SuspicionChanged;
-import io.paceline.gossip.MembershipEvent.Updated;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipEvent.Failed;
+import io.paceline.gossip.cluster.MembershipEvent.Joined;
+import io.paceline.gossip.cluster.MembershipEvent.Left;
+import io.paceline.gossip.cluster.MembershipEvent.Reaped;
+import io.paceline.gossip.cluster.MembershipEvent.SuspicionChanged;
+import io.paceline.gossip.cluster.MembershipEvent.Updated;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.serf.RecentIntents.Recent;
 import io.paceline.gossip.swim.SwimMember;

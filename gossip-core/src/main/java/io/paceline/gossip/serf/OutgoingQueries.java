@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.QueryProgress;
+import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.QueryResponse;
 import io.paceline.gossip.swim.Counters;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.collect.SortedTree;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.swim.SwimMember;
 import java.util.List;
 import java.util.Map;

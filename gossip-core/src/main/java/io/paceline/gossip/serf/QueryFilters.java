@@ -1,8 +1,9 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.QueryRequest;
+import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.QueryFilter;
+import io.paceline.gossip.regex.BoundedPattern;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.ArrayList;

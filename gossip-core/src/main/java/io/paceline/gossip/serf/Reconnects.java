@@ -1,6 +1,6 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.SwimMember;

@@ -1,9 +1,9 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.QueryRequest;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.JoinIntent;
 import io.paceline.gossip.message.LeaveIntent;

@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.UserEvent;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.SerfState.EventsAt;
 import io.paceline.gossip.message.UserEventMessage;

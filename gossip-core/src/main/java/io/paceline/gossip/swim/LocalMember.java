@@ -1,7 +1,7 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.SuspicionEvent;
+import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;

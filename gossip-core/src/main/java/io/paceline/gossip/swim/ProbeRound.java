@@ -1,6 +1,6 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.SuspicionEvent;
+import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
 import java.util.ArrayList;
 import java.util.List;

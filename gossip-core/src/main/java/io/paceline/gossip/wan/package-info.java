@@ -1,7 +1,6 @@
 /**
- * Links between datacenters (ADR 43): gateways, routes and subscriptions to services. {@code
- * WanEngine} has the overview. Like the gossip engine it has no clock, socket, thread or randomness
- * of its own, and one thread owns it.
+ * The settings and the state of the links between datacenters. The packages below implement the
+ * links.
  */
 @NullMarked
 package io.paceline.gossip.wan;

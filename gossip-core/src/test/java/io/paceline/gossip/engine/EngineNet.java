@@ -1,7 +1,7 @@
 package io.paceline.gossip.engine;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.CloseReason;

@@ -2,7 +2,7 @@ package io.paceline.gossip.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.engine.EngineNet.Node;
 import io.paceline.gossip.message.PeerAddress;
 import java.util.List;

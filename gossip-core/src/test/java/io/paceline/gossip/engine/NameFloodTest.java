@@ -3,7 +3,7 @@ package io.paceline.gossip.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;

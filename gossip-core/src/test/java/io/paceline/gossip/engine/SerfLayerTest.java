@@ -3,9 +3,9 @@ package io.paceline.gossip.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.QueryProgress.Finished;
-import io.paceline.gossip.QueryRequest;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.engine.EngineEvent.KeysOperated;
 import io.paceline.gossip.engine.EngineEvent.QueryProgressed;
 import io.paceline.gossip.engine.EngineEvent.QueryReceived;

@@ -3,8 +3,8 @@ package io.paceline.gossip.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.WireOptions;
 import java.util.ArrayList;

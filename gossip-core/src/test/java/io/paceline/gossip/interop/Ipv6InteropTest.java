@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;

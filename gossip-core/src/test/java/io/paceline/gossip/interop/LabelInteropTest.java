@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.file.Path;

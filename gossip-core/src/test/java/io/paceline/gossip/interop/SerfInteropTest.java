@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.MembershipListener;
-import io.paceline.gossip.UserEvent;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;

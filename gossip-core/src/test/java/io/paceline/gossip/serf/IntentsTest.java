@@ -3,7 +3,7 @@ package io.paceline.gossip.serf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.JoinIntent;
 import io.paceline.gossip.message.LeaveIntent;
 import io.paceline.gossip.message.SerfState;

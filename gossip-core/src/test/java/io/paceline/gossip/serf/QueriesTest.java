@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.QueryProgress.Acknowledged;
-import io.paceline.gossip.QueryProgress.Finished;
-import io.paceline.gossip.QueryProgress.Responded;
-import io.paceline.gossip.QueryRequest;
+import io.paceline.gossip.cluster.QueryProgress.Acknowledged;
+import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryProgress.Responded;
+import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.QueryFilter;
 import io.paceline.gossip.message.QueryMessage;

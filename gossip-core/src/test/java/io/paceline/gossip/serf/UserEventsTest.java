@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.UserEvent;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.SerfState;
 import io.paceline.gossip.message.SerfState.Event;
 import io.paceline.gossip.message.SerfState.EventsAt;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.SuspicionEvent;
+import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.PeerAddress;

@@ -6,7 +6,7 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.SuspicionEvent;
+import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.gossip.message.ErrorMessage;
 import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;

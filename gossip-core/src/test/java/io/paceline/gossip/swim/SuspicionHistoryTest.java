@@ -2,7 +2,7 @@ package io.paceline.gossip.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.SuspicionEvent;
+import io.paceline.gossip.cluster.SuspicionEvent;
 import org.junit.jupiter.api.Test;
 
 class SuspicionHistoryTest {

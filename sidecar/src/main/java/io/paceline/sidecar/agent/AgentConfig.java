@@ -2,10 +2,10 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.dns.mdns.MdnsConfig;
-import io.paceline.gossip.Cidr;
 import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.WanConfig;
-import io.paceline.gossip.internal.GossipSecurity;
+import io.paceline.gossip.host.Cidr;
+import io.paceline.gossip.node.GossipSecurity;
+import io.paceline.gossip.wan.WanConfig;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collections;

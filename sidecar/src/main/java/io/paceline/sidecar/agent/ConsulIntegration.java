@@ -16,7 +16,7 @@ import io.paceline.consul.ServiceNameStore;
 import io.paceline.consul.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.Metric;
+import io.paceline.gossip.cluster.Metric;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.proxy.SessionNode;
 import java.time.Duration;

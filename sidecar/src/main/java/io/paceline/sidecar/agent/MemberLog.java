@@ -1,8 +1,8 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.MembershipListener;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.http.changes.History;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.gossip.Metric;
+import io.paceline.gossip.cluster.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.paceline.sidecar.api;
 import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.Metric;
+import io.paceline.gossip.cluster.Metric;
 import io.paceline.http.json.Json;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;

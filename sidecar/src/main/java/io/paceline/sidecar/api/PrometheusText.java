@@ -1,6 +1,6 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.gossip.Metric;
+import io.paceline.gossip.cluster.Metric;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.paceline.sidecar.cli;
 
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.LocalAddress;
+import io.paceline.gossip.host.LocalAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.catalog.ListenException;
-import io.paceline.gossip.Cidr;
-import io.paceline.gossip.DataDirectoryException;
 import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.LocalAddress;
-import io.paceline.gossip.internal.GossipSecurity;
+import io.paceline.gossip.host.Cidr;
+import io.paceline.gossip.host.DataDirectoryException;
+import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.node.GossipSecurity;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.agent.AgentConfig;

@@ -4,7 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.internal.KeyFingerprint;
+import io.paceline.gossip.wire.KeyFingerprint;
 import io.paceline.sidecar.agent.KeyFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

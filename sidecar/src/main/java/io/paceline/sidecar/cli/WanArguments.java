@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.gossip.WanConfig;
+import io.paceline.gossip.wan.WanConfig;
 import io.paceline.sidecar.agent.TlsFiles;
 import io.paceline.sidecar.agent.UnsafeBindException;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.paceline.sidecar.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.netty.Faults;
+import io.paceline.gossip.transport.Faults;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.server.HttpServer;

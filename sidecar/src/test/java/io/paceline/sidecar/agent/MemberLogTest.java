@@ -2,9 +2,9 @@ package io.paceline.sidecar.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.serf.Members;

@@ -2,8 +2,8 @@ package io.paceline.sidecar.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.Metric;
-import io.paceline.gossip.Metric.Kind;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.cluster.Metric.Kind;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

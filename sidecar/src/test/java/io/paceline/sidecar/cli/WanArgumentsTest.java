@@ -3,7 +3,7 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.gossip.WanConfig;
+import io.paceline.gossip.wan.WanConfig;
 import io.paceline.sidecar.agent.UnsafeBindException;
 import io.paceline.testing.TestCa;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.paceline.simulator;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.Members;

@@ -1,8 +1,8 @@
 package io.paceline.simulator;
 
-import static io.paceline.gossip.MemberStatus.ALIVE;
-import static io.paceline.gossip.MemberStatus.FAILED;
-import static io.paceline.gossip.MemberStatus.LEFT;
+import static io.paceline.gossip.cluster.MemberStatus.ALIVE;
+import static io.paceline.gossip.cluster.MemberStatus.FAILED;
+import static io.paceline.gossip.cluster.MemberStatus.LEFT;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,10 +12,10 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.MembershipEvent;
-import io.paceline.gossip.UserEvent;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.Dead;

@@ -11,7 +11,7 @@ import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.selection.Strategy;
 import io.paceline.catalog.watch.CatalogWatches;
-import io.paceline.gossip.catalog.RecordCodec;
+import io.paceline.gossip.replication.RecordCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.List;
 import java.util.Optional;

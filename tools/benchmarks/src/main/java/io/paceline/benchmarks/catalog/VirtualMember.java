@@ -6,11 +6,11 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
-import io.paceline.gossip.catalog.CatalogOutbox;
-import io.paceline.gossip.catalog.CatalogPeer;
-import io.paceline.gossip.catalog.CatalogProtocol;
-import io.paceline.gossip.catalog.ReplicationConfig;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.replication.CatalogOutbox;
+import io.paceline.gossip.replication.CatalogPeer;
+import io.paceline.gossip.replication.CatalogProtocol;
+import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.swim.DeadlineQueue;
 import java.util.SplittableRandom;
 

@@ -1,6 +1,6 @@
 package io.paceline.benchmarks.faults;
 
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Simulation;

@@ -1,7 +1,7 @@
 package io.paceline.simulator.check;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.Message;

@@ -1,7 +1,7 @@
 package io.paceline.simulator.check;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.simulator.Simulation;

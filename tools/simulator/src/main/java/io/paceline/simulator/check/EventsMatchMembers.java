@@ -1,8 +1,8 @@
 package io.paceline.simulator.check;
 
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

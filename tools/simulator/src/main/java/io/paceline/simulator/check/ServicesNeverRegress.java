@@ -4,7 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;

@@ -1,7 +1,7 @@
 package io.paceline.simulator.check;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.UserEvent;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.simulator.Simulation;

@@ -1,6 +1,6 @@
 package io.paceline.simulator.lifeguard;
 
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.simulator.Anomaly;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.NetworkOptions;

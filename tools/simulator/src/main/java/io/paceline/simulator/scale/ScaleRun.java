@@ -1,7 +1,7 @@
 package io.paceline.simulator.scale;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.SeededRandom;

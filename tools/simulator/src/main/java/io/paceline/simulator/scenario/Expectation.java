@@ -1,8 +1,8 @@
 package io.paceline.simulator.scenario;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.gossip.Member;
-import io.paceline.gossip.MemberStatus;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.simulator.VirtualNode;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.gossip.wan.WanLimits;
+import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.gossip.wan.WanStream;
+import io.paceline.gossip.wan.engine.WanStream;
 import io.paceline.simulator.Simulation;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,10 +2,10 @@ package io.paceline.simulator.wan;
 
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.WanConfig;
-import io.paceline.gossip.WanStatus;
 import io.paceline.gossip.engine.Command;
-import io.paceline.gossip.wan.WanLimits;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.WanStatus;
+import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;

@@ -2,8 +2,8 @@ package io.paceline.simulator.wan;
 
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.WanConfig;
 import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.wan.WanConfig;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;

@@ -12,7 +12,7 @@ import java.util.List;
 final class Mutations {
   private static final String SWIM = "io.paceline.gossip.swim.";
   private static final String SERF = "io.paceline.gossip.serf.";
-  private static final String CATALOG = "io.paceline.gossip.catalog.";
+  private static final String CATALOG = "io.paceline.gossip.replication.";
 
   private Mutations() {}
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Each checker of the swarm with several pools must find its bug. */
 @Interop // too slow for the portable suite
 final class WanMutationTest {
-  private static final String WAN = "io.paceline.gossip.wan.";
+  private static final String WAN = "io.paceline.gossip.wan.engine.";
   private static final int SEEDS = 500;
 
   @Test

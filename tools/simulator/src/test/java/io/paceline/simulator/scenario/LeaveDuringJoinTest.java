@@ -2,7 +2,7 @@ package io.paceline.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;

@@ -2,7 +2,7 @@ package io.paceline.simulator.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.simulator.Simulation;

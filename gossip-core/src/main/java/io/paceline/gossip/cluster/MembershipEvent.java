@@ -1,0 +1,111 @@
+package io.paceline.gossip.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import org.jspecify.annotations.Nullable;
+
+/** A membership change. Events are delivered in the order in which the local node observes them. */
+public abstract sealed class MembershipEvent {
+  private final Member member;
+
+  private MembershipEvent(Member member) {
+    this.member = requireNonNull(member, "member");
+  }
+
+  /** The member as it is after the event. */
+  public final Member member() {
+    return member;
+  }
+
+  @Override
+  public final boolean equals(@Nullable Object other) {
+    return other instanceof MembershipEvent that
+        && getClass() == that.getClass()
+        && member.equals(that.member);
+  }
+
+  @Override
+  public final int hashCode() {
+    return member.hashCode();
+  }
+
+  @Override
+  public final String toString() {
+    return getClass().getSimpleName() + "[member=" + member + "]";
+  }
+
+  /** New, or back after it failed or left (Serf's member-join). */
+  public static final class Joined extends MembershipEvent {
+    private Joined(Member member) {
+      super(member);
+    }
+
+    /** An event, for instance to test a listener. */
+    public static Joined of(Member member) {
+      return new Joined(member);
+    }
+  }
+
+  /** Its tags or its address changed (member-update). */
+  public static final class Updated extends MembershipEvent {
+    private Updated(Member member) {
+      super(member);
+    }
+
+    /** An event, for instance to test a listener. */
+    public static Updated of(Member member) {
+      return new Updated(member);
+    }
+  }
+
+  /**
+   * Became suspect, was suspected again at a later incarnation, or is no longer suspect. Serf has
+   * no such event.
+   */
+  public static final class SuspicionChanged extends MembershipEvent {
+    private SuspicionChanged(Member member) {
+      super(member);
+    }
+
+    /** An event, for instance to test a listener. */
+    public static SuspicionChanged of(Member member) {
+      return new SuspicionChanged(member);
+    }
+  }
+
+  /** Declared dead (member-failed). */
+  public static final class Failed extends MembershipEvent {
+    private Failed(Member member) {
+      super(member);
+    }
+
+    /** An event, for instance to test a listener. */
+    public static Failed of(Member member) {
+      return new Failed(member);
+    }
+  }
+
+  /** Left gracefully or by force-leave (member-leave). */
+  public static final class Left extends MembershipEvent {
+    private Left(Member member) {
+      super(member);
+    }
+
+    /** An event, for instance to test a listener. */
+    public static Left of(Member member) {
+      return new Left(member);
+    }
+  }
+
+  /** Removed from the member list some time after it failed or left (member-reap). */
+  public static final class Reaped extends MembershipEvent {
+    private Reaped(Member member) {
+      super(member);
+    }
+
+    /** An event, for instance to test a listener. */
+    public static Reaped of(Member member) {
+      return new Reaped(member);
+    }
+  }
+}

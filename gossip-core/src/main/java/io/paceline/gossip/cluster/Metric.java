@@ -1,0 +1,84 @@
+package io.paceline.gossip.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.collect.OrderedMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One metric of a node; {@code docs/metrics.md} lists them. Immutable. */
+public final class Metric {
+  private final String name;
+  private final Map<String, String> tags;
+  private final Kind kind;
+  private final long value;
+
+  private Metric(String name, Map<String, String> tags, Kind kind, long value) {
+    this.name = requireNonNull(name, "name");
+    this.tags = OrderedMap.copyOf(tags);
+    this.kind = requireNonNull(kind, "kind");
+    this.value = value;
+  }
+
+  /** A metric; the tags are copied. */
+  public static Metric of(String name, Map<String, String> tags, Kind kind, long value) {
+    return new Metric(name, tags, kind, value);
+  }
+
+  /** The name in Micrometer's dotted form, such as {@code paceline.gossip.members}. */
+  public String name() {
+    return name;
+  }
+
+  /** The tags, which distinguish metrics with the same name. */
+  public Map<String, String> tags() {
+    return tags;
+  }
+
+  /** How to interpret the value. */
+  public Kind kind() {
+    return kind;
+  }
+
+  /** The current value. */
+  public long value() {
+    return value;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Metric that
+        && name.equals(that.name)
+        && tags.equals(that.tags)
+        && kind.equals(that.kind)
+        && value == that.value;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(name, tags, kind, value);
+  }
+
+  @Override
+  public String toString() {
+    return "Metric[name=%s, tags=%s, kind=%s, value=%s]".formatted(name, tags, kind, value);
+  }
+
+  /** How a metric behaves. */
+  public enum Kind {
+    /** Counts since the start of the node, and only grows. */
+    COUNTER,
+    /** A current value that can rise and fall. */
+    GAUGE,
+    /**
+     * Counts observations of at most {@code le} seconds, where {@code le} is a tag; {@code +Inf}
+     * counts all. Buckets with the same name form a histogram.
+     */
+    BUCKET,
+    /** The sum of all observations in the histogram with this name, in nanoseconds. */
+    SUM_NANOS,
+    /** A duration at this moment, in nanoseconds. */
+    GAUGE_NANOS
+  }
+}

@@ -1,0 +1,139 @@
+package io.paceline.gossip.cluster;
+
+import com.google.auto.value.AutoValue;
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.regex.BoundedPattern;
+import io.paceline.validation.Arguments;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A query to send to the cluster. Each member responds directly to this node. Immutable. */
+@AutoValue
+public abstract class QueryRequest {
+
+  QueryRequest() {}
+
+  /** The query's name; the prefix {@code _serf_} is reserved for Serf. */
+  public abstract String name();
+
+  /** Application data. */
+  public abstract Bytes payload();
+
+  /** The names of the targeted members; empty if names do not matter. */
+  public abstract List<String> nodeFilter();
+
+  /** Tags and their expressions. A targeted member matches all of them. */
+  public abstract List<Map.Entry<String, String>> tagFilters();
+
+  /** Whether members should acknowledge receipt, even if they do not respond. */
+  public abstract boolean ack();
+
+  /**
+   * How many copies of each response are relayed through other members, for lossy networks; at most
+   * 5.
+   */
+  public abstract int relayFactor();
+
+  /** How long to wait for responses; if absent, derived from the cluster size. */
+  public abstract Optional<Duration> timeout();
+
+  /** A builder for a query to all members, with acknowledgements and an empty payload. */
+  public static Builder builder(String name) {
+    return new AutoValue_QueryRequest.Builder()
+        .name(name)
+        .payload(Bytes.EMPTY)
+        .nodeFilter(List.of())
+        .tagFilters(List.of())
+        .ack(true)
+        .relayFactor(0);
+  }
+
+  /** A builder initialized with these values. */
+  public abstract Builder toBuilder();
+
+  /** Builds a request (Serf: {@code QueryParam}). Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    private static final int RELAY_FACTOR_MAX = 5;
+    private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
+
+    Builder() {}
+
+    /** Application data. Default: empty. */
+    public abstract Builder payload(Bytes value);
+
+    /**
+     * Targets only the members with these names, at least one. Further calls add names.
+     *
+     * @throws IllegalArgumentException if there is no name
+     */
+    public Builder filterNodes(String... names) {
+      if (names.length == 0) {
+        throw new IllegalArgumentException("a node filter must have at least one name");
+      }
+      return nodeFilter(Stream.concat(nodeFilter().stream(), List.of(names).stream()).toList());
+    }
+
+    /**
+     * Targets only the members whose tag matches. Further calls add conditions.
+     *
+     * @param expression in RE2's syntax, searched for anywhere in the value; a member without the
+     *     tag has an empty value
+     * @throws IllegalArgumentException if the expression is malformed or too costly
+     */
+    public Builder filterTag(String tag, String expression) {
+      if (BoundedPattern.compile(expression).isEmpty()) {
+        throw new IllegalArgumentException(
+            "tag filter (" + expression + ") must be an RE2 expression of limited complexity");
+      }
+      return tagFilters(
+          Stream.concat(tagFilters().stream(), Stream.of(Map.entry(tag, expression))).toList());
+    }
+
+    /** Whether members acknowledge receipt, with one packet each. Default: true. */
+    public abstract Builder ack(boolean value);
+
+    /** The number of relayed copies of each response, 0 to 5. Default: 0. */
+    public abstract Builder relayFactor(int value);
+
+    /** How long to wait for responses, at most an hour. Default: derived from the cluster size. */
+    public abstract Builder timeout(Duration value);
+
+    /**
+     * Builds the request.
+     *
+     * @throws IllegalArgumentException if the relay factor or the timeout is out of range
+     */
+    public QueryRequest build() {
+      QueryRequest request = autoBuild();
+      int relays = request.relayFactor();
+      Arguments.require(
+          relays >= 0 && relays <= RELAY_FACTOR_MAX,
+          "relay factor",
+          relays,
+          "be 0 to " + RELAY_FACTOR_MAX);
+      request.timeout().ifPresent(Builder::checkTimeout);
+      return request;
+    }
+
+    private static void checkTimeout(Duration timeout) {
+      boolean valid = timeout.compareTo(Duration.ZERO) > 0 && timeout.compareTo(TIMEOUT_MAX) <= 0;
+      Arguments.require(valid, "query timeout", timeout, "be positive and <= " + TIMEOUT_MAX);
+    }
+
+    abstract Builder name(String value);
+
+    abstract Builder nodeFilter(List<String> value);
+
+    abstract List<String> nodeFilter();
+
+    abstract Builder tagFilters(List<Map.Entry<String, String>> value);
+
+    abstract List<Map.Entry<String, String>> tagFilters();
+
+    abstract QueryRequest autoBuild();
+  }
+}

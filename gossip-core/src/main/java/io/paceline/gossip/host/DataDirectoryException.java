@@ -1,0 +1,23 @@
+package io.paceline.gossip.host;
+
+import java.io.IOException;
+
+/**
+ * A node cannot use its data directory. The message names the directory, the reason and what to do.
+ */
+public final class DataDirectoryException extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  private final boolean inUse;
+
+  /** An exception with this message; see {@link #isInUse} for the flag. */
+  public DataDirectoryException(String message, boolean inUse) {
+    super(message);
+    this.inUse = inUse;
+  }
+
+  /** Whether another node has locked the directory, so that a retry may succeed. */
+  public boolean isInUse() {
+    return inUse;
+  }
+}

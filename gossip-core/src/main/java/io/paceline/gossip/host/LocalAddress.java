@@ -1,0 +1,144 @@
+package io.paceline.gossip.host;
+
+import io.netty.util.NetUtil;
+import io.paceline.catalog.HostAndPort;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.StandardProtocolFamily;
+import java.net.UnknownHostException;
+import java.nio.channels.ServerSocketChannel;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds an address of this host by interface, CIDR block or host name, so that one configuration
+ * fits many hosts.
+ */
+public final class LocalAddress {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalAddress.class);
+
+  private LocalAddress() {}
+
+  /**
+   * Parses a bind or advertise address in any form of {@link HostAndPort#parseLocal}. The host may
+   * also be a template for {@link #find}; a port alone stands for all addresses of this host, of
+   * both families where it has both.
+   *
+   * @throws IllegalArgumentException if the text is malformed
+   * @throws BindException if this host has no such address at the moment
+   */
+  public static InetSocketAddress parse(String text, int defaultPort) throws IOException {
+    HostAndPort address = HostAndPort.parseLocal(text, defaultPort);
+    InetAddress ip = address.host().isEmpty() ? wildcard() : find(address.host());
+    return new InetSocketAddress(ip, address.port());
+  }
+
+  /** The IPv6 wildcard also accepts IPv4, but requires a kernel with IPv6. */
+  private static InetAddress wildcard() throws IOException {
+    try {
+      ServerSocketChannel.open(StandardProtocolFamily.INET6).close();
+      return InetAddress.getByName("::");
+    } catch (UnsupportedOperationException e) {
+      return InetAddress.getByName("0.0.0.0");
+    }
+  }
+
+  /**
+   * Resolves a template to an address, preferring IPv4.
+   *
+   * @param template an IP address; a block like {@code 10.0.0.0/8}, for the host's address in it;
+   *     the name of a network interface, for its address; or a host name, resolved to an address of
+   *     this host if possible
+   * @throws IllegalArgumentException if a block is malformed
+   * @throws BindException if there is no such address at the moment; the message lists the host's
+   *     addresses
+   */
+  public static InetAddress find(String template) throws IOException {
+    if (template.indexOf('/') >= 0) {
+      Cidr block = Cidr.parse(template);
+      return first(template, routable(all().stream().filter(block::contains)));
+    }
+    if (template.indexOf(':') >= 0 || NetUtil.isValidIpV4Address(template)) {
+      return first(template, resolve(template).stream());
+    }
+    NetworkInterface network = NetworkInterface.getByName(template);
+    if (network != null) {
+      return first(template, routable(addresses(network)));
+    }
+    List<InetAddress> resolved = resolve(template);
+    List<InetAddress> own = resolved.stream().filter(all()::contains).toList();
+    return first(template, (own.isEmpty() ? resolved : own).stream());
+  }
+
+  /** An IP literal needs no DNS lookup. */
+  private static List<InetAddress> resolve(String host) throws SocketException {
+    try {
+      return List.of(InetAddress.getAllByName(host));
+    } catch (UnknownHostException e) {
+      LOG.debug("{} cannot be resolved", host, e);
+      return List.of();
+    }
+  }
+
+  private static InetAddress first(String template, Stream<InetAddress> found) throws IOException {
+    return found
+        .min(Comparator.comparing(address -> !(address instanceof Inet4Address)))
+        .orElseThrow(() -> missing(template));
+  }
+
+  /** A link-local address is used only if it is given explicitly. */
+  private static Stream<InetAddress> routable(Stream<InetAddress> addresses) {
+    return addresses.filter(address -> !address.isLinkLocalAddress());
+  }
+
+  private static BindException missing(String template) {
+    List<String> present = List.of();
+    try {
+      present = all().stream().map(InetAddress::getHostAddress).toList();
+    } catch (SocketException e) {
+      LOG.debug("the addresses of this host cannot be listed", e);
+    }
+    return new BindException(
+        "\""
+            + template
+            + "\" is not an address, interface or name of this host at the moment; it has "
+            + present);
+  }
+
+  /**
+   * The interface or CIDR block named in an argument of {@link #parse}; absent if it names neither.
+   */
+  public static Optional<String> network(String text) throws IOException {
+    String host = HostAndPort.parseLocal(text, 0).host();
+    boolean written =
+        host.indexOf('/') >= 0
+            || (host.matches("\\w[\\w.-]*") && NetworkInterface.getByName(host) != null);
+    return written ? Optional.of(host) : Optional.empty();
+  }
+
+  /** All addresses of all interfaces that are up, in the order of the interfaces. */
+  public static List<InetAddress> all() throws SocketException {
+    return NetworkInterface.networkInterfaces()
+        .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+        .flatMap(LocalAddress::addresses)
+        .toList();
+  }
+
+  private static Stream<InetAddress> addresses(NetworkInterface network) {
+    try {
+      return network.isUp() ? network.inetAddresses() : Stream.empty();
+    } catch (IOException e) {
+      LOG.debug("network interface {} cannot be read", network, e);
+      return Stream.empty();
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The host that a node runs on: its IP addresses, blocks of addresses, and the data directory. */
+@NullMarked
+package io.paceline.gossip.host;
+
+import org.jspecify.annotations.NullMarked;

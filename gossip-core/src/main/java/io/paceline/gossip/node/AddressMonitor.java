@@ -1,0 +1,151 @@
+package io.paceline.gossip.node;
+
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.host.LocalAddress;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.transport.NettyDriver;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows this host's address, for instance when DHCP has assigned another one. A node that is
+ * bound to a wildcard address advertises the new one; a node that is bound to the address of an
+ * interface listens at the new one, too. Addresses that were configured stay as they are.
+ *
+ * <p>An address is kept for as long as the host has it. If a wildcard node's address was the one of
+ * the default route, the next one has to be so, too: while a network cable is unplugged, the
+ * address of a bridge for containers may be the only one left, and no peer would reach it.
+ */
+public final class AddressMonitor implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
+  private static final long INTERVAL_SECONDS = 5;
+
+  private final Optional<InetSocketAddress> advertise;
+  private final Optional<String> network;
+  private final Predicate<InetAddress> allowed;
+  private final NettyDriver driver;
+  private final NodeEvents events;
+  private final OwnedThreads thread;
+  private final ScheduledThreadPoolExecutor executor;
+
+  private boolean onDefaultRoute; // confined to the monitor's thread once it runs
+  private boolean warned;
+
+  /**
+   * @param advertise the configured address to advertise
+   * @param network the interface or CIDR block to follow
+   * @param allowed the addresses that the allow-list accepts
+   */
+  public AddressMonitor(
+      String nodeName,
+      Optional<InetSocketAddress> advertise,
+      Optional<String> network,
+      Predicate<InetAddress> allowed,
+      NettyDriver driver,
+      NodeEvents events) {
+    this.advertise = advertise;
+    this.network = network;
+    this.allowed = allowed;
+    this.driver = driver;
+    this.events = events;
+    this.thread = new OwnedThreads("paceline-" + nodeName + "-addresses");
+    this.executor = new ScheduledThreadPoolExecutor(1, thread);
+  }
+
+  /**
+   * Chooses the initial advertised address.
+   *
+   * @throws IOException if this host has no usable address
+   */
+  public PeerAddress choose() throws IOException {
+    PeerAddress chosen = AdvertisedAddress.choose(advertise, driver.address(), allowed);
+    onDefaultRoute = AdvertisedAddress.isOnDefaultRoute(chosen.ip());
+    return chosen;
+  }
+
+  /** Starts monitoring if the address can change. */
+  public void start() {
+    if (network.isPresent() || (isWildcard() && advertise.isEmpty())) {
+      executor.scheduleWithFixedDelay(
+          this::check, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  private boolean isWildcard() {
+    return driver.address().getAddress().isAnyLocalAddress();
+  }
+
+  private void check() {
+    PeerAddress advertised = PeerAddress.of(events.state().localMember().address());
+    InetAddress watched = isWildcard() ? advertised.ip() : driver.address().getAddress();
+    try {
+      if (LocalAddress.all().contains(watched)) {
+        warned = false;
+      } else {
+        replace(watched, advertised);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("could not follow this host's address; retrying in {} s", INTERVAL_SECONDS, e);
+    }
+  }
+
+  private void replace(InetAddress lost, PeerAddress advertised) throws IOException {
+    Optional<InetAddress> found = find();
+    if (found.isEmpty()) {
+      if (!warned) {
+        LOG.warn("this host has lost the address {}; waiting for another one", text(lost));
+      }
+      warned = true;
+      return;
+    }
+    InetAddress next = found.get();
+    LOG.info("this host has lost the address {}; using {}", text(lost), text(next));
+    if (!isWildcard()) {
+      driver.rebind(next);
+    }
+    if (advertised.ip().equals(lost)) {
+      driver.command(new Command.Advertise(new PeerAddress(next, advertised.port())), () -> null);
+    }
+  }
+
+  private Optional<InetAddress> find() throws IOException {
+    if (network.isPresent()) {
+      return findPresent(network.get());
+    }
+    Optional<InetAddress> found =
+        AdvertisedAddress.find(driver.address(), allowed)
+            .filter(ip -> !onDefaultRoute || AdvertisedAddress.isOnDefaultRoute(ip));
+    found.ifPresent(ip -> onDefaultRoute = AdvertisedAddress.isOnDefaultRoute(ip));
+    return found;
+  }
+
+  /** As {@link LocalAddress#find}, but absent if the host has no such address at the moment. */
+  private static Optional<InetAddress> findPresent(String template) throws IOException {
+    try {
+      return Optional.of(LocalAddress.find(template));
+    } catch (BindException | IllegalArgumentException e) {
+      LOG.debug("no address for {}", template, e);
+      return Optional.empty();
+    }
+  }
+
+  private static String text(InetAddress ip) {
+    return ip.getHostAddress();
+  }
+
+  @Override
+  public void close() {
+    executor.shutdownNow();
+    thread.join(Duration.ofSeconds(5));
+  }
+}

@@ -1,0 +1,125 @@
+package io.paceline.gossip.node;
+
+import io.paceline.gossip.host.Cidr;
+import io.paceline.gossip.host.LocalAddress;
+import io.paceline.gossip.message.PeerAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses the address to advertise: the configured one, otherwise the bound one. A node bound to a
+ * wildcard advertises a private address of this host, as memberlist does. A public address is never
+ * chosen automatically.
+ */
+final class AdvertisedAddress {
+  private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddress.class);
+
+  /** Private ranges as in go-sockaddr: forwardable, but not on the Internet (RFC 6890). */
+  private static final List<Cidr> PRIVATE =
+      Stream.of(
+              "10.0.0.0/8",
+              "172.16.0.0/12",
+              "192.168.0.0/16",
+              "100.64.0.0/10",
+              "198.18.0.0/15",
+              "fc00::/7")
+          .map(Cidr::parse)
+          .toList();
+
+  /** A DNS root server, used only for a route lookup; nothing is sent to it. */
+  private static final List<String> FAR_AWAY = List.of("198.41.0.4", "2001:503:ba3e::2:30");
+
+  private static final int DISCARD_PORT = 9;
+
+  private AdvertisedAddress() {}
+
+  /**
+   * @param bound the bound address; its port replaces a configured port 0
+   * @param allowed the addresses that the allow-list accepts
+   * @throws IOException if an address must be detected and this host has no usable one
+   */
+  static PeerAddress choose(
+      Optional<InetSocketAddress> configured,
+      InetSocketAddress bound,
+      Predicate<InetAddress> allowed)
+      throws IOException {
+    if (configured.isPresent()) {
+      return PeerAddress.of(configured.get()).withDefaultPort(bound.getPort());
+    }
+    if (!bound.getAddress().isAnyLocalAddress()) {
+      return PeerAddress.of(bound);
+    }
+    List<InetAddress> candidates = LocalAddress.all();
+    InetAddress chosen =
+        find(bound, allowed)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "bound to all addresses, but this host has no usable private address: "
+                            + candidates
+                            + "; configure an address to advertise"));
+    LOG.info("bound to all addresses, advertising {} out of {}", chosen, candidates);
+    return new PeerAddress(chosen, bound.getPort());
+  }
+
+  /**
+   * The address to advertise if none is configured.
+   *
+   * @param bound the wildcard address that was bound
+   */
+  static Optional<InetAddress> find(InetSocketAddress bound, Predicate<InetAddress> allowed)
+      throws IOException {
+    return best(
+        defaultRoute(), LocalAddress.all(), allowed.and(address -> isReached(address, bound)));
+  }
+
+  /** The IPv6 wildcard also accepts IPv4, but not vice versa. */
+  private static boolean isReached(InetAddress address, InetSocketAddress wildcard) {
+    return address instanceof Inet4Address || !(wildcard.getAddress() instanceof Inet4Address);
+  }
+
+  /** A private address. Prefers the default route, then IPv4, then the first interface. */
+  static Optional<InetAddress> best(
+      List<InetAddress> defaultRoute, List<InetAddress> all, Predicate<InetAddress> usable) {
+    return all.stream()
+        .filter(usable.and(AdvertisedAddress::isPrivate))
+        .min(
+            Comparator.comparing((InetAddress address) -> !defaultRoute.contains(address))
+                .thenComparing(address -> !(address instanceof Inet4Address)));
+  }
+
+  /** Whether this is a source address of the default route. */
+  static boolean isOnDefaultRoute(InetAddress address) {
+    return defaultRoute().contains(address);
+  }
+
+  private static boolean isPrivate(InetAddress address) {
+    return PRIVATE.stream().anyMatch(block -> block.contains(address));
+  }
+
+  /** The source addresses of the default routes. */
+  private static List<InetAddress> defaultRoute() {
+    List<InetAddress> from = new ArrayList<>();
+    for (String farAway : FAR_AWAY) {
+      try (DatagramSocket socket = new DatagramSocket()) {
+        socket.connect(new InetSocketAddress(InetAddress.getByName(farAway), DISCARD_PORT));
+        from.add(socket.getLocalAddress());
+      } catch (IOException | UncheckedIOException e) {
+        LOG.debug("no route to {}", farAway, e);
+      }
+    }
+    return from;
+  }
+}

@@ -1,0 +1,88 @@
+package io.paceline.gossip.node;
+
+import io.paceline.catalog.Bytes;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gossip encryption settings.
+ *
+ * @param keys AES keys of 16, 24 or 32 bytes, the primary first; without keys, gossip is
+ *     unencrypted and any host that reaches the port can join
+ * @param verifyIncoming with keys, reject unencrypted messages; if off, any host can still join
+ * @param verifyOutgoing with keys, encrypt outgoing messages; if off, they can still be read in
+ *     transit
+ * @param allowUnencrypted allows gossip on non-loopback addresses without keys or with either check
+ *     off
+ */
+public record GossipSecurity(
+    List<Bytes> keys, boolean verifyIncoming, boolean verifyOutgoing, boolean allowUnencrypted) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GossipSecurity.class);
+
+  public GossipSecurity {
+    keys = List.copyOf(keys);
+    keys.forEach(GossipSecurity::requireKey);
+  }
+
+  /** Throws {@link IllegalArgumentException} unless the key has a length of AES. */
+  public static void requireKey(Bytes key) {
+    if (key.size() != 16 && key.size() != 24 && key.size() != 32) {
+      throw new IllegalArgumentException(
+          "a gossip key must have 16, 24 or 32 bytes, has " + key.size());
+    }
+  }
+
+  /** Whether a host without the key can read gossip or join. */
+  private boolean isOpen(boolean hasKeys) {
+    return !hasKeys || !verifyIncoming || !verifyOutgoing;
+  }
+
+  /** Rejects open gossip on an address that other hosts can reach, unless it is allowed. */
+  public void requireEncryption(InetSocketAddress bind) {
+    boolean hasKeys = !keys.isEmpty();
+    boolean open = isOpen(hasKeys) && !allowUnencrypted;
+    if (open && !bind.getAddress().isLoopbackAddress()) {
+      throw new IllegalArgumentException(
+          "gossip on "
+              + bind.getAddress().getHostAddress()
+              + (hasKeys ? " that is not verified in both directions" : " without a key")
+              + " can be read or joined by any host that reaches it:"
+              + (hasKeys
+                  ? " verify both, or set allowUnencrypted"
+                  : " set a key, or set allowUnencrypted"));
+    }
+  }
+
+  /** Warns if hosts without a key can read gossip or join. */
+  public void warnIfOpen(InetSocketAddress bound, boolean hasKeys) {
+    if (!bound.getAddress().isLoopbackAddress()) {
+      risk(hasKeys).ifPresent(risk -> LOG.warn("GOSSIP ON {} {}", bound, risk));
+    }
+  }
+
+  /** Describes the risk; absent if there is none. */
+  Optional<String> risk(boolean hasKeys) {
+    if (!isOpen(hasKeys)) {
+      return Optional.empty();
+    }
+    String risk;
+    if (!hasKeys) {
+      risk =
+          "IS NOT ENCRYPTED: any host that reaches this port can read all gossip, join,"
+              + " and impersonate members";
+    } else if (verifyOutgoing) {
+      risk =
+          "ACCEPTS UNENCRYPTED MESSAGES: any host that reaches this port can join and impersonate"
+              + " members until verifyIncoming is on";
+    } else {
+      risk =
+          "IS SENT UNENCRYPTED: any host on the network path can read it until verifyOutgoing is on"
+              + (verifyIncoming ? "" : ", and join until verifyIncoming is on");
+    }
+    return Optional.of(risk);
+  }
+}

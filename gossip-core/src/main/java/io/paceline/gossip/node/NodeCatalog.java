@@ -1,0 +1,201 @@
+package io.paceline.gossip.node;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.RemoteCatalogs;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.catalog.local.LocalRegistry;
+import io.paceline.catalog.local.RegistryOwner;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.gossip.cluster.GossipCatalog;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.engine.GossipEngine;
+import io.paceline.gossip.serf.Members;
+import io.paceline.gossip.storage.NodeStore;
+import io.paceline.gossip.transport.NettyDriver;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The catalog as one node shows it, and the registry of the services that this node owns. */
+public final class NodeCatalog implements GossipCatalog, AutoCloseable {
+  private final String nodeName;
+  private final NettyDriver driver;
+  private final NodeEvents events;
+  private final LinkedCatalog linked;
+  private final NodeStore memory;
+  private final LocalRegistry registry;
+  private final EstimatedRoundTrips roundTrips;
+
+  /**
+   * @param checkTargets which addresses health checks may connect to
+   */
+  public NodeCatalog(
+      String nodeName,
+      NettyDriver driver,
+      NodeEvents events,
+      RemoteCatalogs remotes,
+      NodeStore memory,
+      Predicate<? super InetAddress> checkTargets) {
+    this.nodeName = nodeName;
+    this.driver = driver;
+    this.events = events;
+    this.linked = LinkedCatalog.of(events.watches(), remotes);
+    this.memory = memory;
+    this.registry = LocalRegistry.of(nodeName, new Owner(), checkTargets);
+    this.roundTrips =
+        new EstimatedRoundTrips(() -> driver.read(GossipEngine::coordinates), System::nanoTime);
+  }
+
+  // Reading.
+
+  @Override
+  public CatalogSnapshot snapshot() {
+    return linked.snapshot();
+  }
+
+  @Override
+  public CompletableFuture<Void> importService(String service) {
+    return linked.importService(service);
+  }
+
+  @Override
+  public Subscription watch(String service, ServiceListener listener, Executor executor) {
+    return linked.watch(service, listener, new OffLoopExecutor(driver, executor));
+  }
+
+  @Override
+  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return linked.watchAll(listener, new OffLoopExecutor(driver, executor));
+  }
+
+  @Override
+  public ServiceChooser.Builder chooser(String service) {
+    return ServiceChooser.builder(this, service)
+        .caller(nodeName)
+        .left(this::hasLeft)
+        .roundTrips(roundTrips());
+  }
+
+  @Override
+  public RoundTrips roundTrips() {
+    return roundTrips(nodeName);
+  }
+
+  @Override
+  public RoundTrips roundTrips(String member) {
+    return roundTrips.from(member);
+  }
+
+  private boolean hasLeft(String node) {
+    return Members.find(events.state().members(), node)
+        .filter(member -> member.status() == MemberStatus.LEFT)
+        .isPresent();
+  }
+
+  // Registering.
+
+  @Override
+  public List<ServiceInstance> registrations() {
+    return registry.registrations();
+  }
+
+  @Override
+  public Map<String, RegisteredCheck> checks() {
+    return registry.checks();
+  }
+
+  @Override
+  public List<CheckReport> nodeChecks() {
+    return registry.nodeChecks();
+  }
+
+  @Override
+  public Subscription watchNodeChecks(Runnable listener, Executor executor) {
+    return registry.watchNodeChecks(listener, executor);
+  }
+
+  @Override
+  public CompletableFuture<Void> register(ServiceInstance instance, List<HealthCheck> checks) {
+    return registry.register(instance, checks);
+  }
+
+  @Override
+  public <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change) {
+    return registry.change(change);
+  }
+
+  @Override
+  public CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
+    return registry.report(id, checkId, result);
+  }
+
+  /** Restores the stored services; readers see them when the future completes. */
+  public CompletableFuture<Void> restore(Map<String, RegisteredService> kept) {
+    return kept.isEmpty() ? CompletableFuture.completedFuture(null) : registry.restore(kept);
+  }
+
+  /** The engine publishes the registry's services, the data directory keeps them. */
+  private final class Owner implements RegistryOwner {
+    @Override
+    public ServiceCatalog catalog() {
+      return NodeCatalog.this;
+    }
+
+    @Override
+    public CompletableFuture<Void> requireRoom(
+        List<ServiceInstance> registered, List<String> deregistered) {
+      return driver.readOnLoop(
+          engine -> {
+            engine.requireRoom(registered, deregistered);
+            return null;
+          });
+    }
+
+    @Override
+    public CompletableFuture<Void> store(Map<String, RegisteredService> services) {
+      return memory.keepRegistrations(services.values());
+    }
+
+    @Override
+    public CompletableFuture<Void> publish(
+        List<ServiceInstance> registered, List<String> deregistered) {
+      List<Command> commands = new ArrayList<>();
+      deregistered.forEach(id -> commands.add(new Command.Deregister(id)));
+      registered.forEach(instance -> commands.add(new Command.Register(instance)));
+      if (commands.size() == 1) {
+        return driver.command(commands.get(0), () -> null);
+      }
+      // check again: outputs may have grown since, and a partial change must not be published
+      return driver.commands(engine -> engine.requireRoom(registered, deregistered), commands);
+    }
+
+    @Override
+    public IllegalStateException closed() {
+      return driver.stopped();
+    }
+  }
+
+  /** The registry's threads have ended when it returns. */
+  @Override
+  public void close() {
+    registry.close();
+    linked.close();
+  }
+}

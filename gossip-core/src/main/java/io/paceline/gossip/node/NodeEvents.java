@@ -1,0 +1,242 @@
+package io.paceline.gossip.node;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.Subscription;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.MembershipListener;
+import io.paceline.gossip.engine.EngineEvent;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.storage.NodeStore;
+import io.paceline.gossip.transport.EngineOwner;
+import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.gossip.transport.NodeState;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the engine's latest state and dispatches its events to listeners. Everything but {@link
+ * #state}, {@link #watches}, {@link #coordinates} and the handlers of queries belongs to the
+ * engine's thread.
+ */
+public final class NodeEvents implements EngineOwner {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
+
+  private final CatalogWatches watches = new CatalogWatches();
+  private final CoordinateWatches coordinates = new CoordinateWatches();
+  private final JoinTracker joins = new JoinTracker();
+  private final SeedLog seeds;
+  private final QueryTracker queries = new QueryTracker();
+  private final List<ListenerFeed> feeds = new ArrayList<>();
+  private final CompletableFuture<Void> left = new CompletableFuture<>();
+
+  private final CountDownLatch leftOrClosed = new CountDownLatch(1);
+  private final NodeStore memory;
+  private final Consumer<PeerAddress> onNameLost;
+
+  private volatile @Nullable NodeState state;
+  private volatile @Nullable EngineOwner wan;
+  private volatile @Nullable InetSocketAddress nameConflictWinner;
+
+  /**
+   * @param alone whether the node starts without seeds
+   * @param onNameLost gets the address of the process that keeps the node's name, on the engine's
+   *     thread
+   */
+  public NodeEvents(NodeStore memory, boolean alone, Consumer<PeerAddress> onNameLost) {
+    this.memory = memory;
+    this.seeds = new SeedLog(alone);
+    this.onNameLost = onNameLost;
+  }
+
+  /**
+   * Also passes states and membership events to the links of datacenters. Call it before the engine
+   * starts.
+   */
+  public void feed(EngineOwner fed) {
+    wan = fed;
+  }
+
+  @Override
+  public void onState(NodeState newState) {
+    NodeState last = state;
+    state = newState;
+    if (watches.snapshot() != newState.catalog()) {
+      watches.publish(newState.catalog());
+    }
+    if (last == null || last.members() != newState.members()) {
+      memory.keepPeers(newState.members());
+      if (newState.members().size() > 1) {
+        seeds.onPeer();
+      }
+    }
+    EngineOwner fed = wan;
+    if (fed != null) {
+      fed.onState(newState);
+    }
+    coordinates.publish(newState.membersWithCoordinate());
+  }
+
+  @Override
+  public void onEvent(EngineEvent event) {
+    if (event instanceof EngineEvent.Membership membership) {
+      feeds.forEach(feed -> feed.offer(membership.event()));
+      EngineOwner fed = wan;
+      if (fed != null) {
+        fed.onEvent(event);
+      }
+    } else if (event instanceof EngineEvent.UserEventReceived received) {
+      feeds.forEach(feed -> feed.offer(received.event()));
+    } else if (event instanceof EngineEvent.QueryReceived received) {
+      queries.onQuery(received.query());
+    } else if (event instanceof EngineEvent.QueryProgressed progressed) {
+      queries.onProgress(progressed.token(), progressed.progress());
+    } else if (event instanceof EngineEvent.KeysOperated operated) {
+      queries.onKeysOperated(operated.token(), operated.responses().report());
+    } else {
+      onLifecycleEvent(event);
+    }
+  }
+
+  private void onLifecycleEvent(EngineEvent event) {
+    if (event instanceof EngineEvent.SeedTried tried) {
+      joins.onTried(tried);
+      seeds.onTried(tried);
+    } else if (event instanceof EngineEvent.SeedUnresolved unresolved) {
+      joins.onUnresolved(unresolved.seed());
+      seeds.onUnresolved(unresolved.seed());
+    } else if (event instanceof EngineEvent.SeedIsLocal local) {
+      joins.onLocal(local.seed());
+      seeds.onLocal(local.seed());
+    } else if (event instanceof EngineEvent.LeaveFinished) {
+      memory.onLeft();
+      leftOrClosed.countDown();
+      SharedThreads.complete(left, null);
+    } else if (event instanceof EngineEvent.NameLost lost) {
+      nameConflictWinner = lost.winner().toSocketAddress();
+      feeds.forEach(feed -> feed.offerNameLost(lost.winner().toSocketAddress()));
+      onNameLost.accept(lost.winner());
+    } else if (event instanceof EngineEvent.EpochChosen chosen) {
+      memory.keepEpoch(chosen.epoch());
+    } else if (event instanceof EngineEvent.TransportBlocked blocked) {
+      warn(blocked);
+    }
+  }
+
+  private static void warn(EngineEvent.TransportBlocked blocked) {
+    boolean udp = blocked.transport() == Transport.UDP;
+    LOG.warn(
+        "{} between this node and member {} does not get through to {}; using {} instead:"
+            + " check the firewalls for port {}/{}",
+        blocked.transport(),
+        blocked.peer(),
+        blocked.to(),
+        udp ? Transport.TCP : Transport.UDP,
+        blocked.to().port(),
+        blocked.transport().label());
+  }
+
+  /** Callable from any thread once the driver has started. */
+  public NodeState state() {
+    NodeState current = state;
+    if (current == null) {
+      throw new IllegalStateException("the node has not started");
+    }
+    return current;
+  }
+
+  CatalogWatches watches() {
+    return watches;
+  }
+
+  public CoordinateWatches coordinates() {
+    return coordinates;
+  }
+
+  public JoinTracker joins() {
+    return joins;
+  }
+
+  public SeedLog seeds() {
+    return seeds;
+  }
+
+  QueryTracker queries() {
+    return queries;
+  }
+
+  /** Completes when the leave has been broadcast. */
+  public CompletableFuture<Void> left() {
+    return left;
+  }
+
+  /** Unlike {@link #left}, this also ends when the node is closed. False after the timeout. */
+  public boolean awaitLeftOrClosed(Duration timeout) throws InterruptedException {
+    return leftOrClosed.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+  }
+
+  /** Adds a listener. Any thread. */
+  public Subscription listen(MembershipListener listener, Executor executor, NettyDriver driver) {
+    ListenerFeed feed =
+        new ListenerFeed(
+            requireNonNull(listener, "listener"),
+            new OffLoopExecutor(driver, executor),
+            closed -> driver.execute(() -> feeds.remove(closed)));
+    driver
+        .execute(() -> add(feed))
+        .exceptionally(
+            stopped -> {
+              offerNameLost(feed);
+              return null;
+            });
+    return feed;
+  }
+
+  /** Replays the alive and leaving members first; no later event is missed or delivered twice. */
+  private void add(ListenerFeed feed) {
+    for (Member member : state().members()) {
+      if (member.status().isUp()) {
+        feed.offer(MembershipEvent.Joined.of(member));
+      }
+    }
+    feeds.add(feed);
+    offerNameLost(feed);
+  }
+
+  /** For a listener that was added after the node had lost its name. Any thread. */
+  private void offerNameLost(ListenerFeed feed) {
+    nameConflictWinner().ifPresent(feed::offerNameLost);
+  }
+
+  /** The process that keeps the node's name, once this one has lost it. Any thread. */
+  public Optional<InetSocketAddress> nameConflictWinner() {
+    return Optional.ofNullable(nameConflictWinner);
+  }
+
+  public void close() {
+    watches.close();
+    synchronized (this) { // several threads may close the node
+      joins.close();
+      queries.close();
+    }
+    if (leftOrClosed.getCount() > 0) { // a finished leave completes its future asynchronously
+      leftOrClosed.countDown();
+      left.completeExceptionally(new IllegalStateException("the node is closed"));
+    }
+  }
+}

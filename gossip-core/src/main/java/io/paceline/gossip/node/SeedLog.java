@@ -1,0 +1,114 @@
+package io.paceline.gossip.node;
+
+import io.paceline.gossip.engine.EngineEvent.SeedTried;
+import io.paceline.validation.DisplayText;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks and logs the state of each seed, and whether the node has joined. Confined to the engine's
+ * thread, except {@link #hasJoined}.
+ */
+public final class SeedLog {
+  private static final Logger LOG = LoggerFactory.getLogger(SeedLog.class);
+
+  /** The limit of distinct errors logged until a seed is reached again. */
+  private static final int ERRORS_MAX = 8;
+
+  private enum Outcome {
+    /** Not tried yet, or all attempts have failed. */
+    NONE,
+    /** A peer has one of its addresses. */
+    REACHED,
+    /** It lists the local address only. */
+    LOCAL
+  }
+
+  private static final class Seed {
+    Outcome outcome = Outcome.NONE;
+    final Set<String> errors = new HashSet<>();
+  }
+
+  private final Map<String, Seed> seeds = new LinkedHashMap<>();
+  private volatile boolean joined;
+
+  /**
+   * For a node that starts.
+   *
+   * @param alone whether it has no seeds: then it is a cluster of one
+   */
+  SeedLog(boolean alone) {
+    joined = alone;
+  }
+
+  /** Adds seeds that the engine is joining through. */
+  public void add(List<String> names) {
+    names.forEach(name -> seeds.putIfAbsent(name, new Seed()));
+  }
+
+  /** Another member is known. */
+  void onPeer() {
+    joined = true;
+  }
+
+  /**
+   * Whether the node has found its cluster: it has known another member, or it is a cluster of one
+   * because its seeds list no address but its own. It stays true.
+   */
+  public boolean hasJoined() {
+    return joined;
+  }
+
+  void onTried(SeedTried tried) {
+    if (tried.error().isEmpty()) {
+      if (changes(tried.seed(), Outcome.REACHED)) {
+        LOG.info(
+            "joined through seed {} at {}", DisplayText.excerpt(tried.seed()), tried.address());
+      }
+    } else if (tried.pending() == 0) {
+      onError(tried.seed(), "could not join " + tried.address(), tried.error());
+    }
+  }
+
+  void onUnresolved(String seed) {
+    onError(seed, "could not resolve seed " + DisplayText.excerpt(seed), "no address found");
+  }
+
+  void onLocal(String seed) {
+    if (changes(seed, Outcome.LOCAL)) {
+      LOG.info(
+          "seed {} lists only this node's own address; resolving it again in the background",
+          DisplayText.excerpt(seed));
+    }
+  }
+
+  private void onError(String name, String what, String error) {
+    Seed seed = seeds.get(name);
+    if (seed != null && seed.errors.size() < ERRORS_MAX && seed.errors.add(error)) {
+      LOG.warn("{}; retrying in the background: {}", what, DisplayText.excerpt(error));
+    }
+  }
+
+  private boolean changes(String name, Outcome outcome) {
+    Seed seed = seeds.get(name);
+    if (seed == null) {
+      return false;
+    }
+    seed.errors.clear();
+    boolean changed = seed.outcome != outcome;
+    seed.outcome = outcome;
+    updateJoined();
+    return changed;
+  }
+
+  private void updateJoined() {
+    joined |=
+        seeds.values().stream().anyMatch(seed -> seed.outcome == Outcome.REACHED)
+            || seeds.values().stream().allMatch(seed -> seed.outcome == Outcome.LOCAL);
+  }
+}

@@ -1,0 +1,247 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.replication.CatalogMessage.Digest;
+import io.paceline.gossip.replication.CatalogMessage.LogState;
+import io.paceline.gossip.replication.CatalogMessage.Request;
+import io.paceline.gossip.replication.CatalogMessage.Summary;
+import io.paceline.ratelimit.TokenBucket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repairs what broadcasts missed, by comparison with one random member at a time.
+ *
+ * <pre>{@code
+ * A  --- Digest: 32 folds ------------------------->  B   equal: the end, after about 300 bytes
+ * A  <-- Summary of the parts that differ ----------  B   crowded parts: a Digest of the part
+ * A  --- Request: logs where B is ahead ----------->  B
+ * A  --- Summary: logs where A is ahead ----------->  B   B requests them
+ * A  <-- Blocks ------------------------------------  B
+ * }</pre>
+ *
+ * <p>Records are sent only on request, since only the receiver knows whether it can accept them:
+ * whether the owner is alive or suspect in its table, and whether it has room. The comparison ends
+ * by itself, since a summary is answered only where one side is ahead.
+ */
+final class AntiEntropy {
+  private final ReplicationConfig config;
+  private final String localName;
+  private final Replicas replicas;
+  private final Peers peers;
+  private final CatalogTransmitter transmitter;
+
+  private final TokenBucket answers = new TokenBucket(CatalogLimits.ANSWER_BYTES);
+
+  /** Owners that exceed a limit, and the time until which their logs are not requested. */
+  private final Map<String, Long> refusedUntil = new HashMap<>();
+
+  private @Nullable List<Long> encodedFolds;
+  private Bytes encodedDigest = Bytes.EMPTY;
+
+  AntiEntropy(
+      ReplicationConfig config,
+      String localName,
+      Replicas replicas,
+      Peers peers,
+      CatalogTransmitter transmitter) {
+    this.config = config;
+    this.localName = localName;
+    this.replicas = replicas;
+    this.peers = peers;
+    this.transmitter = transmitter;
+  }
+
+  /**
+   * Starts a comparison of all logs.
+   *
+   * @param asks whether to request a response even if all logs are equal
+   */
+  void compareWith(CatalogPeer peer, boolean asks) {
+    if (asks) {
+      transmitter.send(peer, digest(HashRange.ALL, true));
+    } else {
+      transmitter.send(peer, digestOfAll());
+    }
+  }
+
+  /** The digest of all logs; its encoding is cached until the next change. */
+  Bytes digestOfAll() {
+    List<Long> folds = replicas.folds(HashRange.ALL);
+    if (folds != encodedFolds) {
+      encodedFolds = folds;
+      encodedDigest = CatalogCodec.encode(digest(HashRange.ALL, false));
+    }
+    return encodedDigest;
+  }
+
+  /** Whether a message is a digest of all logs that equals the local one. */
+  boolean isOurDigest(Bytes message) {
+    return CatalogCodec.isDigest(message) && CatalogCodec.isSameDigest(message, digestOfAll());
+  }
+
+  private Digest digest(HashRange range, boolean asks) {
+    return new Digest(localName, range, replicas.folds(range), asks);
+  }
+
+  /** This owner's log was rejected; backs off from requesting it. */
+  void onRefused(long nowNanos, String owner) {
+    refusedUntil.put(owner, nowNanos + CatalogLimits.REFUSAL_NANOS);
+  }
+
+  void onPurged(String owner) {
+    refusedUntil.remove(owner);
+  }
+
+  /** Sends a peer the state of the local replica of its own log. */
+  void remind(CatalogPeer peer) {
+    OwnerLog log = replicas.log(peer.name());
+    List<LogState> remembered = log == null ? List.of() : List.of(LogState.of(log));
+    transmitter.send(peer, new Summary(localName, List.of(), remembered));
+  }
+
+  /** Asks for a whole log. */
+  void requestWhole(CatalogPeer peer, String owner) {
+    transmitter.send(peer, new Request(localName, List.of(LogState.none(owner))));
+  }
+
+  /** Asks for what a log lacks. */
+  void request(CatalogPeer peer, OwnerLog log) {
+    transmitter.send(peer, new Request(localName, List.of(wanted(log))));
+  }
+
+  /** A replica that is behind the floor needs the whole log, regardless of the peer's floor. */
+  private static LogState wanted(OwnerLog log) {
+    return log.isBehindFloor() ? LogState.none(log.owner()) : LogState.of(log);
+  }
+
+  void onDigest(CatalogPeer sender, Digest digest) {
+    if (digest.asks()) {
+      remind(sender); // first, because the sender publishes on the first response
+    }
+    HashRange range = digest.range();
+    List<Long> ours = replicas.folds(range);
+    List<HashRange> toList = new ArrayList<>();
+    for (int i = 0; i < HashRange.PARTS; i++) {
+      long theirs = digest.folds().get(i);
+      if (ours.get(i) != theirs) {
+        compare(sender, range.isTiny() ? range : range.part(i), theirs == 0, toList);
+      }
+    }
+    sendSummaries(sender, toList);
+  }
+
+  private void compare(
+      CatalogPeer sender, HashRange part, boolean theirsIsEmpty, List<HashRange> toList) {
+    int listedMax = CatalogLimits.LISTED_OWNERS;
+    boolean tooManyOwners = replicas.shownIn(part, listedMax + 1).size() > listedMax;
+    if (tooManyOwners && !theirsIsEmpty && !part.isTiny()) {
+      transmitter.send(sender, digest(part, false));
+    } else {
+      addJoined(toList, part);
+    }
+  }
+
+  /** Neighbours become one range. */
+  private static void addJoined(List<HashRange> ranges, HashRange part) {
+    int last = ranges.size() - 1;
+    if (last >= 0 && ranges.get(last).equals(part)) {
+      return; // a tiny range, which was not divided
+    }
+    if (last >= 0 && ranges.get(last).last() + 1 == part.first()) {
+      ranges.set(last, new HashRange(ranges.get(last).first(), part.last()));
+    } else {
+      ranges.add(part);
+    }
+  }
+
+  private void sendSummaries(CatalogPeer to, List<HashRange> ranges) {
+    int bytes = 0;
+    for (HashRange range : ranges) {
+      for (OwnerLog log : replicas.shownIn(range)) {
+        bytes += CatalogCodec.stateBytes(log.owner());
+      }
+    }
+    boolean few = bytes <= CatalogLimits.PACKETS_PER_ANSWER * config.packetBytesMax();
+    int bodyBytes = few ? config.packetBytesMax() : CatalogLimits.STREAM_BYTES;
+    SummaryPacker packer = new SummaryPacker(localName, bodyBytes);
+    for (HashRange range : ranges) {
+      packer.add(range, replicas.shownIn(range));
+    }
+    packer.summaries().forEach(summary -> transmitter.send(to, summary));
+  }
+
+  /**
+   * Requests the logs in which the sender is ahead, and reports those in which this node is.
+   *
+   * @return whether anything was requested
+   */
+  boolean onSummary(long nowNanos, CatalogPeer sender, Summary summary) {
+    Set<String> listed = new HashSet<>();
+    List<LogState> wanted = new ArrayList<>();
+    List<LogState> ahead = new ArrayList<>();
+    for (LogState theirs : summary.logs()) {
+      listed.add(theirs.owner());
+      compare(nowNanos, theirs, wanted, ahead);
+    }
+    for (HashRange range : summary.ranges()) {
+      for (OwnerLog log : replicas.shownIn(range)) {
+        if (!listed.contains(log.owner()) && !log.isBehindFloor()) {
+          ahead.add(LogState.of(log));
+        }
+      }
+    }
+    if (!wanted.isEmpty()) {
+      transmitter.send(sender, new Request(localName, wanted));
+    }
+    if (!ahead.isEmpty()) {
+      transmitter.send(sender, new Summary(localName, List.of(), ahead));
+    }
+    return !wanted.isEmpty();
+  }
+
+  private void compare(
+      long nowNanos, LogState theirs, List<LogState> wanted, List<LogState> ahead) {
+    OwnerLog log = replicas.log(theirs.owner());
+    LogState ours = log == null ? LogState.none(theirs.owner()) : LogState.of(log);
+    if (theirs.isAheadOf(ours) && isAcceptable(nowNanos, theirs.owner())) {
+      wanted.add(log == null ? ours : wanted(log));
+    }
+    if (log != null && isUseful(log, theirs)) {
+      ahead.add(ours);
+    }
+  }
+
+  /** Whether the log would be accepted. The local log is never accepted from a peer. */
+  private boolean isAcceptable(long nowNanos, String owner) {
+    Long refused = refusedUntil.get(owner);
+    return peers.capable(owner) != null && (refused == null || refused - nowNanos <= 0);
+  }
+
+  void onRequest(long nowNanos, CatalogPeer sender, Request request) {
+    if (!answers.hasCredit(nowNanos)) {
+      return; // prevents amplification by forged requests; the next digest retries
+    }
+    List<LogBlock> blocks = new ArrayList<>();
+    long bytesLeft = CatalogLimits.ANSWER_BYTES;
+    for (LogState theirs : request.logs()) {
+      OwnerLog log = replicas.log(theirs.owner());
+      if (log != null && isUseful(log, theirs) && bytesLeft > 0) {
+        LogBlock block = log.blockAfter(theirs.logId(), theirs.upTo());
+        bytesLeft -= BlockPacker.bytes(block);
+        blocks.add(block);
+      }
+    }
+    answers.charge(nowNanos, transmitter.send(List.of(sender), blocks, false));
+  }
+
+  /** Whether this replica can help a peer that has the given state. */
+  private boolean isUseful(OwnerLog log, LogState theirs) {
+    return replicas.isShown(log) && !log.isBehindFloor() && LogState.of(log).isAheadOf(theirs);
+  }
+}

@@ -1,0 +1,183 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.ratelimit.TokenBucket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ListIterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Broadcasts catalog changes. A member that first receives a change forwards it immediately to a
+ * few random peers [1]. With a fan-out of 3, this first round reaches 94 % of 60 members in four
+ * hops. Changes are also retransmitted at intervals and piggybacked while the rate limit allows, so
+ * a quiet cluster does not depend on digests. Under load only the first round is sent, and digests
+ * repair the rest.
+ *
+ * <p>A broadcast is stored as a range of versions, not as bytes. A retransmission reads the current
+ * log, so superseded records are not sent.
+ *
+ * <p>[1] P. Eugster et al., "Epidemic information dissemination in distributed systems", IEEE
+ * Computer 37(5), 2004: infect and die.
+ */
+final class CatalogBroadcasts {
+  /** A range of a log that others may not know yet. */
+  private static final class Broadcast {
+    final String owner;
+    final LogId logId;
+    final long from;
+    final long to;
+    final boolean whole;
+    int copies;
+
+    Broadcast(LogBlock block) {
+      this.owner = block.owner();
+      this.logId = block.logId();
+      this.from = block.from();
+      this.to = block.to();
+      this.whole = block.whole();
+    }
+  }
+
+  /** The overhead of a message body. */
+  private static final long HEAD_BYTES = 32;
+
+  private final ReplicationConfig config;
+  private final DeadlineQueue timers;
+  private final Replicas replicas;
+  private final Peers peers;
+  private final CatalogTransmitter transmitter;
+  private final TokenBucket budget;
+
+  /** Oldest first. */
+  private final List<Broadcast> waiting = new ArrayList<>();
+
+  private boolean isTicking;
+
+  CatalogBroadcasts(
+      ReplicationConfig config,
+      DeadlineQueue timers,
+      Replicas replicas,
+      Peers peers,
+      CatalogTransmitter transmitter) {
+    this.config = config;
+    this.timers = timers;
+    this.replicas = replicas;
+    this.peers = peers;
+    this.transmitter = transmitter;
+    this.budget = new TokenBucket(config.broadcastBytesPerSecond());
+  }
+
+  /**
+   * Sends the first round.
+   *
+   * @param newBlocks the new blocks; their ranges are read from the current log
+   * @param except members that already have them: the owner and the sender
+   */
+  void spread(long nowNanos, List<LogBlock> newBlocks, List<String> except) {
+    List<LogBlock> blocks = new ArrayList<>();
+    for (LogBlock merged : newBlocks) {
+      Broadcast broadcast = new Broadcast(merged);
+      LogBlock block = current(broadcast);
+      if (block != null) {
+        blocks.add(block);
+        remember(broadcast);
+      }
+    }
+    if (!blocks.isEmpty()) {
+      long bytes = transmitter.send(peers.random(config.fanOut(), except), blocks, true);
+      budget.charge(nowNanos, bytes);
+    }
+    scheduleTick(nowNanos);
+  }
+
+  private void scheduleTick(long nowNanos) {
+    if (!isTicking && !waiting.isEmpty()) {
+      isTicking = true;
+      timers.at(nowNanos + config.retransmitInterval().toNanos(), this::onTick);
+    }
+  }
+
+  private void onTick(long nowNanos) {
+    isTicking = false;
+    retransmit(nowNanos);
+    scheduleTick(nowNanos);
+  }
+
+  private void remember(Broadcast broadcast) {
+    if (config.retransmits() > 0) {
+      waiting.add(broadcast);
+    }
+    if (waiting.size() > CatalogLimits.BROADCASTS) {
+      waiting.remove(0);
+    }
+  }
+
+  /** Retransmits a few datagrams of the newest broadcasts, each to a few random members. */
+  private void retransmit(long nowNanos) {
+    for (int i = 0; i < CatalogLimits.PACKETS_PER_ROUND && budget.hasCredit(nowNanos); i++) {
+      List<LogBlock> blocks = take(config.packetBytesMax(), config.fanOut());
+      if (blocks.isEmpty()) {
+        return;
+      }
+      List<CatalogPeer> to = peers.random(config.fanOut(), List.of());
+      budget.charge(nowNanos, transmitter.send(to, blocks, true));
+    }
+  }
+
+  /** Whether there is nothing to send again. */
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  /** A body to piggyback on a packet to a capable member; empty if there is nothing to send. */
+  Bytes piggyback(long nowNanos, int bytesMax) {
+    if (waiting.isEmpty() || !budget.hasCredit(nowNanos)) {
+      return Bytes.EMPTY;
+    }
+    int bytes = Math.min(bytesMax, CatalogLimits.PIGGYBACK_BYTES);
+    List<Bytes> bodies = BlockPacker.pack(take(bytes, 1), true, bytes);
+    if (bodies.size() != 1 || bodies.get(0).size() > bytesMax) {
+      return Bytes.EMPTY;
+    }
+    budget.charge(nowNanos, bodies.get(0).size());
+    return bodies.get(0);
+  }
+
+  /** The newest broadcasts that fit; each leaves the queue when it was taken often enough. */
+  private List<LogBlock> take(int bytesMax, int copies) {
+    List<LogBlock> blocks = new ArrayList<>();
+    long left = bytesMax - HEAD_BYTES;
+    ListIterator<Broadcast> newestFirst = waiting.listIterator(waiting.size());
+    while (newestFirst.hasPrevious()) {
+      Broadcast broadcast = newestFirst.previous();
+      LogBlock block = current(broadcast);
+      long bytes = block == null ? 0 : BlockPacker.bytes(block);
+      if (block == null || bytes > config.packetBytesMax() - HEAD_BYTES) {
+        newestFirst.remove(); // outdated, or only a stream would hold it
+      } else if (bytes > left) {
+        return blocks;
+      } else {
+        blocks.add(block);
+        left -= bytes;
+        broadcast.copies += copies;
+        if (broadcast.copies >= config.retransmits() * config.fanOut()) {
+          newestFirst.remove();
+        }
+      }
+    }
+    return blocks;
+  }
+
+  private @Nullable LogBlock current(Broadcast broadcast) {
+    OwnerLog log = replicas.log(broadcast.owner);
+    if (log == null || !log.logId().equals(broadcast.logId)) {
+      return null;
+    }
+    if (broadcast.whole) {
+      return log.isBehindFloor() ? null : log.wholeBlock();
+    }
+    return log.block(broadcast.from, broadcast.to);
+  }
+}

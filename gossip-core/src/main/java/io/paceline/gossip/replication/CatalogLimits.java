@@ -1,0 +1,62 @@
+package io.paceline.gossip.replication;
+
+import java.util.concurrent.TimeUnit;
+
+/** The fixed limits of the catalog. */
+final class CatalogLimits {
+  /** One encoded record. */
+  static final int RECORD_BYTES = 32 << 10;
+
+  /** Service ids, and names of owners, in UTF-8. */
+  static final int NAME_BYTES = 255;
+
+  /** Epochs and versions: far from overflow, whatever a peer claims. */
+  static final long NUMBER = 1L << 62;
+
+  /** Ranges of versions that a replica knows beyond a gap; more are forgotten and sent again. */
+  static final int RANGES = 64;
+
+  /** Removals that an owner remembers. */
+  static final int TOMBSTONES = 1_000;
+
+  /** Changes that wait for their retransmission; the oldest is dropped for a new one. */
+  static final int BROADCASTS = 512;
+
+  /** Different datagrams of broadcasts that are sent again at one time. */
+  static final int PACKETS_PER_ROUND = 4;
+
+  /** The bytes that may be piggybacked on one packet. */
+  static final int PIGGYBACK_BYTES = 512;
+
+  /** Datagrams that one response may take; a larger one goes by stream. */
+  static final int PACKETS_PER_ANSWER = 4;
+
+  /** The size at which a response on a stream is split, unless a single log is larger. */
+  static final int STREAM_BYTES = 1 << 20;
+
+  /** Response bytes per request, and in total per second. The next digest fetches the rest. */
+  static final int ANSWER_BYTES = 32 << 20;
+
+  /** Owners in a bucket beyond which it is folded again instead of listed. */
+  static final int LISTED_OWNERS = 64;
+
+  /** Logs of dead or left owners; at the limit, the oldest is evicted. */
+  static final int LOGS_DOWN = 10_000;
+
+  /** Broadcasts buffered for owners that are not yet known as members. */
+  static final int EARLY_BLOCKS = 256;
+
+  /** Their bytes. */
+  static final int EARLY_BYTES = 256 << 10;
+
+  /** The back-off before a log that exceeds its limit is requested again. */
+  static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  /** Messages that are sent in fragments at once, and as many that are received. */
+  static final int TRANSFERS = 64;
+
+  /** Their bytes, in each direction: enough for the largest log. */
+  static final int TRANSFER_BYTES = 20 << 20;
+
+  private CatalogLimits() {}
+}

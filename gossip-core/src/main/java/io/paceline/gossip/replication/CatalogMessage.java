@@ -1,0 +1,116 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Bytes;
+import java.util.List;
+
+/** The messages of the catalog. Each is one-way: a response is a separate message. */
+sealed interface CatalogMessage {
+  /** The third byte of the body. */
+  int kind();
+
+  /** The name of the member that sent it; empty if the message does not say. */
+  default String sender() {
+    return "";
+  }
+
+  /**
+   * Checksums (folds) of the sender's visible logs, one for each part of a range. For a part that
+   * differs, the receiver responds with a {@link Summary}, or with a digest of that part if it has
+   * many logs.
+   *
+   * @param asks whether to respond in any case: the sender has just started and needs the state of
+   *     its own log at the peer
+   */
+  record Digest(String sender, HashRange range, List<Long> folds, boolean asks)
+      implements CatalogMessage {
+    static final int KIND = 1;
+
+    @Override
+    public int kind() {
+      return KIND;
+    }
+  }
+
+  /**
+   * What the sender holds of some logs.
+   *
+   * @param ranges where the sender has no other logs than those listed
+   */
+  record Summary(String sender, List<HashRange> ranges, List<LogState> logs)
+      implements CatalogMessage {
+    static final int KIND = 2;
+
+    @Override
+    public int kind() {
+      return KIND;
+    }
+  }
+
+  /** The sender holds this much of some logs and wants what is newer. */
+  record Request(String sender, List<LogState> logs) implements CatalogMessage {
+    static final int KIND = 3;
+
+    @Override
+    public int kind() {
+      return KIND;
+    }
+  }
+
+  /**
+   * Pieces of logs.
+   *
+   * @param broadcast whether the receiver rebroadcasts what is new to it
+   */
+  record Blocks(List<LogBlock> blocks, boolean broadcast) implements CatalogMessage {
+    static final int ANSWER_KIND = 4;
+    static final int BROADCAST_KIND = 5;
+
+    @Override
+    public int kind() {
+      return broadcast ? BROADCAST_KIND : ANSWER_KIND;
+    }
+  }
+
+  /**
+   * A piece of another message, for a peer that streams do not reach.
+   *
+   * @param transfer a random number that all pieces of one message share
+   */
+  record Fragment(String sender, long transfer, int index, int count, Bytes bytes)
+      implements CatalogMessage {
+    static final int KIND = 6;
+
+    @Override
+    public int kind() {
+      return KIND;
+    }
+  }
+
+  /** The sender has all pieces of a message before this one. */
+  record FragmentAck(String sender, long transfer, int next) implements CatalogMessage {
+    static final int KIND = 7;
+
+    @Override
+    public int kind() {
+      return KIND;
+    }
+  }
+
+  /** How much of a log a member holds. */
+  record LogState(String owner, LogId logId, long upTo, long floor) {
+    /** Nothing at all. */
+    static LogState none(String owner) {
+      return new LogState(owner, new LogId(0, 0), 0, 0);
+    }
+
+    static LogState of(OwnerLog log) {
+      return new LogState(log.owner(), log.logId(), log.upTo(), log.floor());
+    }
+
+    /** Whether it holds something that the other one lacks. */
+    boolean isAheadOf(LogState other) {
+      int byLogId = logId.compareTo(other.logId);
+      return byLogId != 0 ? byLogId > 0 : upTo > other.upTo || floor > other.floor;
+    }
+  }
+}

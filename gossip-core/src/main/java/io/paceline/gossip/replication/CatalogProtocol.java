@@ -1,0 +1,326 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.replication.CatalogMessage.Blocks;
+import io.paceline.gossip.replication.CatalogMessage.Digest;
+import io.paceline.gossip.replication.CatalogMessage.Fragment;
+import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
+import io.paceline.gossip.replication.CatalogMessage.LogState;
+import io.paceline.gossip.replication.CatalogMessage.Request;
+import io.paceline.gossip.replication.CatalogMessage.Summary;
+import io.paceline.gossip.swim.Counters;
+import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.gossip.wire.WireFormatException;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated service catalog of one node. Inputs come with the time; output goes to the {@link
+ * CatalogOutbox}. It learns of members from its caller, and sends only to capable ones, whose tag
+ * announces this protocol. One thread owns it.
+ *
+ * <p>The parts, from the inside out:
+ *
+ * <ul>
+ *   <li>{@link OwnerLog}: a copy of one owner's log, and the rules of its merge
+ *   <li>{@link Replicas}: all logs, which of them are shown, and their limits
+ *   <li>{@link LocalLog}: the local node's log; {@link LogPublisher}: its epoch and publication
+ *   <li>{@link CatalogBroadcasts}: outgoing changes and their retransmission
+ *   <li>{@link BlockReceiver}: incoming changes
+ *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
+ *   <li>{@link CatalogView}: what readers see
+ * </ul>
+ */
+public final class CatalogProtocol {
+  /** The tag that a member announces the catalog with; its value is {@link #VERSION}. */
+  public static final String TAG = "pl";
+
+  /** The version of the protocol, in the tag and in every message. */
+  public static final int VERSION = 1;
+
+  /** Starts every catalog message, and no message of Serf. */
+  public static final int FIRST_BYTE = 0xC0;
+
+  private final String localName;
+  private final CatalogOutbox outbox;
+
+  private final Counters<CatalogCounter> counters = new Counters<>(CatalogCounter.class);
+  private final CatalogView view;
+  private final Peers peers;
+  private final Replicas replicas;
+  private final LocalLog local;
+  private final CatalogBroadcasts broadcasts;
+  private final AntiEntropy antiEntropy;
+  private final BlockReceiver blockReceiver;
+  private final LogPublisher publication;
+  private final DigestSchedule digests;
+  private final FragmentSender fragments;
+  private final FragmentReceiver received;
+
+  /**
+   * @param timers the engine's timer queue, which the engine runs
+   */
+  public CatalogProtocol(
+      String localName,
+      ReplicationConfig config,
+      DeadlineQueue timers,
+      RandomGenerator random,
+      CatalogOutbox outbox) {
+    this.localName = localName;
+    this.outbox = outbox;
+    peers = new Peers(random);
+    fragments = new FragmentSender(config, outbox, peers, counters, random, localName);
+    CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters, fragments);
+    received = new FragmentReceiver(transmitter, localName);
+    view = new CatalogView(peers);
+    replicas = new Replicas(config, peers, view, counters);
+    local = new LocalLog(config, localName);
+    broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
+    antiEntropy = new AntiEntropy(config, localName, replicas, peers, transmitter);
+    Gaps gaps = new Gaps(timers, replicas, peers, antiEntropy);
+    publication =
+        new LogPublisher(
+            config, outbox, timers, counters, peers, replicas, local, broadcasts, antiEntropy);
+    blockReceiver =
+        new BlockReceiver(
+            localName, counters, replicas, publication, broadcasts, antiEntropy, gaps);
+    digests = new DigestSchedule(timers, random, config, this::sendStandaloneDigest);
+    local.log().listener((before, after) -> view.change(localName, before, after));
+  }
+
+  // Inputs.
+
+  /**
+   * Starts the catalog; must be the first input.
+   *
+   * @param epochStored what {@link CatalogOutbox#epochChosen} last reported before the restart; 0
+   *     if that is not known
+   * @param bootId a random number, different for each start
+   */
+  public void start(long nowNanos, long epochStored, long bootId) {
+    local.start(epochStored, bootId);
+    publication.start(nowNanos);
+    digests.start(nowNanos);
+  }
+
+  /** Directly after the start: adds the members of a converged cluster. */
+  public void preload(long nowNanos, PreloadedPeers members) {
+    Peers.Index others = members.index.without(localName);
+    peers.preload(others);
+    view.preload(members.nodes);
+    if (others.capable().size() > 0) {
+      publication.onPeerAvailable(nowNanos);
+    }
+  }
+
+  /** A member, possibly the local one, became alive or suspect, or was updated. */
+  public void onMemberUp(long nowNanos, CatalogPeer peer) {
+    if (peer.name().equals(localName)) {
+      view.showLocal(peer, local.registrations());
+      return;
+    }
+    peers.put(peer);
+    replicas.onUp(peer);
+    if (peer.isCapable()) {
+      publication.onPeerAvailable(nowNanos);
+      blockReceiver.onOwnerUp(nowNanos, peer.name());
+    }
+  }
+
+  /** A member is dead or has left. */
+  public void onMemberDown(long nowNanos, String name) {
+    if (name.equals(localName)) {
+      view.hide(name, local.registrations());
+      return;
+    }
+    peers.remove(name);
+    replicas.onDown(nowNanos, name);
+  }
+
+  /**
+   * A dead or left member was purged from the member table, which happens within seconds. Its log
+   * is kept, so that a partition that heals later neither transfers it again nor exposes an older
+   * copy.
+   */
+  public void onMemberPurged(long nowNanos, String name) {
+    antiEntropy.onPurged(name);
+  }
+
+  /**
+   * Streams to a member are blocked. What was sent by stream since then is lost, so the logs are
+   * compared. The digest is sent as a fragment, which signals the blocked streams to the member.
+   */
+  public void onTcpBlocked(String name) {
+    CatalogPeer peer = peers.capable(name);
+    if (peer != null) {
+      fragments.send(peer, antiEntropy.digestOfAll());
+    }
+  }
+
+  /**
+   * The body of a user message whose first byte is {@link #FIRST_BYTE}. One that breaks the
+   * protocol is counted and dropped.
+   *
+   * @param from the source of the packet; null for a stream
+   */
+  public void onMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
+    if (antiEntropy.isOurDigest(body)) {
+      return; // the common case in a converged cluster: skip decoding
+    }
+    try {
+      CatalogMessage message = CatalogCodec.decode(body);
+      if (message == null) {
+        counters.increment(CatalogCounter.UNKNOWN_KIND);
+      } else {
+        onMessage(nowNanos, from, message);
+      }
+    } catch (WireFormatException e) {
+      counters.increment(CatalogCounter.MALFORMED);
+    }
+  }
+
+  /**
+   * Registers a service of the local node, or replaces the one with its id.
+   *
+   * @throws IllegalArgumentException if it breaks a limit; nothing is changed
+   */
+  public void register(long nowNanos, ServiceInstance instance) {
+    if (local.register(instance)) {
+      publication.onLocalChange(nowNanos);
+    }
+  }
+
+  /**
+   * Whether these changes can be made together; nothing has changed either way.
+   *
+   * @throws IllegalArgumentException naming the limit that they would break
+   */
+  public void requireRoom(List<ServiceInstance> registered, List<String> deregistered) {
+    local.requireRoom(registered, deregistered);
+  }
+
+  /** Removes a service of the local node; false if it was not there. */
+  public boolean deregister(long nowNanos, String id) {
+    boolean removed = local.deregister(nowNanos, id);
+    if (removed) {
+      publication.onLocalChange(nowNanos);
+    }
+    return removed;
+  }
+
+  // Accessors.
+
+  /** Whether there is anything to piggyback; if not, {@link #piggyback} need not be called. */
+  public boolean wantsPiggyback(long nowNanos) {
+    return !broadcasts.isEmpty() || digests.mayPiggyback(nowNanos);
+  }
+
+  /**
+   * The body of a user message to piggyback on a packet to a member; may be empty. The call counts
+   * as a transmission.
+   */
+  public Bytes piggyback(long nowNanos, String member, int bytesMax) {
+    if (peers.capable(member) == null) {
+      return Bytes.EMPTY;
+    }
+    Bytes body = broadcasts.piggyback(nowNanos, bytesMax);
+    if (body.isEmpty()
+        && digests.mayPiggyback(nowNanos)
+        && antiEntropy.digestOfAll().size() <= bytesMax) {
+      expireState(nowNanos);
+      counters.increment(CatalogCounter.DIGESTS_SENT);
+      body = antiEntropy.digestOfAll();
+      digests.onPiggybacked(nowNanos);
+    }
+    counters.add(CatalogCounter.BYTES_SENT, body.size());
+    return body;
+  }
+
+  /** The visible catalog: the same object as long as nothing changed. */
+  public CatalogSnapshot snapshot() {
+    return view.snapshot();
+  }
+
+  /** Records of all owners that are held here, tombstones included. */
+  int records() {
+    return replicas.records();
+  }
+
+  /** Logs that are held here, the local one included once it was published. */
+  int logs() {
+    return replicas.size();
+  }
+
+  public Counters<CatalogCounter> counters() {
+    return counters;
+  }
+
+  // Transitions: messages.
+
+  private void onMessage(long nowNanos, @Nullable PeerAddress from, CatalogMessage message) {
+    if (message instanceof Blocks blocks) {
+      blockReceiver.onBlocks(nowNanos, peers.capableAt(from), blocks);
+      return;
+    }
+    CatalogPeer sender = peers.capable(message.sender());
+    if (sender == null) {
+      counters.increment(CatalogCounter.UNKNOWN_SENDER);
+    } else if (message instanceof Digest digest) {
+      antiEntropy.onDigest(sender, digest);
+    } else if (message instanceof Summary summary) {
+      onSummary(nowNanos, sender, summary);
+    } else if (message instanceof Request request) {
+      antiEntropy.onRequest(nowNanos, sender, request);
+    } else if (message instanceof FragmentAck ack) {
+      fragments.onAck(sender, ack);
+    } else if (message instanceof Fragment fragment && from != null) {
+      onFragment(nowNanos, sender, fragment);
+    }
+  }
+
+  private void onFragment(long nowNanos, CatalogPeer sender, Fragment fragment) {
+    if (fragment.index() == 0) {
+      outbox.tcpBlockedFrom(nowNanos, sender);
+    }
+    Bytes whole = received.onFragment(sender, fragment);
+    if (whole != null) {
+      onMessage(nowNanos, null, whole);
+    }
+  }
+
+  private void onSummary(long nowNanos, CatalogPeer sender, Summary summary) {
+    for (LogState state : summary.logs()) {
+      if (state.owner().equals(localName)) {
+        publication.onClaim(nowNanos, state.logId(), state.upTo());
+      }
+    }
+    publication.publish(nowNanos);
+    if (antiEntropy.onSummary(nowNanos, sender, summary)) {
+      digests.expedite(nowNanos);
+    }
+  }
+
+  // Transitions: time.
+
+  private void sendStandaloneDigest(long nowNanos) {
+    expireState(nowNanos);
+    CatalogPeer peer = peers.randomOne().orElse(null);
+    if (peer != null) {
+      counters.increment(CatalogCounter.DIGESTS_SENT);
+      antiEntropy.compareWith(peer, false);
+    }
+    digests.onSentStandalone(nowNanos);
+  }
+
+  /** Runs before each digest, so that the digest excludes expired state. */
+  private void expireState(long nowNanos) {
+    local.forgetTombstones(nowNanos);
+    replicas.expire(nowNanos);
+    received.forgetIdle();
+    fragments.repeatUnacked();
+  }
+}

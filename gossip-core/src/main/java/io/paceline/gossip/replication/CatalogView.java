@@ -1,0 +1,104 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The visible catalog: every member that is alive or suspect as a node, the services of those whose
+ * log is shown, and the external nodes that they register.
+ */
+final class CatalogView {
+  private final Peers peers;
+  private final SnapshotBuilder builder = new SnapshotBuilder();
+  private final ExternalNodes external = new ExternalNodes(builder, name -> up(name) != null);
+
+  /** The local member, which is not among the peers; null unless it is alive or suspect. */
+  private @Nullable CatalogPeer local;
+
+  CatalogView(Peers peers) {
+    this.peers = peers;
+  }
+
+  /** Shows the nodes of a snapshot in place of the present ones. */
+  void preload(CatalogSnapshot nodes) {
+    builder.replaceNodes(nodes);
+  }
+
+  /** Adds or updates the local member and its services. */
+  void showLocal(CatalogPeer peer, List<ServiceInstance> instances) {
+    local = peer;
+    show(peer, instances);
+  }
+
+  /** Adds or updates a peer and its services. */
+  void show(CatalogPeer peer, List<ServiceInstance> instances) {
+    builder.putNode(peer.node());
+    external.onMember(peer.name());
+    for (ServiceInstance instance : instances) {
+      put(peer, instance);
+    }
+  }
+
+  /** Hides a member that is dead or has left. */
+  void hide(String name, List<ServiceInstance> instances) {
+    if (local != null && local.name().equals(name)) {
+      local = null;
+    }
+    builder.removeNode(name);
+    hideServices(name, instances);
+    external.onMember(name);
+  }
+
+  /** Hides the services of a member that stays visible. */
+  void hideServices(String owner, List<ServiceInstance> instances) {
+    instances.forEach(instance -> remove(owner, instance));
+  }
+
+  /** Adds, updates or removes a service of a member. */
+  void change(String owner, @Nullable ServiceInstance before, @Nullable ServiceInstance after) {
+    CatalogPeer peer = up(owner);
+    if (peer == null) {
+      return;
+    }
+    if (before != null && (after == null || !replaces(after, before))) {
+      remove(owner, before);
+    }
+    if (after != null) {
+      put(peer, after);
+    }
+  }
+
+  CatalogSnapshot snapshot() {
+    return builder.snapshot();
+  }
+
+  private @Nullable CatalogPeer up(String member) {
+    return local != null && local.name().equals(member) ? local : peers.up(member);
+  }
+
+  private static boolean replaces(ServiceInstance after, ServiceInstance before) {
+    return before.service().equals(after.service()) && before.node().equals(after.node());
+  }
+
+  private void put(CatalogPeer owner, ServiceInstance instance) {
+    if (instance.externalNode().isPresent()) {
+      NodeEntry node = instance.externalNode().get();
+      external.put(owner.name(), ServiceEntry.of(instance, node, owner.suspicion()));
+    } else {
+      builder.put(ServiceEntry.of(instance, owner.node(), owner.suspicion()));
+    }
+  }
+
+  private void remove(String owner, ServiceInstance instance) {
+    if (instance.externalNode().isPresent()) {
+      external.remove(owner, instance);
+    } else {
+      builder.remove(instance.service(), instance.node().orElseThrow(), instance.id());
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.gossip.swim.DeadlineQueue.Timer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules the next digest. After three quarters of the interval, it is piggybacked on the first
+ * packet to a capable member. A large idle cluster thus sends a fifth fewer packets, and its
+ * members wake up less often. Without such a packet, the digest is sent separately after about one
+ * interval. If the previous digest was piggybacked it waits half an interval longer, because a
+ * probe is due in that time.
+ */
+final class DigestSchedule {
+  /** How much sooner than usual the next digest follows one that found us behind. */
+  private static final int EXPEDITE_FACTOR = 8;
+
+  private final DeadlineQueue timers;
+  private final RandomGenerator random;
+  private final long intervalNanos;
+  private final DeadlineQueue.Action sendStandalone;
+
+  private long piggybackFromNanos;
+  private @Nullable Timer standalone;
+  private boolean isExpedited;
+
+  /**
+   * @param sendStandalone sends a digest by itself and calls {@link #onSentStandalone}
+   */
+  DigestSchedule(
+      DeadlineQueue timers,
+      RandomGenerator random,
+      ReplicationConfig config,
+      DeadlineQueue.Action sendStandalone) {
+    this.timers = timers;
+    this.random = random;
+    this.intervalNanos = config.digestInterval().toNanos();
+    this.sendStandalone = sendStandalone;
+  }
+
+  void start(long nowNanos) {
+    scheduleStandalone(nowNanos + random.nextLong(intervalNanos));
+  }
+
+  /** Whether a digest should be piggybacked on a packet that is sent now. */
+  boolean mayPiggyback(long nowNanos) {
+    return nowNanos - piggybackFromNanos >= 0;
+  }
+
+  void onPiggybacked(long nowNanos) {
+    onSent(nowNanos, intervalNanos / 2);
+  }
+
+  void onSentStandalone(long nowNanos) {
+    // jittered, so that the members' load is not synchronized
+    onSent(nowNanos, random.nextLong(intervalNanos / 2));
+  }
+
+  private void onSent(long nowNanos, long maxDelayNanos) {
+    isExpedited = false;
+    long earliestNanos = nowNanos + intervalNanos * 3 / 4;
+    scheduleStandalone(earliestNanos + maxDelayNanos);
+    piggybackFromNanos = earliestNanos;
+  }
+
+  /**
+   * Sends the next digest sooner. After a burst or a partition, a node that was behind in one log
+   * is probably behind in others.
+   */
+  void expedite(long nowNanos) {
+    if (!isExpedited) {
+      isExpedited = true;
+      scheduleStandalone(nowNanos + intervalNanos / EXPEDITE_FACTOR);
+    }
+  }
+
+  /** Schedules a separate packet, without piggybacking before then. */
+  private void scheduleStandalone(long atNanos) {
+    if (standalone != null) {
+      standalone.cancel();
+    }
+    piggybackFromNanos = atNanos;
+    standalone = timers.at(atNanos, sendStandalone);
+  }
+}

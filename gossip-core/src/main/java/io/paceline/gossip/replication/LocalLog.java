@@ -1,0 +1,202 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.wire.WireFormatException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The local node's own log and its current epoch.
+ *
+ * <p>A restarted process begins again at version 1, and must not be mistaken for a stale copy of
+ * its previous run. So each run uses an epoch above all that the owner knows of, from its data
+ * directory or from peers. If a peer knows a later epoch or another boot id, the owner refutes it
+ * as in SWIM: it raises its epoch and publishes all records again.
+ */
+final class LocalLog {
+  private record Tombstone(long version, long atNanos) {}
+
+  private final ReplicationConfig config;
+  private final String node;
+  private final Deque<Tombstone> tombstones = new ArrayDeque<>();
+
+  private final OwnerLog log;
+  private long epochWitnessed;
+
+  LocalLog(ReplicationConfig config, String node) {
+    this.config = config;
+    this.node = node;
+    this.log = new OwnerLog(node, new LogId(0, 0));
+  }
+
+  OwnerLog log() {
+    return log;
+  }
+
+  /**
+   * Takes the stored epoch (0 without a data directory) and a boot id that is unique to this run.
+   */
+  void start(long epochStored, long bootId) {
+    witnessEpoch(epochStored);
+    log.beginLog(new LogId(0, bootId));
+  }
+
+  boolean isPublished() {
+    return log.logId().epoch() > 0;
+  }
+
+  /** Whether the log was never written to, and no earlier epoch is known. */
+  boolean isBlank() {
+    return log.upTo() == 0 && log.logId().epoch() <= 1;
+  }
+
+  /** Records an epoch that a peer has seen. */
+  void witnessEpoch(long epoch) {
+    epochWitnessed = Math.max(epochWitnessed, epoch);
+  }
+
+  /**
+   * Whether a peer holds something under the local name that was not written under the current log
+   * id.
+   */
+  boolean conflictsWith(LogId logId, long upTo) {
+    return isPublished()
+        && (logId.isAfter(log.logId())
+            || (logId.epoch() == log.logId().epoch() && logId.bootId() != log.logId().bootId())
+            || (logId.equals(log.logId()) && upTo > log.upTo()));
+  }
+
+  /** Starts an epoch above all known ones, with the same records. */
+  long beginLog() {
+    epochWitnessed = Math.max(epochWitnessed, log.logId().epoch()) + 1;
+    log.beginLog(new LogId(epochWitnessed, log.logId().bootId()));
+    return epochWitnessed;
+  }
+
+  /**
+   * Registers or replaces a service.
+   *
+   * @return whether anything changed
+   * @throws IllegalArgumentException if it breaks a limit; nothing is changed
+   */
+  boolean register(ServiceInstance instance) {
+    ServiceInstance own = instance.toBuilder().node(node).build();
+    Bytes body = new ProjectedSize().put(own);
+    CatalogRecord held = log.record(own.id());
+    if (held != null && held.body().equals(body)) {
+      return false;
+    }
+    log.put(own.id(), body, asReplicated(own, body));
+    return true;
+  }
+
+  /**
+   * Whether these changes can be made, removals first and in this order; nothing has changed either
+   * way.
+   *
+   * @throws IllegalArgumentException naming the limit that they would break
+   */
+  void requireRoom(List<ServiceInstance> registered, List<String> deregistered) {
+    ProjectedSize room = new ProjectedSize();
+    deregistered.forEach(room::remove);
+    for (ServiceInstance instance : registered) {
+      ServiceInstance own = instance.toBuilder().node(node).build();
+      asReplicated(own, room.put(own));
+    }
+  }
+
+  /** What the log would hold after changes that are not made yet. */
+  private final class ProjectedSize {
+    private int services = log.services();
+    private long bytes = log.bytes();
+
+    void remove(String id) {
+      CatalogRecord held = log.record(id);
+      if (held != null && !held.isTombstone()) {
+        services--;
+        bytes -= held.body().size();
+      }
+    }
+
+    /**
+     * Counts a service and returns its record. Without room for the outputs of its checks, the
+     * record has only their status: a service must not stay healthy because the reason of its
+     * failure is long.
+     */
+    Bytes put(ServiceInstance own) {
+      remove(own.id());
+      services++;
+      if (log.record(own.id()) == null) {
+        bytes += CatalogRecord.tombstone(own.id(), 0).bytes(); // peers count the id as well
+      }
+      Bytes body = RecordCodec.encode(own);
+      if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, config.ownerBytesMax() - bytes)) {
+        List<CheckReport> silent =
+            own.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
+        body = RecordCodec.encode(own.toBuilder().checks(silent).build());
+      }
+      bytes += body.size();
+      requireLimits(own.id(), body);
+      return body;
+    }
+
+    private void requireLimits(String id, Bytes body) {
+      if (body.size() > CatalogLimits.RECORD_BYTES) {
+        throw new IllegalArgumentException(
+            "service \"%s\" takes %d bytes, at most %d are allowed"
+                .formatted(id, body.size(), CatalogLimits.RECORD_BYTES));
+      }
+      if (services > config.ownerRecordsMax() && services > log.services()) {
+        throw new IllegalArgumentException(
+            "this node would own %d services, at most %d are allowed"
+                .formatted(services, config.ownerRecordsMax()));
+      }
+      if (bytes > config.ownerBytesMax()) {
+        throw new IllegalArgumentException(
+            "the services of this node would take %d bytes, at most %d are allowed"
+                .formatted(bytes, config.ownerBytesMax()));
+      }
+    }
+  }
+
+  /** What the wire cannot carry, such as a fraction of a millisecond, is not shown here either. */
+  private ServiceInstance asReplicated(ServiceInstance own, Bytes body) {
+    try {
+      return RecordCodec.decode(node, own.id(), body);
+    } catch (WireFormatException e) {
+      throw new IllegalArgumentException("service \"" + own.id() + "\": " + e.getMessage(), e);
+    }
+  }
+
+  /** Removes a service; false if it was not there. */
+  boolean deregister(long nowNanos, String id) {
+    if (!log.contains(id)) {
+      return false;
+    }
+    log.remove(id);
+    tombstones.addLast(new Tombstone(log.upTo(), nowNanos));
+    return true;
+  }
+
+  List<ServiceInstance> registrations() {
+    return log.instances();
+  }
+
+  /** Forgets removals that are old, or too many, and raises the floor to the last of them. */
+  void forgetTombstones(long nowNanos) {
+    long keep = config.tombstoneKeep().toNanos();
+    while (!tombstones.isEmpty()) {
+      Tombstone oldest = Objects.requireNonNull(tombstones.peekFirst());
+      boolean old = nowNanos - oldest.atNanos() >= keep;
+      if (!old && tombstones.size() <= CatalogLimits.TOMBSTONES) {
+        return;
+      }
+      tombstones.removeFirst();
+      log.raiseFloor(oldest.version());
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package io.paceline.gossip.replication;
+
+import java.util.List;
+
+/**
+ * A part of an owner's log in transit. It contains all records with a version above {@code from}
+ * and up to {@code to}; a missing version was superseded by a later one. A whole block is the
+ * complete log up to {@code to}, so a replica removes the records up to there that the block lacks.
+ * It may also list later records.
+ *
+ * @param floor tombstones up to here were dropped: see {@link OwnerLog}
+ * @param records in ascending order of version
+ */
+record LogBlock(
+    String owner,
+    LogId logId,
+    long floor,
+    long from,
+    long to,
+    boolean whole,
+    List<CatalogRecord> records) {}

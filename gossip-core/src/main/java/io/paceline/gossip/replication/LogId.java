@@ -1,0 +1,22 @@
+package io.paceline.gossip.replication;
+
+/**
+ * Identifies one generation of an owner's log. A higher epoch replaces a lower one with all its
+ * records. The boot id distinguishes two generations that chose the same epoch because neither knew
+ * of the other. Every replica must pick the same winner. Either will do, because the owner responds
+ * with a higher epoch.
+ *
+ * @param epoch 1 or more; 0 for a log that was never published
+ * @param bootId drawn at random when the owner's process started
+ */
+record LogId(long epoch, long bootId) implements Comparable<LogId> {
+  @Override
+  public int compareTo(LogId other) {
+    int byEpoch = Long.compare(epoch, other.epoch);
+    return byEpoch != 0 ? byEpoch : Long.compareUnsigned(bootId, other.bootId);
+  }
+
+  boolean isAfter(LogId other) {
+    return compareTo(other) > 0;
+  }
+}

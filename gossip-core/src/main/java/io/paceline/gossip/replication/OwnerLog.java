@@ -1,0 +1,340 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.hash.StableHash;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A copy of one owner's log: per service id the record with the highest version. The owner counts
+ * every change, so a version names one change, and a removal is a record without a body.
+ *
+ * <p>Merging is commutative, associative and idempotent: per id the higher version wins; a later
+ * generation of the log (see {@link LogId}) replaces an earlier one. Two things keep a replica from
+ * showing removed services:
+ *
+ * <ol>
+ *   <li>The <em>floor</em>. An owner forgets old tombstones and raises the floor to the last
+ *       forgotten version. A record up to the floor is therefore accepted only from a whole block,
+ *       and a replica that has not seen everything up to the floor needs one.
+ *   <li><em>Completeness</em>. Having seen version 7 says nothing about version 6. {@link
+ *       VersionRanges} keeps what was seen, and only the gapless part counts when replicas compare
+ *       themselves.
+ * </ol>
+ */
+final class OwnerLog {
+  /** Notified of each change in a merge, before the next one is applied. */
+  interface ChangeListener {
+    void onChange(@Nullable ServiceInstance before, @Nullable ServiceInstance after);
+  }
+
+  private static final ChangeListener NO_LISTENER = (before, after) -> {};
+
+  private final String owner;
+  private final long hash;
+  private final Map<String, CatalogRecord> byId = new LinkedHashMap<>();
+  private final TreeMap<Long, CatalogRecord> byVersion = new TreeMap<>();
+
+  private LogId logId;
+  private VersionRanges seen = new VersionRanges();
+  private long floor;
+  private long bytes;
+  private int tombstones;
+
+  /** Cached for digests. It changes only with the log id, the floor or the seen versions. */
+  private long fold;
+
+  private boolean foldIsCurrent;
+  private Runnable foldWatcher = () -> {};
+  private ChangeListener listener = NO_LISTENER;
+
+  OwnerLog(String owner, LogId logId) {
+    this.owner = owner;
+    this.hash = StableHash.of(owner);
+    this.logId = logId;
+  }
+
+  String owner() {
+    return owner;
+  }
+
+  /** Where it lies in the space that digests divide. */
+  long hash() {
+    return hash;
+  }
+
+  LogId logId() {
+    return logId;
+  }
+
+  long floor() {
+    return floor;
+  }
+
+  /** Every change up to here is known. */
+  long upTo() {
+    return seen.upTo();
+  }
+
+  /** Whether a version is missing below the highest known one. */
+  boolean hasGap() {
+    return seen.hasGap();
+  }
+
+  /** Whether it lacks changes whose tombstones were dropped, so that it needs the whole log. */
+  boolean isBehindFloor() {
+    return seen.upTo() < floor;
+  }
+
+  /** What the records count against the limits. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Records, tombstones included. */
+  int size() {
+    return byId.size();
+  }
+
+  /** The number of records other than tombstones. */
+  int services() {
+    return byId.size() - tombstones;
+  }
+
+  boolean contains(String id) {
+    CatalogRecord record = byId.get(id);
+    return record != null && !record.isTombstone();
+  }
+
+  @Nullable CatalogRecord record(String id) {
+    return byId.get(id);
+  }
+
+  /** The services that can be shown. */
+  List<ServiceInstance> instances() {
+    List<ServiceInstance> instances = new ArrayList<>();
+    for (CatalogRecord record : byId.values()) {
+      if (record.instance() != null) {
+        instances.add(record.instance());
+      }
+    }
+    return instances;
+  }
+
+  Collection<CatalogRecord> records() {
+    return Collections.unmodifiableCollection(byId.values());
+  }
+
+  void listener(ChangeListener newListener) {
+    listener = newListener;
+  }
+
+  /** Sets the listener that runs before each possible change of {@link #fold}. */
+  void foldWatcher(Runnable newWatcher) {
+    foldWatcher = newWatcher;
+  }
+
+  private void forgetFold() {
+    foldWatcher.run();
+    foldIsCurrent = false;
+  }
+
+  /** The log's checksum in a digest: two copies with the same fold hold the same records. */
+  long fold() {
+    if (!foldIsCurrent) {
+      long sum = StableHash.with(hash, logId.epoch());
+      sum = StableHash.with(sum, logId.bootId());
+      sum = StableHash.with(sum, upTo());
+      fold = StableHash.with(sum, floor);
+      foldIsCurrent = true;
+    }
+    return fold;
+  }
+
+  // The owner's own changes.
+
+  /** The owner registers or replaces a service. */
+  void put(String id, Bytes body, ServiceInstance instance) {
+    apply(new CatalogRecord(id, nextVersion(), body, instance));
+  }
+
+  /** The owner removes a service that the log contains. */
+  void remove(String id) {
+    apply(CatalogRecord.tombstone(id, nextVersion()));
+  }
+
+  private long nextVersion() {
+    forgetFold();
+    long version = seen.upTo() + 1;
+    seen.add(version - 1, version);
+    return version;
+  }
+
+  /** Starts a new generation with the same records. */
+  void beginLog(LogId newLogId) {
+    forgetFold();
+    logId = newLogId;
+  }
+
+  /** Forgets tombstones up to a version. */
+  void raiseFloor(long newFloor) {
+    if (newFloor > floor) {
+      forgetFold();
+      floor = newFloor;
+      for (CatalogRecord record : List.copyOf(byVersion.headMap(newFloor, true).values())) {
+        if (record.isTombstone()) {
+          forget(record);
+        }
+      }
+    }
+  }
+
+  // Replication.
+
+  /** All changes after a version, or the whole log where that is not enough. */
+  LogBlock blockAfter(LogId peerLogId, long theirUpTo) {
+    boolean follows = peerLogId.equals(logId) && theirUpTo >= floor;
+    return follows ? block(Math.min(theirUpTo, upTo()), upTo()) : wholeBlock();
+  }
+
+  LogBlock block(long from, long to) {
+    List<CatalogRecord> records = List.copyOf(byVersion.subMap(from, false, to, true).values());
+    return new LogBlock(owner, logId, floor, from, to, false, records);
+  }
+
+  LogBlock wholeBlock() {
+    return new LogBlock(owner, logId, floor, 0, upTo(), true, List.copyOf(byVersion.values()));
+  }
+
+  /** Replaces everything by an empty log of a later generation. */
+  void restart(LogId newLogId) {
+    forgetFold();
+    for (CatalogRecord record : List.copyOf(byId.values())) {
+      forget(record);
+    }
+    logId = newLogId;
+    floor = 0;
+    seen = new VersionRanges();
+  }
+
+  /**
+   * Merges a block of the same generation.
+   *
+   * @return whether it held anything new
+   */
+  boolean merge(LogBlock block) {
+    forgetFold();
+    return block.whole() ? mergeWhole(block) : mergePart(block);
+  }
+
+  private boolean mergePart(LogBlock block) {
+    boolean changed = block.floor() > floor;
+    raiseFloor(block.floor());
+    for (CatalogRecord record : block.records()) {
+      changed |= record.version() > floor && mergeRecord(record);
+    }
+    // below the floor the block is silent about forgotten tombstones
+    return seen.add(Math.max(block.from(), floor), block.to()) || changed;
+  }
+
+  private boolean mergeWhole(LogBlock block) {
+    if (block.to() < floor) {
+      return false; // older than tombstones that we forgot: it may list what they removed
+    }
+    boolean changed = block.floor() > floor || block.to() > upTo();
+    raiseFloor(block.floor());
+    if (block.to() > upTo()) {
+      Set<String> listed = new HashSet<>();
+      for (CatalogRecord record : block.records()) {
+        if (isWorthKeeping(record)) {
+          listed.add(record.id());
+          mergeRecord(record);
+        }
+      }
+      sweep(listed, block.to());
+      seen.add(0, block.to());
+    }
+    return changed;
+  }
+
+  private boolean mergeRecord(CatalogRecord record) {
+    boolean newer = isNewer(record);
+    if (newer) {
+      apply(record.decoded(owner));
+    }
+    return newer;
+  }
+
+  private boolean isWorthKeeping(CatalogRecord record) {
+    return !record.isTombstone() || record.version() > floor;
+  }
+
+  /** Forgets what a whole log does not list. */
+  private void sweep(Set<String> ids, long to) {
+    for (CatalogRecord record : List.copyOf(byVersion.headMap(to, true).values())) {
+      if (!ids.contains(record.id())) {
+        forget(record);
+      }
+    }
+  }
+
+  /** How many bytes a block of the same generation would add. */
+  long growth(LogBlock block) {
+    long growth = block.whole() ? -bytes : 0;
+    for (CatalogRecord record : block.records()) {
+      CatalogRecord held = block.whole() ? null : byId.get(record.id());
+      growth += record.bytes() - (held == null ? 0 : held.bytes());
+    }
+    return growth;
+  }
+
+  /** How many ids it would have after a block of the same generation, at most. */
+  int sizeWith(LogBlock block) {
+    if (block.whole()) {
+      return block.records().size();
+    }
+    long added = block.records().stream().filter(r -> !byId.containsKey(r.id())).count();
+    return byId.size() + (int) added;
+  }
+
+  private boolean isNewer(CatalogRecord record) {
+    CatalogRecord held = byId.get(record.id());
+    // one version identifies one change; ignore records that violate this
+    return (held == null || held.version() < record.version())
+        && !byVersion.containsKey(record.version());
+  }
+
+  private void apply(CatalogRecord record) {
+    CatalogRecord before = byId.get(record.id());
+    if (before != null) {
+      byVersion.remove(before.version());
+      bytes -= before.bytes();
+      if (before.isTombstone()) {
+        tombstones--;
+        byId.remove(record.id()); // so that a new registration comes last in their order
+      }
+    }
+    byId.put(record.id(), record);
+    byVersion.put(record.version(), record);
+    bytes += record.bytes();
+    tombstones += record.isTombstone() ? 1 : 0;
+    listener.onChange(before == null ? null : before.instance(), record.instance());
+  }
+
+  private void forget(CatalogRecord record) {
+    byId.remove(record.id());
+    byVersion.remove(record.version());
+    bytes -= record.bytes();
+    tombstones -= record.isTombstone() ? 1 : 0;
+    listener.onChange(record.instance(), null);
+  }
+}

@@ -1,0 +1,265 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.swim.Counters;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All logs of the cluster that this node holds. Those of capable owners that are alive or suspect
+ * are <em>shown</em>: they take part in digests and are visible. Those of dead or left owners are
+ * kept for a while, hidden and read-only.
+ */
+final class Replicas {
+  /** The result of merging a block. */
+  enum Outcome {
+    /** Something in it was new. */
+    CHANGED,
+    /** All of it was known, or belongs to an earlier generation of the log. */
+    KNOWN,
+    /** It belongs to a later generation of the log, whose beginning is missing. */
+    NEEDS_WHOLE,
+    /** Its owner is not alive or suspect here, or is not capable. */
+    UNKNOWN_OWNER,
+    /** It would exceed a limit. */
+    REFUSED
+  }
+
+  private record RingKey(long hash, String owner) {
+    static final Comparator<RingKey> ORDER =
+        ((Comparator<RingKey>) (a, b) -> Long.compareUnsigned(a.hash, b.hash))
+            .thenComparing(RingKey::owner);
+
+    static RingKey of(OwnerLog log) {
+      return new RingKey(log.hash(), log.owner());
+    }
+  }
+
+  private final ReplicationConfig config;
+  private final Peers peers;
+  private final CatalogView view;
+  private final Counters<CatalogCounter> counters;
+
+  private final Map<String, OwnerLog> logs = new LinkedHashMap<>();
+  private final TreeMap<RingKey, OwnerLog> shown = new TreeMap<>(RingKey.ORDER);
+
+  /** Dead or left owners and when they became so, oldest first. */
+  private final Map<String, Long> downSince = new LinkedHashMap<>();
+
+  private long bytes;
+
+  private final RunningFolds folds = new RunningFolds();
+
+  Replicas(
+      ReplicationConfig config, Peers peers, CatalogView view, Counters<CatalogCounter> counters) {
+    this.config = config;
+    this.peers = peers;
+    this.view = view;
+    this.counters = counters;
+  }
+
+  @Nullable OwnerLog log(String owner) {
+    return logs.get(owner);
+  }
+
+  /** Whether it takes part in digests and is visible. */
+  boolean isShown(OwnerLog log) {
+    return shown.containsKey(RingKey.of(log));
+  }
+
+  int size() {
+    return logs.size();
+  }
+
+  /** Records of all logs, tombstones included. */
+  int records() {
+    return logs.values().stream().mapToInt(OwnerLog::size).sum();
+  }
+
+  /** The logs of owners in a range that are shown, in the order of their hashes. */
+  List<OwnerLog> shownIn(HashRange range) {
+    return shownIn(range, Integer.MAX_VALUE);
+  }
+
+  /** The first of those logs, at most {@code max}. */
+  List<OwnerLog> shownIn(HashRange range, int max) {
+    List<OwnerLog> found = new ArrayList<>();
+    for (OwnerLog log : shown.tailMap(new RingKey(range.first(), ""), true).values()) {
+      if (found.size() == max || !range.contains(log.hash())) {
+        break;
+      }
+      found.add(log);
+    }
+    return found;
+  }
+
+  /** One fold for each part of a range. The sum does not depend on the order. */
+  List<Long> folds(HashRange range) {
+    List<Long> kept = folds.folds(range);
+    return kept == null ? sums(range) : kept;
+  }
+
+  private List<Long> sums(HashRange range) {
+    long[] sums = new long[HashRange.PARTS];
+    shownIn(range).forEach(log -> sums[range.partOf(log.hash())] += log.fold());
+    return Arrays.stream(sums).boxed().toList();
+  }
+
+  /** The local log takes part from now on. Its changes do not pass through here. */
+  void publish(OwnerLog local) {
+    add(local);
+  }
+
+  private void add(OwnerLog log) {
+
+    logs.put(log.owner(), log);
+    show(log);
+  }
+
+  private void show(OwnerLog log) {
+    if (shown.put(RingKey.of(log), log) == null) {
+      folds.add(log);
+    }
+  }
+
+  /** Whether it was shown. */
+  private boolean hide(OwnerLog log) {
+    boolean wasShown = shown.remove(RingKey.of(log)) != null;
+    if (wasShown) {
+      folds.remove(log);
+    }
+    return wasShown;
+  }
+
+  // Membership changes.
+
+  void onUp(CatalogPeer peer) {
+    OwnerLog log = logs.get(peer.name());
+    List<ServiceInstance> instances = log == null ? List.of() : log.instances();
+    view.show(peer, peer.isCapable() ? instances : List.of());
+    if (log == null) {
+      return;
+    }
+    downSince.remove(peer.name());
+    if (peer.isCapable()) {
+      show(log);
+    } else { // its place was taken by a program without a catalog
+      view.hideServices(peer.name(), instances);
+      forget(log);
+    }
+  }
+
+  void onDown(long nowNanos, String name) {
+    OwnerLog log = logs.get(name);
+    view.hide(name, log == null ? List.of() : log.instances());
+    if (log != null && hide(log)) {
+      downSince.put(name, nowNanos);
+    }
+    if (downSince.size() > CatalogLimits.LOGS_DOWN) {
+      forgetLongestDown();
+    }
+  }
+
+  /** Forgets the logs of owners that have been down for too long. */
+  void expire(long nowNanos) {
+    long keep = config.downKeep().toNanos();
+    while (!downSince.isEmpty()) {
+      long longest = downSince.values().iterator().next();
+      if (nowNanos - longest < keep) {
+        return;
+      }
+      forgetLongestDown();
+    }
+  }
+
+  private void forgetLongestDown() {
+    String name = downSince.keySet().iterator().next();
+    downSince.remove(name);
+    OwnerLog log = logs.get(name);
+    if (log != null) {
+      forget(log);
+    }
+  }
+
+  private void forget(OwnerLog log) {
+    bytes -= log.bytes();
+    logs.remove(log.owner());
+    hide(log);
+    downSince.remove(log.owner());
+  }
+
+  // Blocks from peers.
+
+  Outcome merge(LogBlock block) {
+    if (peers.capable(block.owner()) == null) {
+      return Outcome.UNKNOWN_OWNER;
+    }
+    OwnerLog log = logs.get(block.owner());
+    if (log != null && log.logId().isAfter(block.logId())) {
+      return Outcome.KNOWN;
+    }
+    boolean begins = log == null || block.logId().isAfter(log.logId());
+    if (begins && log != null && !block.whole() && log.size() > 0) {
+      return Outcome.NEEDS_WHOLE; // otherwise surviving services would briefly disappear
+    }
+    if (!hasRoomFor(log, begins, block)) {
+      return Outcome.REFUSED;
+    }
+    return merge(log == null ? newLog(block) : log, block);
+  }
+
+  private Outcome merge(OwnerLog log, LogBlock block) {
+    long before = log.bytes();
+    boolean restarts = block.logId().isAfter(log.logId());
+    if (restarts) {
+      log.restart(block.logId());
+    }
+    boolean changed = log.merge(block) || restarts;
+    bytes += log.bytes() - before;
+    countNotUnderstood(log, block);
+    return changed ? Outcome.CHANGED : Outcome.KNOWN;
+  }
+
+  private OwnerLog newLog(LogBlock block) {
+    String owner = block.owner();
+    OwnerLog log = new OwnerLog(owner, new LogId(-1, 0)); // precedes every generation
+    log.listener((before, after) -> view.change(owner, before, after));
+    add(log);
+    return log;
+  }
+
+  private boolean hasRoomFor(@Nullable OwnerLog log, boolean begins, LogBlock block) {
+    OwnerLog base = log == null || begins ? new OwnerLog(block.owner(), block.logId()) : log;
+    long ownerBytes = base.bytes() + base.growth(block);
+    long heldBytes = log == null ? 0 : log.bytes();
+    if (ownerBytes <= heldBytes) {
+      return true; // an owner above its limit may still remove services
+    }
+    return ownerBytes <= config.ownerBytesMax()
+        && base.sizeWith(block) <= config.ownerRecordsMax() + CatalogLimits.TOMBSTONES
+        && hasTotalRoomFor(ownerBytes - heldBytes);
+  }
+
+  /** Makes room at the cost of logs that are hidden anyway. */
+  private boolean hasTotalRoomFor(long more) {
+    while (bytes + more > config.totalBytesMax() && !downSince.isEmpty()) {
+      forgetLongestDown();
+    }
+    return bytes + more <= config.totalBytesMax();
+  }
+
+  private void countNotUnderstood(OwnerLog log, LogBlock block) {
+    for (CatalogRecord record : block.records()) {
+      CatalogRecord held = log.record(record.id());
+      if (held != null && !held.isTombstone() && held.instance() == null) {
+        counters.increment(CatalogCounter.NOT_UNDERSTOOD);
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.paceline.gossip.replication;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The folds of the whole hash space and of each of its parts. They are sums, so a change costs the
+ * same however many logs there are. Two levels suffice: digests go deeper only from about 50,000
+ * owners on.
+ */
+final class RunningFolds {
+  private final long[] sums = new long[HashRange.PARTS];
+
+  /** Only parts that have had a log; looked up, never iterated. */
+  private final Map<HashRange, long[]> sumsOfParts = new HashMap<>();
+
+  /** Logs that take part, but whose fold is not in the sums at the moment. */
+  private final Set<OwnerLog> pending = new LinkedHashSet<>();
+
+  private @Nullable List<Long> folds;
+
+  void add(OwnerLog log) {
+    pending.add(log);
+    folds = null;
+    log.foldWatcher(() -> beforeChange(log));
+  }
+
+  void remove(OwnerLog log) {
+    beforeChange(log);
+    pending.remove(log);
+    log.foldWatcher(() -> {});
+  }
+
+  private void beforeChange(OwnerLog log) {
+    if (pending.add(log)) {
+      addToSums(log.hash(), -log.fold());
+      folds = null;
+    }
+  }
+
+  private void addToSums(long hash, long fold) {
+    int index = HashRange.ALL.partOf(hash);
+    HashRange part = HashRange.ALL.part(index);
+    sums[index] += fold;
+    sumsOfParts.computeIfAbsent(part, range -> new long[HashRange.PARTS])[part.partOf(hash)] +=
+        fold;
+  }
+
+  /**
+   * One fold for each part of a range; null if these are not kept. For the whole space it is the
+   * same object as long as nothing changed.
+   */
+  @Nullable List<Long> folds(HashRange range) {
+    if (folds == null) {
+      for (Iterator<OwnerLog> logs = pending.iterator(); logs.hasNext(); logs.remove()) {
+        OwnerLog log = logs.next();
+        addToSums(log.hash(), log.fold());
+      }
+      folds = Arrays.stream(sums).boxed().toList();
+    }
+    if (range.isAll()) {
+      return folds;
+    }
+    long[] ofPart = sumsOfParts.get(range);
+    return ofPart == null ? null : Arrays.stream(ofPart).boxed().toList();
+  }
+}

@@ -1,0 +1,240 @@
+package io.paceline.gossip.storage;
+
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.files.AtomicFile;
+import io.paceline.files.FileProblem;
+import io.paceline.gossip.host.DataDirectoryException;
+import io.paceline.gossip.wire.Keyring;
+import io.paceline.gossip.wire.KeyringFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state that survives a restart, in a directory that only this node uses:
+ *
+ * <pre>
+ * epoch          the catalog epoch of the previous run
+ * registrations  the services that the node registered, their checks and last results
+ * peers          addresses of peers, including failed ones, for rejoining the cluster
+ * keyring        Serf's keyring file, with the changes that operators made
+ * key-file-hash  hash of the configured keys that the node was started with
+ * </pre>
+ *
+ * <p>A damaged file never prevents a start: its intact part is used, and the file is preserved
+ * under another name. Oversized files are read only up to a limit. Not thread-safe, but different
+ * files may be written by different threads.
+ */
+final class DataDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
+  private static final int SMALL_BYTES_MAX = 64 << 10;
+  private static final int PEERS_BYTES_MAX = 1 << 20;
+  private static final int REGISTRATIONS_BYTES_MAX =
+      (int) Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+
+  private final Path directory;
+  private final FileChannel lockChannel;
+  private final AtomicFile epoch;
+  private final AtomicFile registrations;
+  private final AtomicFile peers;
+  private final AtomicFile keyring;
+  private final AtomicFile keyFileHash;
+
+  private DataDirectory(Path directory, FileChannel lockChannel) {
+    this.directory = directory;
+    this.lockChannel = lockChannel;
+    this.epoch = new AtomicFile(directory.resolve("epoch"));
+    this.registrations = new AtomicFile(directory.resolve("registrations"));
+    this.peers = new AtomicFile(directory.resolve("peers"));
+    this.keyring = new AtomicFile(directory.resolve("keyring"));
+    this.keyFileHash = new AtomicFile(directory.resolve("key-file-hash"));
+  }
+
+  /**
+   * Opens a directory and creates it if necessary.
+   *
+   * @throws DataDirectoryException if it cannot be used, or another node uses it
+   */
+  static DataDirectory open(Path directory) throws IOException {
+    Path file = directory;
+    try {
+      Files.createDirectories(directory, AtomicFile.ownerOnly("rwx------"));
+      file = directory.resolve("lock");
+      FileChannel channel =
+          FileChannel.open(
+              file,
+              EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+              AtomicFile.ownerOnly("rw-------"));
+      if (isLocked(channel)) {
+        return new DataDirectory(directory, channel);
+      }
+      channel.close();
+    } catch (IOException e) {
+      throw unusable(directory, file, e);
+    }
+    throw inUse(directory);
+  }
+
+  private static boolean isLocked(FileChannel channel) throws IOException {
+    try {
+      @Nullable FileLock lock = channel.tryLock(); // released when the channel is closed
+      return lock != null;
+    } catch (OverlappingFileLockException e) {
+      return false; // locked by a node in this JVM
+    }
+  }
+
+  /** The last epoch, 0 if none is known. */
+  long epoch() throws IOException {
+    List<Long> found = readLines(epoch, SMALL_BYTES_MAX, Long::valueOf);
+    return found.isEmpty() ? 0 : found.get(found.size() - 1);
+  }
+
+  void writeEpoch(long value) throws IOException {
+    epoch.write(CheckedLines.format(List.of(Long.toString(value))));
+  }
+
+  /** The services that the node registered, by key, with their checks and last results. */
+  Map<String, RegisteredService> registrations(String nodeName) throws IOException {
+    Map<String, RegisteredService> services = new LinkedHashMap<>();
+    readLines(
+            registrations, REGISTRATIONS_BYTES_MAX, line -> RegistrationLine.parse(nodeName, line))
+        .forEach(service -> services.put(service.key(), service));
+    return services;
+  }
+
+  /**
+   * Replaces the stored registrations.
+   *
+   * @throws IllegalArgumentException if they exceed the size limit for reading
+   */
+  void writeRegistrations(Collection<RegisteredService> services) throws IOException {
+    byte[] content = CheckedLines.format(services.stream().map(RegistrationLine::format).toList());
+    if (content.length > REGISTRATIONS_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "the services of this node take %d bytes in the data directory, at most %d are allowed"
+              .formatted(content.length, REGISTRATIONS_BYTES_MAX));
+    }
+    registrations.write(content);
+  }
+
+  List<RememberedPeer> peers() throws IOException {
+    return readLines(peers, PEERS_BYTES_MAX, RememberedPeer::parse);
+  }
+
+  void writePeers(List<RememberedPeer> remembered) throws IOException {
+    peers.write(CheckedLines.format(remembered.stream().map(RememberedPeer::format).toList()));
+  }
+
+  /** The stored keyring, if any. */
+  Optional<Keyring> keyring() throws IOException {
+    byte[] content = read(keyring, SMALL_BYTES_MAX);
+    if (content.length == 0) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(KeyringFile.parse(new String(content, StandardCharsets.UTF_8)));
+    } catch (IllegalArgumentException e) {
+      keyring.keepDamaged(String.valueOf(e.getMessage()));
+      return Optional.empty();
+    }
+  }
+
+  /** The hash of the keys configured at the last start; empty if unknown. */
+  String configuredKeysHash() throws IOException {
+    List<String> found = readLines(keyFileHash, SMALL_BYTES_MAX, line -> line);
+    return found.isEmpty() ? "" : found.get(0);
+  }
+
+  /**
+   * Stores the keyring, then the hash. After a crash between the two writes, the next start uses
+   * the configured keys again, never the keyring that they replace.
+   *
+   * @param configuredKeysHash empty to keep the stored one
+   */
+  void writeKeyring(Keyring ring, String configuredKeysHash) throws IOException {
+    keyring.write(KeyringFile.format(ring).getBytes(StandardCharsets.UTF_8));
+    if (!configuredKeysHash.isEmpty()) {
+      keyFileHash.write(CheckedLines.format(List.of(configuredKeysHash)));
+    }
+  }
+
+  private byte[] read(AtomicFile file, int bytesMax) throws IOException {
+    try {
+      return file.read(bytesMax);
+    } catch (FileSystemException e) {
+      throw unusable(directory, file.path(), e);
+    }
+  }
+
+  /** Parses the intact lines. A line that {@code parse} rejects counts as damaged. */
+  private <T> List<T> readLines(AtomicFile file, int bytesMax, Function<String, T> parse)
+      throws IOException {
+    CheckedLines read = CheckedLines.parse(read(file, bytesMax));
+    List<T> values = new ArrayList<>();
+    int damaged = read.damaged();
+    for (String line : read.lines()) {
+      try {
+        values.add(parse.apply(line));
+      } catch (IllegalArgumentException e) {
+        damaged++;
+      }
+    }
+    if (damaged > 0) {
+      file.keepDamaged(damaged + " of its lines");
+    }
+    return values;
+  }
+
+  /** Releases the lock on the directory. */
+  @Override
+  public void close() {
+    try {
+      lockChannel.close();
+    } catch (IOException e) {
+      LOG.debug("could not release the lock on the data directory", e);
+    }
+  }
+
+  private static DataDirectoryException inUse(Path directory) {
+    return new DataDirectoryException(
+        "could not use data directory "
+            + directory
+            + ": it is in use by another node: stop that one, or give each node a directory of its"
+            + " own",
+        true);
+  }
+
+  /**
+   * @param file the directory, or the file in it that cannot be used
+   */
+  private static DataDirectoryException unusable(Path directory, Path file, IOException cause) {
+    DataDirectoryException failure =
+        new DataDirectoryException(
+            "could not use data directory "
+                + directory
+                + (file.equals(directory) ? ": " : ": " + file.getFileName() + ": ")
+                + FileProblem.describe(file, directory, cause),
+            false);
+    failure.initCause(cause);
+    return failure;
+  }
+}

@@ -1,0 +1,64 @@
+package io.paceline.gossip.storage;
+
+import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes one file in the background after a delay. Requests are coalesced into at most one write
+ * per delay, which stores the latest state. Safe for use by many threads.
+ */
+final class LatestWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(LatestWriter.class);
+
+  /** Writes the present state. */
+  @FunctionalInterface
+  interface Write {
+    void run() throws IOException;
+  }
+
+  private final ScheduledExecutorService executor;
+  private final String what;
+  private final LongSupplier delayMillis;
+  private final Write write;
+
+  private final AtomicBoolean due = new AtomicBoolean();
+
+  LatestWriter(
+      ScheduledExecutorService executor, String what, LongSupplier delayMillis, Write write) {
+    this.executor = executor;
+    this.what = what;
+    this.delayMillis = delayMillis;
+    this.write = write;
+  }
+
+  /** Schedules a write, unless one is pending. */
+  void touch() {
+    if (due.compareAndSet(false, true)) {
+      try {
+        executor.schedule(this::flush, delayMillis.getAsLong(), TimeUnit.MILLISECONDS);
+      } catch (RejectedExecutionException e) {
+        LOG.debug(
+            "could not schedule a write of {}: the node is closing",
+            what,
+            e); // flush() is called once more on close
+      }
+    }
+  }
+
+  /** Writes now if something changed since the last write. */
+  void flush() {
+    if (due.compareAndSet(true, false)) {
+      try {
+        write.run();
+      } catch (IOException | RuntimeException e) {
+        LOG.error("could not store {} in the data directory", what, e);
+      }
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package io.paceline.gossip.storage;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.engine.Command;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads and stores the state that survives a restart, if there is a data directory. Deferred writes
+ * use a dedicated thread, which ends when idle.
+ */
+public final class NodeStore implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeStore.class);
+  private static final long PEERS_DELAY_MILLIS = 200;
+  private static final long PEERS_DELAY_MILLIS_PER_MEMBER = 5;
+  private static final long IDLE_SECONDS = 5;
+
+  private final String nodeName;
+  private final @Nullable DataDirectory directory;
+  private final OwnedThreads writerThread;
+  private final ScheduledThreadPoolExecutor writer;
+  private final LatestWriter peersWriter;
+
+  private volatile List<Member> members = List.of();
+  private volatile int membersWritten;
+  private volatile boolean left;
+  private final RememberedPeers peers = new RememberedPeers(); // guarded by itself
+
+  private NodeStore(String nodeName, @Nullable DataDirectory directory) {
+    this.nodeName = nodeName;
+    this.directory = directory;
+    this.writerThread = new OwnedThreads("paceline-" + nodeName + "-files");
+    this.writer = new ScheduledThreadPoolExecutor(1, writerThread);
+    writer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    writer.allowCoreThreadTimeOut(true);
+    writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // close() flushes instead
+    this.peersWriter = new LatestWriter(writer, "peers", this::peersDelayMillis, this::writePeers);
+  }
+
+  public static NodeStore open(String nodeName, Optional<Path> directory) throws IOException {
+    @Nullable DataDirectory opened =
+        directory.isPresent() ? DataDirectory.open(directory.get()) : null;
+    return new NodeStore(nodeName, opened);
+  }
+
+  public long lastEpoch() throws IOException {
+    return directory == null ? 0 : directory.epoch();
+  }
+
+  public Map<String, RegisteredService> lastRegistrations() throws IOException {
+    return directory == null ? Map.of() : directory.registrations(nodeName);
+  }
+
+  /** The peers of the previous run, including failed ones, most recently seen first. */
+  public List<Command.LastPeer> lastPeers() throws IOException {
+    if (directory == null) {
+      return List.of();
+    }
+    synchronized (peers) {
+      Instant now = Instant.now();
+      peers.load(directory.peers(), now);
+      return peers.remember(List.of(), nodeName, now).stream()
+          .map(peer -> new Command.LastPeer(peer.name(), peer.address()))
+          .toList();
+    }
+  }
+
+  /**
+   * The keys to use, absent if nothing is to be encrypted.
+   *
+   * @param configured the primary first; may be empty
+   */
+  public Optional<StoredKeys> keys(List<Bytes> configured) throws IOException {
+    return StoredKeys.open(configured, directory);
+  }
+
+  /** Writes synchronously: an epoch must be durable before anything is published under it. */
+  public void keepEpoch(long epoch) {
+    if (directory != null) {
+      try {
+        directory.writeEpoch(epoch);
+      } catch (IOException e) {
+        LOG.error("could not store the epoch in the data directory", e);
+      }
+    }
+  }
+
+  /**
+   * Writes the services of this node.
+   *
+   * @return completes when the write is durable; on failure, the previous content remains
+   */
+  public CompletableFuture<Void> keepRegistrations(Collection<RegisteredService> services) {
+    DataDirectory kept = directory;
+    if (kept == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    try {
+      writer.execute(
+          () -> {
+            try {
+              kept.writeRegistrations(services);
+              written.complete(null);
+            } catch (IOException e) {
+              written.completeExceptionally(notStored(e));
+            } catch (RuntimeException e) {
+              written.completeExceptionally(e);
+            }
+          });
+    } catch (RejectedExecutionException e) {
+      written.completeExceptionally(new IllegalStateException("the node is closed", e));
+    }
+    return written;
+  }
+
+  private static IOException notStored(IOException e) {
+    return new IOException(
+        "could not write to the data directory; nothing was changed: " + e.getMessage(), e);
+  }
+
+  public void keepPeers(List<Member> latest) {
+    members = latest;
+    if (directory != null) {
+      peersWriter.touch();
+    }
+  }
+
+  /** After a graceful leave, the node must not rejoin automatically. */
+  public void onLeft() {
+    left = true;
+    peersWriter.touch();
+  }
+
+  /** A write visits every member, so a larger cluster is written less often. */
+  private long peersDelayMillis() {
+    return Math.max(PEERS_DELAY_MILLIS, PEERS_DELAY_MILLIS_PER_MEMBER * membersWritten);
+  }
+
+  private void writePeers() throws IOException {
+    if (directory != null) {
+      synchronized (peers) {
+        membersWritten = members.size();
+        List<RememberedPeer> remembered = peers.remember(members, nodeName, Instant.now());
+        directory.writePeers(left ? List.of() : remembered);
+      }
+    }
+  }
+
+  /** Flushes pending writes. */
+  @Override
+  public void close() {
+    writer.shutdown();
+    writerThread.join(Duration.ofSeconds(5));
+    peersWriter.flush();
+    if (directory != null) {
+      directory.close();
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.paceline.gossip.storage;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.LocalService;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.gossip.replication.RecordCodec;
+import io.paceline.gossip.wire.MsgpackReader;
+import io.paceline.gossip.wire.MsgpackWriter;
+import io.paceline.gossip.wire.WireFormatException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Encodes a local service as one line of text: its key, its record in wire format, and its check
+ * definitions.
+ */
+final class RegistrationLine {
+  private static final String NODE_ID = "node";
+
+  private RegistrationLine() {}
+
+  static String format(RegisteredService service) {
+    List<Map<String, String>> checks =
+        service.checks().stream().map(HealthCheck::definition).flatMap(Optional::stream).toList();
+    MsgpackWriter out =
+        new MsgpackWriter()
+            .string(service.key())
+            .bytes(RecordCodec.encode(service.instance()))
+            .arrayHeader(checks.size());
+    for (Map<String, String> check : checks) {
+      out.mapHeader(check.size());
+      check.forEach((key, value) -> out.string(key).string(value));
+    }
+    return Base64.getEncoder().encodeToString(out.toByteArray());
+  }
+
+  /**
+   * Reads what {@link #format} wrote.
+   *
+   * @throws IllegalArgumentException if the line is malformed
+   */
+  static RegisteredService parse(String nodeName, String line) {
+    MsgpackReader in = new MsgpackReader(Base64.getDecoder().decode(line));
+    try {
+      String key = in.string();
+      String id = key.equals(RegisteredService.NODE) ? NODE_ID : key;
+      ServiceInstance instance = RecordCodec.decode(nodeName, id, in.bytes());
+      return LocalService.stored(key, instance, checks(in));
+    } catch (WireFormatException e) {
+      throw new IllegalArgumentException("not a registration", e);
+    }
+  }
+
+  private static List<HealthCheck> checks(MsgpackReader in) throws WireFormatException {
+    List<HealthCheck> checks = new ArrayList<>();
+    for (int left = in.arrayHeader(); left > 0; left--) {
+      Map<String, String> definition = new LinkedHashMap<>();
+      for (int fields = in.mapHeader(); fields > 0; fields--) {
+        String key = in.string();
+        definition.put(key, in.string());
+      }
+      check(definition).ifPresent(checks::add);
+    }
+    return checks;
+  }
+
+  /**
+   * Absent for a check from a later version: its service is critical until it is registered again.
+   */
+  private static Optional<HealthCheck> check(Map<String, String> definition) {
+    try {
+      return Optional.of(HealthCheck.of(definition));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.paceline.gossip.storage;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.message.PeerAddress;
+import java.net.InetSocketAddress;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A peer as the data directory keeps it, one line each:
+ *
+ * <pre>{@code
+ * 10.0.0.5:7946 up web-1
+ * 10.0.0.6:7946 1732440000 web-2
+ * }</pre>
+ *
+ * @param name the peer's name
+ * @param address its last known address
+ * @param lastSeen when it was last alive, to the second; absent if it was alive at the time of
+ *     writing
+ */
+record RememberedPeer(String name, PeerAddress address, Optional<Instant> lastSeen) {
+  private static final String UP = "up";
+
+  String format() {
+    String seen = lastSeen.map(at -> Long.toString(at.getEpochSecond())).orElse(UP);
+    return address + " " + seen + " " + name;
+  }
+
+  /**
+   * Parses a line.
+   *
+   * @throws IllegalArgumentException if it is malformed
+   */
+  static RememberedPeer parse(String line) {
+    String[] parts = line.split(" ", 3);
+    if (parts.length < 3) {
+      throw new IllegalArgumentException("not a peer");
+    }
+    return new RememberedPeer(parts[2], address(parts[0]), lastSeen(parts[1]));
+  }
+
+  private static PeerAddress address(String text) {
+    HostAndPort address = HostAndPort.parse(text, PeerAddress.DEFAULT_PORT);
+    if (!address.isIpAddress()) { // a name would have to be resolved
+      throw new IllegalArgumentException("not an IP address");
+    }
+    return PeerAddress.of(new InetSocketAddress(address.host(), address.port()));
+  }
+
+  private static Optional<Instant> lastSeen(String text) {
+    if (text.equals(UP)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Instant.ofEpochSecond(Long.parseLong(text)));
+    } catch (DateTimeException e) {
+      throw new IllegalArgumentException("not a time", e);
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.paceline.gossip.storage;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.serf.KeyManager;
+import io.paceline.gossip.wire.KeyFingerprint;
+import io.paceline.gossip.wire.Keyring;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The node's keyring, stored in the data directory with every change that operators make.
+ *
+ * <p>At startup there may be two keyrings: the configured one, for instance from a key file, and
+ * the stored one. The stored one includes later key rotations, so it is used unless the configured
+ * keys have changed since the last start. A stored hash of the configured keys detects such a
+ * change. The key file's modification time cannot: a container gets new files at every start.
+ */
+public final class StoredKeys implements KeyManager {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredKeys.class);
+
+  private final Keyring ring;
+  private final String configuredHash; // empty if no keys are configured
+  private final @Nullable DataDirectory directory;
+
+  private boolean hashIsStale;
+
+  private StoredKeys(Keyring ring, String configuredHash, @Nullable DataDirectory directory) {
+    this.ring = ring;
+    this.configuredHash = configuredHash;
+    this.directory = directory;
+  }
+
+  /**
+   * Chooses the keyring of this start and stores it.
+   *
+   * @param configured the primary first; may be empty
+   * @param directory null if nothing is stored
+   * @return absent if there are no keys, so that nothing is encrypted
+   */
+  static Optional<StoredKeys> open(List<Bytes> configured, @Nullable DataDirectory directory)
+      throws IOException {
+    Optional<Keyring> stored = directory == null ? Optional.empty() : directory.keyring();
+    if (configured.isEmpty()) {
+      stored.ifPresent(ring -> logPrimary(ring, "from the data directory; none is configured"));
+      return stored.map(ring -> new StoredKeys(ring, "", directory));
+    }
+    Keyring fresh = Keyring.of(configured);
+    String hash = KeyFingerprint.of(fresh);
+    String lastHash = directory == null ? "" : directory.configuredKeysHash();
+    // without a hash, no keys were configured before or the file was damaged
+    boolean isChanged = !lastHash.isEmpty() && !lastHash.equals(hash);
+    Keyring ring = stored.isPresent() && !isChanged ? stored.get() : fresh;
+    logPrimary(ring, origin(ring, fresh, isChanged));
+    StoredKeys keys = new StoredKeys(ring, hash, directory);
+    keys.storeAtStart();
+    return Optional.of(keys);
+  }
+
+  private static String origin(Keyring ring, Keyring configured, boolean isChanged) {
+    if (isChanged) {
+      return "from the configuration, which has changed since the last start";
+    }
+    return ring.primary().equals(configured.primary())
+        ? "as configured"
+        : "from the data directory, because keys were rotated since the configured key "
+            + KeyFingerprint.of(configured.primary())
+            + " was first used";
+  }
+
+  private static void logPrimary(Keyring ring, String origin) {
+    LOG.info("gossip key in use: {} ({})", KeyFingerprint.of(ring.primary()), origin);
+  }
+
+  public Keyring ring() {
+    return ring;
+  }
+
+  @Override
+  public void install(Bytes key) {
+    change(keys -> keys.add(key));
+    LOG.info("gossip key installed: {}", KeyFingerprint.of(key));
+  }
+
+  @Override
+  public void use(Bytes key) {
+    change(keys -> keys.use(key));
+    logPrimary(ring, "changed by a key rotation");
+  }
+
+  @Override
+  public void remove(Bytes key) {
+    change(keys -> keys.remove(key));
+    LOG.info("gossip key removed: {}", KeyFingerprint.of(key));
+  }
+
+  @Override
+  public List<Bytes> keys() {
+    return ring.keys();
+  }
+
+  /**
+   * Stores a change, then makes it. A node that confirmed a key without storing it would be locked
+   * out by its next restart; the error stops the rotation while the old key still works.
+   */
+  private void change(Consumer<Keyring> change) {
+    Keyring next = Keyring.of(ring.keys());
+    change.accept(next);
+    if (directory != null) {
+      try {
+        if (hashIsStale) {
+          directory.writeKeyring(ring, configuredHash);
+          hashIsStale = false;
+        }
+        directory.writeKeyring(next, ""); // one file, so all or nothing
+      } catch (IOException e) {
+        LOG.error("could not store the keyring; rejecting the change: {}", e.toString());
+        throw new IllegalArgumentException(
+            "could not store the keyring; nothing was changed: " + e.getMessage(), e);
+      }
+    }
+    change.accept(ring);
+  }
+
+  /** A full disk does not prevent a start. */
+  private void storeAtStart() {
+    if (directory == null) {
+      return;
+    }
+    try {
+      directory.writeKeyring(ring, configuredHash);
+    } catch (IOException e) {
+      hashIsStale = true;
+      LOG.error("could not store the keyring; a restart will use the one stored before", e);
+    }
+  }
+}

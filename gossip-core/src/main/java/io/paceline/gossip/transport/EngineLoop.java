@@ -1,0 +1,234 @@
+package io.paceline.gossip.transport;
+
+import io.netty.channel.EventLoop;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.engine.EngineEvent;
+import io.paceline.gossip.engine.GossipEngine;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one place where inputs reach the engine. An exception is a bug: it is counted and logged, and
+ * the next input is handled. At the end of each batch the loop publishes changed state, notifies
+ * the owner, flushes datagrams and sets the timer. The owner is notified before the flush, because
+ * some events must be persisted before peers learn of them.
+ *
+ * <p>Confined to the engine's event loop, except {@link #submit} and {@link #state}. Before {@link
+ * #start} and after {@link #stop} inputs are dropped.
+ */
+final class EngineLoop {
+  /** One input to the engine. */
+  @FunctionalInterface
+  interface Input {
+    void apply(GossipEngine engine, long nowNanos);
+  }
+
+  private final EventLoop loop;
+  private final EngineOwner owner;
+  private final Faults faults;
+  private final EngineTimer timer;
+  private final Queue<Runnable> afterPublish = new ArrayDeque<>();
+
+  private @Nullable GossipEngine engine;
+  private Runnable flush = () -> {};
+  private List<EngineEvent> events = new ArrayList<>();
+  private volatile @Nullable NodeState published;
+  private volatile String stopReason = "the node is closed";
+
+  EngineLoop(EventLoop loop, EngineOwner owner, Faults faults) {
+    this.loop = loop;
+    this.owner = owner;
+    this.faults = faults;
+    this.timer = new EngineTimer(loop, this::nextDeadline, this::onDeadline);
+  }
+
+  /**
+   * Takes an engine over and starts it.
+   *
+   * @param flush sends the datagrams of a batch
+   */
+  void start(GossipEngine started, Runnable flush) {
+    this.engine = started;
+    this.flush = flush;
+    started.start(System.nanoTime());
+    endBatch();
+  }
+
+  void stop() {
+    engine = null;
+    timer.stop();
+  }
+
+  /**
+   * Stops; later commands fail for this reason.
+   *
+   * @param reason a human-readable description
+   */
+  void stopBecause(String reason) {
+    stopReason = reason;
+    stop();
+  }
+
+  /** What a command fails with after {@link #stop}. From any thread. */
+  IllegalStateException stopped() {
+    return new IllegalStateException(stopReason);
+  }
+
+  /** Submits a single input from any thread. It is dropped if the loop has ended. */
+  void submit(Input input) {
+    if (!loop.isShuttingDown()) {
+      loop.execute(
+          () -> {
+            input(input);
+            endBatch();
+          });
+    }
+  }
+
+  /** One input of a batch. */
+  void input(Input input) {
+    GossipEngine owned = engine;
+    if (owned == null) {
+      return;
+    }
+    try {
+      input.apply(owned, System.nanoTime());
+    } catch (RuntimeException | AssertionError e) {
+      faults.bug("engine", e);
+    }
+  }
+
+  /**
+   * Executes a single command; its changes are published when this returns.
+   *
+   * @param then runs right after the engine accepted it
+   * @throws IllegalArgumentException if the engine rejected it
+   * @throws IllegalStateException if there is no engine any more
+   */
+  <T> T command(Command command, Supplier<T> then) {
+    GossipEngine owned = running();
+    try {
+      owned.onCommand(System.nanoTime(), command);
+      return then.get();
+    } finally {
+      endBatch();
+    }
+  }
+
+  /**
+   * Commands of one batch: readers see all of them at once.
+   *
+   * @throws IllegalArgumentException if the engine refused one; those after it are not executed
+   * @throws IllegalStateException if there is no engine any more
+   */
+  void commands(Consumer<GossipEngine> precondition, List<Command> commands) {
+    GossipEngine owned = running();
+    precondition.accept(owned);
+    try {
+      for (Command command : commands) {
+        owned.onCommand(System.nanoTime(), command);
+      }
+    } finally {
+      endBatch();
+    }
+  }
+
+  private GossipEngine running() {
+    GossipEngine owned = engine;
+    if (owned == null) {
+      throw stopped();
+    }
+    return owned;
+  }
+
+  /**
+   * Reads from the engine without changing it.
+   *
+   * @throws IllegalStateException if there is no engine any more
+   */
+  <T> T read(Function<GossipEngine, T> question) {
+    return question.apply(running());
+  }
+
+  /** What was published last, null before the start. From any thread. */
+  @Nullable NodeState state() {
+    return published;
+  }
+
+  /** Emits the output of all inputs since the last call. */
+  void endBatch() {
+    GossipEngine owned = engine;
+    if (owned != null) {
+      publish(owned);
+      while (!afterPublish.isEmpty()) {
+        afterPublish.remove().run();
+      }
+      dispatchEvents();
+      flush.run();
+      timer.arm();
+    }
+  }
+
+  private long nextDeadline() {
+    GossipEngine owned = engine;
+    return owned == null ? Long.MAX_VALUE : owned.nextDeadline();
+  }
+
+  private void onDeadline() {
+    input(GossipEngine::onDeadline);
+    endBatch();
+  }
+
+  @SuppressWarnings(
+      "ReferenceEquality") // the engine's contract: the same object if nothing changed
+  private void publish(GossipEngine owned) {
+    List<Member> members = owned.members();
+    Member local = owned.localMember();
+    CatalogSnapshot catalog = owned.catalog();
+    Set<String> withCoordinate = owned.membersWithCoordinate();
+    NodeState last = published;
+    boolean same =
+        last != null
+            && last.members() == members
+            && last.localMember() == local
+            && last.catalog() == catalog
+            && last.membersWithCoordinate() == withCoordinate;
+    if (!same) {
+      NodeState state = new NodeState(members, local, catalog, withCoordinate);
+      published = state;
+      owner.onState(state);
+    }
+  }
+
+  private void dispatchEvents() {
+    if (!events.isEmpty()) {
+      List<EngineEvent> batch = events;
+      events = new ArrayList<>();
+      batch.forEach(owner::onEvent);
+    }
+  }
+
+  /** The engine reports something, in the middle of an input. */
+  void onEvent(EngineEvent event) {
+    events.add(event);
+  }
+
+  /** Defers an output of the current batch until readers see the batch's changes. */
+  void afterPublish(Runnable output) {
+    afterPublish.add(output);
+  }
+
+  /** Data was read from a socket, and more may be waiting. */
+  void onSocketActivity() {
+    timer.onSocketActivity();
+  }
+}

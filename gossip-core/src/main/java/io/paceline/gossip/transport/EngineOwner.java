@@ -1,0 +1,15 @@
+package io.paceline.gossip.transport;
+
+import io.paceline.gossip.engine.EngineEvent;
+
+/**
+ * Receives a driver's state and events. Called on the engine's thread after an input has been
+ * handled. It must hand off slow work, and must not throw.
+ */
+public interface EngineOwner {
+  /** A new state; always before the events that led to it. */
+  void onState(NodeState state);
+
+  /** What the engine reported, in order. */
+  void onEvent(EngineEvent event);
+}

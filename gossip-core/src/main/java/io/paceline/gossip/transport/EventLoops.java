@@ -1,0 +1,142 @@
+package io.paceline.gossip.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadEventLoop;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.netty.util.internal.PlatformDependent;
+import io.paceline.concurrent.OwnedThreads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The two threads of a driver. The engine loop owns the engine and both listening sockets. The
+ * stream loop moves and decodes what streams carry, so that a push/pull of some megabytes never
+ * delays an ack; at most one of them is decoded at a time, which is also the bound on its work.
+ */
+public final class EventLoops implements AutoCloseable {
+  /** How Netty waits for sockets. */
+  enum Io {
+    EPOLL,
+    NIO;
+
+    static Io best() {
+      if (Epoll.isAvailable()) {
+        return EPOLL;
+      }
+      if (PlatformDependent.normalizedOs().equals("linux")) {
+        LOG.info(
+            "could not load Netty's native library; using the slower NIO instead of epoll: {}",
+            reason(Epoll.unavailabilityCause()));
+      }
+      return NIO;
+    }
+
+    /** The innermost cause names the file that is missing. */
+    private static String reason(@Nullable Throwable failure) {
+      Throwable cause = failure;
+      while (cause != null && cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      return String.valueOf(cause);
+    }
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  private final Io io;
+  private final OwnedThreads engineThread;
+  private final OwnedThreads streamThread;
+  private final EventLoopGroup engineGroup;
+  private final EventLoopGroup streamGroup;
+
+  EventLoops(Io io, String nodeName) {
+    this.io = io;
+    this.engineThread = threads("paceline-" + nodeName + "-engine");
+    this.streamThread = threads("paceline-" + nodeName + "-streams");
+    this.engineGroup = group(engineThread);
+    this.streamGroup = group(streamThread);
+    closeChannelsAtShutdown((SingleThreadEventLoop) engine());
+    closeChannelsAtShutdown((SingleThreadEventLoop) streams());
+  }
+
+  /** Netty 4.2 leaves the sockets open if a shutdown begins while the loop runs a task. */
+  private static void closeChannelsAtShutdown(SingleThreadEventLoop loop) {
+    loop.addShutdownHook(
+        () -> {
+          List<Channel> open = new ArrayList<>();
+          loop.registeredChannelsIterator().forEachRemaining(open::add);
+          open.forEach(Channel::close);
+        });
+  }
+
+  private static OwnedThreads threads(String name) {
+    return new OwnedThreads(work -> new FastThreadLocalThread(work, name));
+  }
+
+  /** Netty 4.1 has these groups too: it is what Spring Boot 3 pins. */
+  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have
+  private EventLoopGroup group(ThreadFactory threads) {
+    return io == Io.EPOLL ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+  }
+
+  Io io() {
+    return io;
+  }
+
+  EventLoop engine() {
+    return engineGroup.next();
+  }
+
+  public EventLoop streams() {
+    return streamGroup.next();
+  }
+
+  EventLoopGroup engineGroup() {
+    return engineGroup;
+  }
+
+  public EventLoopGroup streamGroup() {
+    return streamGroup;
+  }
+
+  Class<? extends DatagramChannel> datagramChannel() {
+    return io == Io.EPOLL ? EpollDatagramChannel.class : NioDatagramChannel.class;
+  }
+
+  public Class<? extends ServerChannel> serverChannel() {
+    return io == Io.EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  }
+
+  public Class<? extends Channel> streamChannel() {
+    return io == Io.EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
+  }
+
+  /** Ends both threads, closing every channel, and waits until they are gone. */
+  @Override
+  public void close() {
+    engineGroup.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    streamGroup.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    engineThread.join(PATIENCE);
+    streamThread.join(PATIENCE);
+  }
+}

@@ -1,0 +1,99 @@
+package io.paceline.gossip.transport;
+
+import io.paceline.validation.DisplayText;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts faults by kind: those of peers and clients, and the bugs that they trigger. Each kind is
+ * logged at once the first time and then at most every ten seconds, so that a remote party cannot
+ * fill a disk. Safe for use by many threads.
+ *
+ * <p>A kind is made of constants of the code, never of received text: their number is bounded.
+ */
+public final class Faults {
+  private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Logger log;
+  private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
+
+  /**
+   * Creates empty counters.
+   *
+   * @param source the class whose logger is used
+   */
+  public Faults(Class<?> source) {
+    this.log = LoggerFactory.getLogger(source);
+  }
+
+  /** One kind. */
+  static final class Kind {
+    private final LongAdder count = new LongAdder();
+    private long loggedCount;
+    private long loggedAtNanos;
+
+    void increment() {
+      count.increment();
+    }
+
+    /** The count since this kind was last logged, or 0 if it should not be logged now. */
+    synchronized long toReport(long nowNanos) {
+      long total = count.sum();
+      if (loggedCount > 0 && nowNanos - loggedAtNanos < LOG_EVERY_NANOS) {
+        return 0;
+      }
+      long since = total - loggedCount;
+      loggedCount = total;
+      loggedAtNanos = nowNanos;
+      return since;
+    }
+  }
+
+  /**
+   * Counts and logs a fault.
+   *
+   * @param kind a constant of the code
+   * @param peer the peer involved
+   * @param detail may contain text from the peer
+   */
+  public void count(String kind, Object peer, String detail) {
+    Kind counted = kinds.computeIfAbsent(kind, k -> new Kind());
+    counted.increment();
+    long since = counted.toReport(System.nanoTime());
+    if (since == 1) {
+      log.warn("{}, peer {}: {}", kind, peer, DisplayText.excerpt(detail));
+    } else if (since > 1) {
+      log.warn("{}, {} times, last peer {}: {}", kind, since, peer, DisplayText.excerpt(detail));
+    }
+  }
+
+  /**
+   * Counts a bug that an input triggered. The input is dropped, and the next one is handled.
+   *
+   * @param where a constant of the code
+   */
+  public void bug(String where, Throwable thrown) {
+    Kind counted = kinds.computeIfAbsent("bug: " + where, k -> new Kind());
+    counted.increment();
+    long since = counted.toReport(System.nanoTime());
+    if (since > 0) {
+      log.error(
+          "internal error in the {} ({} times); dropping the input and continuing",
+          where,
+          since,
+          new EscapedThrowable(thrown));
+    }
+  }
+
+  /** How often each kind happened, ordered by kind. */
+  public Map<String, Long> counts() {
+    Map<String, Long> counts = new TreeMap<>();
+    kinds.forEach((kind, counted) -> counts.put(kind, counted.count.sum()));
+    return counts;
+  }
+}

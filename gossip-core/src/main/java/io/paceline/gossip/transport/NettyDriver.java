@@ -1,0 +1,318 @@
+package io.paceline.gossip.transport;
+
+import io.netty.channel.Channel;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.engine.GossipEngine;
+import io.paceline.gossip.engine.Outbox;
+import io.paceline.gossip.swim.MessageSizer;
+import io.paceline.gossip.wan.transport.WanDriver;
+import io.paceline.gossip.wire.PacketCodec;
+import io.paceline.gossip.wire.StreamCodec;
+import io.paceline.gossip.wire.WireOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link GossipEngine} on real sockets and real time. It knows nothing of the protocol: it
+ * moves messages and hands them over. Bind it, then start it with an engine; from then on one event
+ * loop owns that engine. Safe for use by many threads.
+ *
+ * <pre>
+ * datagram -> PacketHandler -> EngineLoop -> engine -> PacketSender -> one flush per batch
+ * stream   -> PeerStream, which decodes on the stream loop -> Streams -> EngineLoop -> engine
+ * </pre>
+ */
+public final class NettyDriver implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NettyDriver.class);
+
+  /**
+   * The settings of a driver.
+   *
+   * @param nodeName names the threads
+   * @param bind where to listen; port 0 for any that is free
+   * @param wire label, encryption and compression
+   * @param streamTimeout how long connecting, one message and its answer may take, each
+   * @param allowed the permitted sources of packets and streams
+   */
+  public record Settings(
+      String nodeName,
+      InetSocketAddress bind,
+      WireOptions wire,
+      Duration streamTimeout,
+      Predicate<InetAddress> allowed) {}
+
+  /** What a {@link WanDriver} uses of its node. */
+  public record Shared(
+      Settings settings, EventLoops loops, Faults faults, Predicate<InetAddress> isMember) {}
+
+  /** Makes an engine. */
+  @FunctionalInterface
+  public interface EngineFactory {
+    GossipEngine engine(Outbox out, MessageSizer sizer);
+  }
+
+  private final Faults faults = new Faults(NettyDriver.class);
+  private final TrafficCounters.Totals traffic =
+      new TrafficCounters.Totals(new TrafficCounters(), new TrafficCounters());
+  private final Settings settings;
+  private final EventLoops loops;
+  private final SeedResolver resolver;
+  private final EngineLoop engineLoop;
+  private final PacketCodec packetCodec;
+  private final SourceFilter sources;
+  private final StreamLimits limits;
+  private final PeerStreams streams;
+  private volatile Sockets sockets;
+  private @Nullable PacketSender sender; // set by start
+  private boolean closed;
+
+  private NettyDriver(Settings settings, EngineOwner owner, EventLoops loops) throws IOException {
+    this.settings = settings;
+    this.loops = loops;
+    this.engineLoop = new EngineLoop(loops.engine(), owner, faults);
+    this.packetCodec = new PacketCodec(settings.wire());
+    this.sources = new SourceFilter(settings.allowed(), faults);
+    long bytesMax = StreamLimits.bytesMax(Runtime.getRuntime().maxMemory());
+    this.limits = new StreamLimits(this::isKnown, bytesMax);
+    StreamCodec streamCodec = new StreamCodec(settings.wire());
+    this.streams =
+        new PeerStreams(
+            engineLoop,
+            loops,
+            new PeerStream.Shared(streamCodec, limits, faults, traffic, settings.streamTimeout()),
+            sources);
+    this.sockets = Sockets.bind(loops, settings.bind(), streams::onAccepted);
+    this.resolver = new SeedResolver(settings.nodeName(), this::address);
+  }
+
+  /**
+   * Binds the sockets, without reading from them yet.
+   *
+   * @throws java.net.BindException saying which address and why
+   */
+  public static NettyDriver bind(Settings settings, EngineOwner owner) throws IOException {
+    return bind(settings, owner, EventLoops.Io.best());
+  }
+
+  static NettyDriver bind(Settings settings, EngineOwner owner, EventLoops.Io io)
+      throws IOException {
+    EventLoops loops = new EventLoops(io, settings.nodeName());
+    try {
+      NettyDriver driver = new NettyDriver(settings, owner, loops);
+      LOG.info("listening on {} using {}", driver.address(), io);
+      return driver;
+    } catch (IOException | RuntimeException e) {
+      loops.close();
+      throw e;
+    }
+  }
+
+  /** Where both sockets are bound. */
+  public InetSocketAddress address() {
+    return sockets.address();
+  }
+
+  /**
+   * Starts an engine, which gets no input from peers until {@link #receive}. The engine's first
+   * state is published when this returns.
+   *
+   * @param factory makes the engine, which from then on belongs to this driver
+   */
+  public void start(EngineFactory factory) {
+    Channel packets = sockets.packets();
+    PacketSender started =
+        new PacketSender(packets, packetCodec, faults, engineLoop, traffic.sent());
+    sender = started;
+    GossipEngine engine =
+        factory.engine(
+            new LoopOutbox(engineLoop, started, streams, resolver, faults),
+            new WireSizer(packetCodec.overheadBytes()));
+    packets.pipeline().addLast(sources, packetHandler());
+    loops.engine().submit(() -> engineLoop.start(engine, started::flush)).syncUninterruptibly();
+  }
+
+  /** Starts to read from the sockets, after {@link #start}. */
+  public void receive() {
+    sockets.read();
+  }
+
+  private PacketHandler packetHandler() {
+    return new PacketHandler(engineLoop, packetCodec, faults, traffic.received());
+  }
+
+  /**
+   * Listens at another IP address from now on, on the same port, and no longer at the old one.
+   *
+   * @throws java.net.BindException saying why that is not possible; nothing is changed
+   */
+  public synchronized void rebind(InetAddress ip) throws IOException {
+    PacketSender started = sender;
+    if (closed || started == null) {
+      throw new IllegalStateException("the driver is not running");
+    }
+    Sockets old = sockets;
+    Sockets next =
+        Sockets.bind(
+            loops, new InetSocketAddress(ip, old.address().getPort()), streams::onAccepted);
+    next.packets().pipeline().addLast(sources, packetHandler());
+    loops.engine().submit(() -> started.use(next.packets())).syncUninterruptibly();
+    sockets = next;
+    next.read();
+    old.close();
+  }
+
+  /**
+   * Hands a command to the engine. The future fails with {@link IllegalArgumentException} if the
+   * engine rejects it, with {@link IllegalStateException} if the node is closed. It is never
+   * completed on a thread of the driver, so that no code chained to it can block one.
+   *
+   * @param then runs on the engine's thread right after the command was accepted; it must not block
+   */
+  public <T> CompletableFuture<T> command(Command command, Supplier<T> then) {
+    return call(() -> engineLoop.command(command, then));
+  }
+
+  /**
+   * Hands several commands to the engine, between two inputs. What they change is seen at once. If
+   * the engine refuses one, those after it are not executed, and the future fails as above.
+   *
+   * @param precondition throws if none of them is to be executed
+   */
+  public CompletableFuture<Void> commands(
+      Consumer<GossipEngine> precondition, List<Command> commands) {
+    return execute(() -> engineLoop.commands(precondition, commands));
+  }
+
+  /**
+   * Reads from the engine without changing it, between two inputs.
+   *
+   * @param question runs on the engine's thread; what it returns must be immutable
+   */
+  public <T> CompletableFuture<T> read(Function<GossipEngine, T> question) {
+    return call(() -> engineLoop.read(question));
+  }
+
+  /**
+   * Like {@link #read}, but the future completes on the engine's thread, which saves a handoff.
+   * Code that is chained to it must not block.
+   */
+  public <T> CompletableFuture<T> readOnLoop(Function<GossipEngine, T> question) {
+    return call(() -> engineLoop.read(question), Runnable::run);
+  }
+
+  /** Runs a task on the engine's thread, between two inputs; it must not block. */
+  public CompletableFuture<Void> execute(Runnable task) {
+    return call(
+        () -> {
+          task.run();
+          return null;
+        });
+  }
+
+  private <T> CompletableFuture<T> call(Supplier<T> task) {
+    return call(task, SharedThreads.EXECUTOR);
+  }
+
+  private <T> CompletableFuture<T> call(Supplier<T> task, Executor completer) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    try {
+      loops.engine().execute(() -> completer.execute(completion(result, task)));
+    } catch (RejectedExecutionException e) {
+      SharedThreads.fail(result, engineLoop.stopped());
+    }
+    return result;
+  }
+
+  /** Runs the task, and returns the action that completes the future with its outcome. */
+  private <T> Runnable completion(CompletableFuture<T> result, Supplier<T> task) {
+    try {
+      T value = task.get();
+      return () -> result.complete(value);
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      return () -> result.completeExceptionally(e);
+    } catch (RuntimeException | AssertionError e) {
+      faults.bug("engine", e);
+      return () -> result.completeExceptionally(e);
+    }
+  }
+
+  /** Whether the caller runs on either event loop. */
+  public boolean isLoopThread() {
+    return loops.engine().inEventLoop() || loops.streams().inEventLoop();
+  }
+
+  public Shared shared() {
+    return new Shared(settings, loops, faults, this::isMember);
+  }
+
+  /** Traffic received and sent since the start. */
+  public TrafficCounters.Totals traffic() {
+    return traffic;
+  }
+
+  /** How often each kind of fault happened, of peers and of our own, ordered by kind. */
+  public Map<String, Long> faults() {
+    return faults.counts();
+  }
+
+  /** Streams of peers that are open. */
+  public int peerStreams() {
+    return limits.streams();
+  }
+
+  /** Memory that the messages of all streams take, both ways. */
+  public long streamBytes() {
+    return limits.bytes();
+  }
+
+  private boolean isKnown(InetAddress address) {
+    return address.isLoopbackAddress() || isMember(address);
+  }
+
+  private boolean isMember(InetAddress address) {
+    NodeState state = engineLoop.state();
+    return state != null
+        && state.members().stream().anyMatch(m -> m.address().getAddress().equals(address));
+  }
+
+  /** What commands fail with once the driver is stopped, with the reason. */
+  public IllegalStateException stopped() {
+    return engineLoop.stopped();
+  }
+
+  /**
+   * Stops the engine, on its own thread; the driver is still to be closed.
+   *
+   * @param reason what later commands fail with
+   */
+  public void stop(String reason) {
+    engineLoop.stopBecause(reason);
+  }
+
+  /** Stops at once. Idempotent; no thread of the driver is left when it returns. */
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      loops.engine().submit(engineLoop::stop).awaitUninterruptibly();
+      sockets.close();
+      loops.close();
+      resolver.close();
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.paceline.gossip.transport;
+
+import io.paceline.collect.Multiset;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/**
+ * Limits concurrent incoming streams and the memory of streams. Confined to the stream loop; the
+ * two sums may be read by any thread.
+ *
+ * <p>Members and this host itself are exempt from the limit per address, because many members may
+ * share an address and have already joined. The last slots are reserved for them, so that
+ * non-members with many addresses cannot block push/pulls.
+ */
+final class StreamLimits {
+  /** Concurrent incoming streams. memberlist drops the 128th push/pull as well. */
+  static final int STREAMS_MAX = 128;
+
+  /** Concurrent streams from one address that belongs to no member. */
+  static final int STREAMS_PER_NON_MEMBER_MAX = 8;
+
+  /** The slots reserved for members and this host. */
+  static final int STREAMS_RESERVED = 32;
+
+  private static final long BYTES_MAX = 64L << 20;
+
+  private final Predicate<InetAddress> known;
+  private final long bytesMax;
+  private final AtomicLong bytes = new AtomicLong();
+  private volatile Multiset<ByteBuffer> streams = Multiset.empty();
+
+  /**
+   * @param known whether an address is this host's own or a member's
+   * @param bytesMax what the messages of all streams, both ways, may take while they are received,
+   *     handled or sent
+   */
+  StreamLimits(Predicate<InetAddress> known, long bytesMax) {
+    this.known = known;
+    this.bytesMax = bytesMax;
+  }
+
+  /** 64 MiB, but never more than a quarter of the heap. */
+  static long bytesMax(long heapBytesMax) {
+    return Math.min(BYTES_MAX, heapBytesMax / 4);
+  }
+
+  /** Acquires a slot for an incoming stream; false if none is available. */
+  boolean open(InetAddress address) {
+    ByteBuffer key = ByteBuffer.wrap(address.getAddress());
+    boolean withinNonMemberLimit =
+        streams.count(key) < STREAMS_PER_NON_MEMBER_MAX
+            && streams.size() < STREAMS_MAX - STREAMS_RESERVED;
+    if (streams.size() >= STREAMS_MAX || !(withinNonMemberLimit || known.test(address))) {
+      return false;
+    }
+    streams = streams.plus(key, 1);
+    return true;
+  }
+
+  /** Gives back what {@link #open} took. */
+  void close(InetAddress address) {
+    streams = streams.plus(ByteBuffer.wrap(address.getAddress()), -1);
+  }
+
+  /** Takes memory; false, and nothing taken, if there is too little left. */
+  boolean takeBytes(long count) {
+    if (count > bytesLeft()) {
+      return false;
+    }
+    bytes.addAndGet(count);
+    return true;
+  }
+
+  long bytesLeft() {
+    return bytesMax - bytes.get();
+  }
+
+  /** Memory that is taken. */
+  long bytes() {
+    return bytes.get();
+  }
+
+  void returnBytes(long count) {
+    bytes.addAndGet(-count);
+  }
+
+  /** Streams of peers that are open. */
+  int streams() {
+    return streams.size();
+  }
+}

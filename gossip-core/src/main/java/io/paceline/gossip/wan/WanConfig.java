@@ -1,0 +1,293 @@
+package io.paceline.gossip.wan;
+
+import com.google.auto.value.AutoValue;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.validation.Arguments;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How a node takes part in linking datacenters. Immutable. A member that only imports needs none of
+ * this. The name of the datacenter is the member's tag {@code dc}, by default {@code dc1}.
+ *
+ * <p>Join addresses and exports apply to the whole datacenter. They are announced in the member's
+ * tags, and count towards their 512 bytes.
+ */
+@AutoValue
+public abstract class WanConfig {
+  /** The WAN port, as in Consul. */
+  public static final int DEFAULT_PORT = 8302;
+
+  /** An instance with this tag is exported. */
+  public static final String EXPORT_TAG = "paceline-export";
+
+  WanConfig() {}
+
+  /** A builder for a member that is no candidate, exports nothing and imports on demand. */
+  public static Builder builder() {
+    return new AutoValue_WanConfig.Builder()
+        .candidate(false)
+        .join(List.of())
+        .verifyNames(false)
+        .joinOnly(false)
+        .exports(List.of())
+        .imports(List.of())
+        .failoverOrder(List.of())
+        .externalSource(false);
+  }
+
+  /** A builder initialized with these settings. */
+  public abstract Builder toBuilder();
+
+  /** Whether the node listens on the WAN port, and can be elected as a gateway. */
+  public final boolean isCandidate() {
+    return candidate() || bind().isPresent() || !join().isEmpty() || caFile().isPresent();
+  }
+
+  abstract boolean candidate();
+
+  /** Candidates of other datacenters, as {@code HOST[:PORT]}. */
+  public abstract List<String> join();
+
+  /** The configured address of the WAN port. */
+  public abstract Optional<InetSocketAddress> bind();
+
+  /** The address that other datacenters dial, if it is not the member's. */
+  public abstract Optional<HostAndPort> advertise();
+
+  /** Whether a gateway's certificate must name its datacenter. */
+  public abstract boolean verifyNames();
+
+  /** Whether only join addresses are dialled. */
+  public abstract boolean joinOnly();
+
+  /** The patterns of exported services. */
+  public abstract List<String> exports();
+
+  /** The services that this member imports before any query. */
+  public abstract List<String> imports();
+
+  /** How long the instances of an unreachable datacenter are kept; absent for the default. */
+  public abstract Optional<Duration> staleTime();
+
+  /** The preferred datacenters, in lower case. */
+  public abstract List<String> failoverOrder();
+
+  /** Whether the exported services come from {@link Wan#exportFrom}. */
+  public abstract boolean externalSource();
+
+  /** The CA of mutual TLS; present together with the certificate and the key. */
+  public abstract Optional<Path> caFile();
+
+  /** This node's certificate for mutual TLS. */
+  public abstract Optional<Path> certificateFile();
+
+  /** The certificate's private key. */
+  public abstract Optional<Path> keyFile();
+
+  @Override
+  public final String toString() {
+    return "WanConfig[join=%s, exports=%s, imports=%s]".formatted(join(), exports(), imports());
+  }
+
+  /**
+   * Setters throw {@link IllegalArgumentException} for an invalid value, so that a caller can name
+   * the option that it came from. Not thread-safe.
+   */
+  @AutoValue.Builder
+  public abstract static class Builder {
+
+    Builder() {}
+
+    /** Makes the node a candidate, as {@link #join}, {@link #bind} and {@link #caFile} also do. */
+    public Builder candidate(boolean value) {
+      return setCandidate(value);
+    }
+
+    /**
+     * Candidates of other datacenters, {@code HOST} or {@code HOST:PORT} (Consul: {@code
+     * retry_join_wan}). One side of a link is enough. Names are resolved for each attempt.
+     */
+    public Builder join(List<String> value) {
+      value.forEach(address -> HostAndPort.parse(address, DEFAULT_PORT));
+      return setJoin(List.copyOf(value));
+    }
+
+    /**
+     * The WAN port. Members reach it at the node's gossip address, so the IP must be that or a
+     * wildcard. Default: port 8302 of the gossip address, or of all addresses with {@code
+     * GossipConfig.Builder.network}; on loopback a free port if that is taken.
+     */
+    public Builder bind(InetSocketAddress value) {
+      return setBind(Arguments.resolved("WAN bind address", value));
+    }
+
+    /**
+     * The host name or IP address of the WAN port, resolved immediately. Port 0 selects a free
+     * port.
+     */
+    public Builder bind(String host, int port) {
+      return bind(new InetSocketAddress(host, port));
+    }
+
+    /**
+     * The {@code HOST[:PORT]} that other datacenters dial. Default: the member's IP and WAN port.
+     */
+    public Builder advertise(String value) {
+      return setAdvertise(HostAndPort.parse(value, DEFAULT_PORT));
+    }
+
+    /**
+     * The CA for mutual TLS, which is required beyond loopback. All three files are in PEM format,
+     * and are reloaded when they change. Every certificate of the CA is accepted, so use a CA for
+     * this purpose only, or {@link #verifyNames}.
+     */
+    public Builder caFile(Path value) {
+      return setCaFile(value);
+    }
+
+    /** This node's certificate, issued by the CA of {@link #caFile}. */
+    public Builder certificateFile(Path value) {
+      return setCertificateFile(value);
+    }
+
+    /** The private key of {@link #certificateFile}. */
+    public Builder keyFile(Path value) {
+      return setKeyFile(value);
+    }
+
+    /**
+     * Accepts a gateway only if its certificate has the DNS name {@code
+     * gateway.DATACENTER.paceline} (Consul: {@code verify_server_hostname}). Wildcards do not
+     * match. Default: false.
+     */
+    public Builder verifyNames(boolean value) {
+      return setVerifyNames(value);
+    }
+
+    /**
+     * Dials only the join addresses, which must then lead to gateways: for proxies, or hub and
+     * spoke. Default: false, a gateway also dials all gateways that it learns of.
+     */
+    public Builder joinOnly(boolean value) {
+      return setJoinOnly(value);
+    }
+
+    /**
+     * The services that other datacenters may import: {@code web}, {@code web-*}, {@code *} or
+     * {@code tag:public}. Instances with {@link WanConfig#EXPORT_TAG} are always exported.
+     */
+    public Builder exports(List<String> value) {
+      for (String pattern : value) {
+        Arguments.require(
+            pattern.matches("tag:[^,*]+|(?!tag:)[^,*]+\\*?|\\*"),
+            "export",
+            pattern,
+            "be NAME, PREFIX*, * or tag:TAG");
+      }
+      return setExports(List.copyOf(value));
+    }
+
+    /** The services to import before their first query: names, or {@code *}. */
+    public Builder imports(List<String> value) {
+      for (String name : value) {
+        Arguments.require(
+            WanNames.isValid(name) && name.matches("[^*]+|\\*"),
+            "import",
+            name,
+            "be a service's name or *");
+      }
+      return setImports(List.copyOf(value));
+    }
+
+    /**
+     * How long the instances of an unreachable datacenter are still returned, from 5 seconds to 30
+     * days. Default: the setting of the member's gateway, else 15 minutes.
+     */
+    public Builder staleTime(Duration value) {
+      boolean valid =
+          value.compareTo(Duration.ofNanos(WanLimits.TIMEOUT_NANOS)) >= 0
+              && value.compareTo(Duration.ofNanos(WanLimits.AGE_NANOS)) <= 0;
+      Arguments.require(valid, "stale time", value, "be between 5 seconds and 30 days");
+      return setStaleTime(value);
+    }
+
+    /**
+     * The datacenters to prefer, in order; the others follow by round trip. Default: the setting of
+     * the member's gateway, else none.
+     */
+    public Builder failoverOrder(List<String> value) {
+      Arguments.require(
+          value.size() <= WanLimits.DATACENTERS,
+          "failover order",
+          value,
+          "be at most " + WanLimits.DATACENTERS + " names");
+      value.forEach(
+          name ->
+              Arguments.require(WanNames.isValid(name), "datacenter", name, "be 1 to 255 bytes"));
+      return setFailoverOrder(value.stream().map(WanNames::fold).toList());
+    }
+
+    /**
+     * Whether the exported services come from {@link Wan#exportFrom}, for instance from Consul. If
+     * a datacenter has such candidates, only they are elected. Default: false.
+     */
+    public Builder externalSource(boolean value) {
+      return setExternalSource(value);
+    }
+
+    /**
+     * Builds the configuration.
+     *
+     * @throws IllegalArgumentException if only some of the files for TLS are set, or none with
+     *     {@link #verifyNames}
+     */
+    public WanConfig build() {
+      WanConfig config = autoBuild();
+      boolean tls = config.caFile().isPresent();
+      if (config.certificateFile().isPresent() != tls || config.keyFile().isPresent() != tls) {
+        throw new IllegalArgumentException("a CA, a certificate and a key must be set together");
+      }
+      if (config.verifyNames() && !tls) {
+        throw new IllegalArgumentException(
+            "verifying the names of gateways needs a CA, a certificate and a key");
+      }
+      return config;
+    }
+
+    abstract Builder setCandidate(boolean value);
+
+    abstract Builder setJoin(List<String> value);
+
+    abstract Builder setBind(InetSocketAddress value);
+
+    abstract Builder setAdvertise(HostAndPort value);
+
+    abstract Builder setCaFile(Path value);
+
+    abstract Builder setCertificateFile(Path value);
+
+    abstract Builder setKeyFile(Path value);
+
+    abstract Builder setVerifyNames(boolean value);
+
+    abstract Builder setJoinOnly(boolean value);
+
+    abstract Builder setExports(List<String> value);
+
+    abstract Builder setImports(List<String> value);
+
+    abstract Builder setStaleTime(Duration value);
+
+    abstract Builder setFailoverOrder(List<String> value);
+
+    abstract Builder setExternalSource(boolean value);
+
+    abstract WanConfig autoBuild();
+  }
+}

@@ -1,0 +1,206 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.wan.engine.WanMessage.Gateway;
+import io.paceline.gossip.wan.engine.WanMessage.Hello;
+import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.hash.StableHash;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which addresses to dial, and when. A member keeps one link, to a gateway of its pool. A
+ * gateway keeps one to each join address and to each gateway that it has learned of.
+ */
+final class Dialler {
+  private static final long BACKOFF_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+  /** For a join address in the local pool; its name may resolve differently later. */
+  private static final long OWN_POOL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Longer than the usual stale time, so that a long cut heals without a live join address. */
+  private static final long LEARNED_NANOS = TimeUnit.DAYS.toNanos(1);
+
+  private static final String JOIN_HINT =
+      " (a join address needs the WAN port, not the gossip port, of a member that logs"
+          + " \"listening for other datacenters\")";
+
+  record Target(HostAndPort address, boolean inPool) {}
+
+  private record Learned(List<Gateway> gateways, long atNanos) {}
+
+  private static final class Attempt {
+    @Nullable Link link;
+    @Nullable Hello response;
+    long startedNanos;
+    long backoffNanos;
+  }
+
+  private final WanState state;
+  private final Function<Target, Link> connect;
+  private final Map<Target, Attempt> attempts = new LinkedHashMap<>();
+  private final Map<String, Learned> learned = new TreeMap<>();
+
+  Dialler(WanState state, Function<Target, Link> connect) {
+    this.state = state;
+    this.connect = connect;
+  }
+
+  void learn(String datacenter, List<Gateway> gateways) {
+    boolean fits = learned.size() < WanLimits.DATACENTERS || learned.containsKey(datacenter);
+    if (fits && state.serving && !state.config.joinOnly()) {
+      learned.put(datacenter, new Learned(gateways, state.nowNanos));
+    }
+  }
+
+  /** Dials what is missing and due. */
+  void dial() {
+    List<Target> missing = state.serving ? missingAtGateway() : missingAtMember();
+    attempts
+        .entrySet()
+        .removeIf(
+            each ->
+                each.getValue().link == null
+                    && !missing.contains(each.getKey())
+                    && !isJoin(each.getKey()));
+    for (Target target : missing) {
+      Attempt attempt = attempts.computeIfAbsent(target, key -> new Attempt());
+      boolean due =
+          attempt.backoffNanos == 0 || state.since(attempt.startedNanos) >= attempt.backoffNanos;
+      if (due && attempt.link == null && (state.serving || !isDialling())) {
+        long doubled = Math.min(BACKOFF_NANOS_MAX, 2 * attempt.backoffNanos + WanLimits.TICK_NANOS);
+        attempt.backoffNanos = state.random.nextLong(doubled / 2, doubled);
+        attempt.startedNanos = state.nowNanos;
+        attempt.link = connect.apply(target);
+      }
+    }
+  }
+
+  private boolean isDialling() {
+    return attempts.values().stream().anyMatch(attempt -> attempt.link != null);
+  }
+
+  /**
+   * The gateway that was not tried for longest comes first; a hash spreads the members at first.
+   */
+  private List<Target> missingAtMember() {
+    return unlinkedInPool()
+        .sorted(Comparator.comparingLong(this::sinceAttempt).reversed())
+        .toList();
+  }
+
+  private long sinceAttempt(Target target) {
+    Attempt attempt = attempts.get(target);
+    return attempt == null || attempt.backoffNanos == 0
+        ? Long.MAX_VALUE
+        : state.since(attempt.startedNanos);
+  }
+
+  private List<Target> missingAtGateway() {
+    learned.values().removeIf(each -> state.since(each.atNanos()) > LEARNED_NANOS);
+    Stream<HostAndPort> joins = state.pool.joins().stream().filter(join -> !isJoined(join));
+    Stream<HostAndPort> gateways =
+        learned.values().stream()
+            .flatMap(each -> each.gateways().stream())
+            .filter(gateway -> !isLinked(gateway.id()))
+            .map(Gateway::address);
+    return Stream.concat(
+            unlinkedInPool(),
+            Stream.concat(joins, gateways).map(address -> new Target(address, false)))
+        .toList();
+  }
+
+  private Stream<Target> unlinkedInPool() {
+    long local = state.pool.localId();
+    return state.pool.elected().stream()
+        .filter(each -> each.gateway().id() != local && !isLinked(each.gateway().id()))
+        .sorted(Comparator.comparingLong(each -> StableHash.with(local, each.gateway().id())))
+        .map(each -> new Target(each.inPool(), true));
+  }
+
+  private boolean isJoin(Target target) {
+    return !target.inPool() && state.pool.joins().contains(target.address());
+  }
+
+  private boolean isJoined(HostAndPort join) {
+    Attempt attempt = attempts.get(new Target(join, false));
+    Hello response = attempt == null ? null : attempt.response;
+    if (response == null) {
+      return false;
+    }
+    return (response.serving() || state.config.joinOnly())
+        ? isLinked(response.id())
+        : reaches(response.datacenter());
+  }
+
+  private boolean isLinked(long gateway) {
+    return state.gatewayLinks.stream().anyMatch(link -> link.peer().id() == gateway);
+  }
+
+  private boolean reaches(String datacenter) {
+    return state.gatewayLinks.stream()
+        .anyMatch(link -> !link.inPool && link.peer().datacenter().equals(datacenter));
+  }
+
+  /** A dialled peer has responded. If it is no gateway, its gateways are dialled instead. */
+  void onHello(Link link, Hello hello) {
+    boolean own = hello.datacenter().equals(state.pool.datacenter());
+    for (Attempt attempt : attempts.values()) {
+      if (link.equals(attempt.link) && !link.inPool) {
+        attempt.response = hello;
+        attempt.backoffNanos = own ? OWN_POOL_NANOS : attempt.backoffNanos;
+      }
+    }
+    if (!own) {
+      learn(hello.datacenter(), hello.gateways());
+    }
+  }
+
+  /**
+   * A dialled link has ended.
+   *
+   * @param failure null if it was closed on purpose
+   */
+  void onClosed(Link link, @Nullable String failure) {
+    attempts.forEach(
+        (target, attempt) -> {
+          if (link.equals(attempt.link)) {
+            attempt.link = null;
+            if (failure != null && !link.isOpen() && isNeeded(target, attempt)) {
+              report(target, attempt, failure);
+            }
+          }
+        });
+  }
+
+  private void report(Target target, Attempt attempt, String failure) {
+    String what = target.inPool() ? "local gateway " : "WAN address ";
+    boolean isWanPort = attempt.response != null || failure.contains("certificat");
+    String hint = isJoin(target) && !isWanPort ? JOIN_HINT : "";
+    state.problem("could not link to " + what + target.address() + "; retrying: " + failure + hint);
+  }
+
+  /** A learned address may be behind a firewall. That matters only if there is no other route. */
+  private boolean isNeeded(Target target, Attempt attempt) {
+    if (isJoin(target)) {
+      return attempt.response == null || !reaches(attempt.response.datacenter());
+    }
+    return target.inPool()
+        || learned.entrySet().stream()
+            .filter(
+                each ->
+                    each.getValue().gateways().stream()
+                        .anyMatch(g -> g.address().equals(target.address())))
+            .anyMatch(
+                each ->
+                    state.gatewayLinks.stream()
+                        .noneMatch(link -> link.received.containsKey(each.getKey())));
+  }
+}

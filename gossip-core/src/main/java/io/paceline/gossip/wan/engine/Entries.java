@@ -1,0 +1,82 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.hash.StableHash;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The content of a topic: opaque values by key, with their digest and size. */
+final class Entries {
+  /** About what a map entry with its objects takes. */
+  private static final int OVERHEAD_BYTES = 128;
+
+  private final Map<String, Bytes> values = new TreeMap<>();
+  private long digest;
+  private long bytes;
+
+  /** What an entry counts against the limits; more than it takes in a message. */
+  static int bytes(String key, Bytes value) {
+    return Bytes.utf8(key).size() + value.size() + OVERHEAD_BYTES;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** Splits entries into parts that fit a message; at least one part. */
+  static List<Map<String, Bytes>> split(Map<String, Bytes> entries) {
+    List<Map<String, Bytes>> parts = new ArrayList<>(List.of(new LinkedHashMap<>()));
+    int room = WanLimits.ENTRY_BYTES;
+    for (Map.Entry<String, Bytes> entry : entries.entrySet()) {
+      int size = bytes(entry.getKey(), entry.getValue());
+      if (size > room) {
+        parts.add(new LinkedHashMap<>());
+        room = WanLimits.ENTRY_BYTES;
+      }
+      room -= size;
+      parts.get(parts.size() - 1).put(entry.getKey(), entry.getValue());
+    }
+    return parts;
+  }
+
+  Map<String, Bytes> values() {
+    return Collections.unmodifiableMap(values);
+  }
+
+  long digest() {
+    return digest;
+  }
+
+  /** The changes that lead to this content. */
+  Map<String, Bytes> changesTo(Map<String, Bytes> content) {
+    Map<String, Bytes> changes = new LinkedHashMap<>(content);
+    values.forEach(
+        (key, value) -> {
+          if (!changes.remove(key, value)) {
+            changes.putIfAbsent(key, Bytes.EMPTY);
+          }
+        });
+    return changes;
+  }
+
+  /** An empty value removes the key. */
+  void put(String key, Bytes value) {
+    Bytes before = value.isEmpty() ? values.remove(key) : values.put(key, value);
+    if (before != null) {
+      count(key, before, -1);
+    }
+    if (!value.isEmpty()) {
+      count(key, value, 1);
+    }
+  }
+
+  private void count(String key, Bytes value, long sign) {
+    digest += sign * StableHash.with(StableHash.of(key), StableHash.of(value.toByteArray()));
+    bytes += sign * bytes(key, value);
+  }
+}

@@ -1,0 +1,71 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Suspicion;
+import io.paceline.gossip.replication.RecordCodec;
+import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.gossip.wire.MsgpackReader;
+import io.paceline.gossip.wire.MsgpackWriter;
+import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** An instance with its node as the key and value of a topic. Only importers decode it. */
+final class EntryCodec {
+  /** Names have no control characters. */
+  private static final char SEPARATOR = '\n';
+
+  private static final List<Suspicion> SUSPICION_CODES =
+      List.of(Suspicion.NONE, Suspicion.SUSPECTED, Suspicion.CONFIRMED);
+
+  private EntryCodec() {}
+
+  static String key(ServiceEntry entry) {
+    return entry.node().name() + SEPARATOR + entry.instance().id();
+  }
+
+  static String node(String key) {
+    return key.substring(0, Math.max(0, key.indexOf(SEPARATOR)));
+  }
+
+  static String id(String key) {
+    return key.substring(key.indexOf(SEPARATOR) + 1);
+  }
+
+  static Bytes encode(ServiceEntry entry) {
+    Map<String, String> meta = new LinkedHashMap<>(entry.node().meta());
+    meta.keySet().removeIf(Pool::isWanTag);
+    MsgpackWriter out = new MsgpackWriter().uint64(SUSPICION_CODES.indexOf(entry.suspicion()));
+    out.string(entry.node().address());
+    RecordCodec.writeMap(out, meta);
+    RecordCodec.writeMap(out, entry.node().taggedAddresses());
+    return out.bytes(RecordCodec.encode(entry.instance())).toBytes();
+  }
+
+  /** The entry is in the topic's datacenter and service, whatever the sender claims. */
+  static ServiceEntry decode(TopicName topic, String key, Bytes value) throws WireFormatException {
+    MsgpackReader in = new MsgpackReader(value.toByteArray());
+    try {
+      Suspicion suspicion = SUSPICION_CODES.get((int) in.uint(SUSPICION_CODES.size() - 1));
+      NodeEntry node =
+          NodeEntry.builder(node(key), in.string(), topic.datacenter())
+              .meta(RecordCodec.readMap(in))
+              .taggedAddresses(RecordCodec.readMap(in))
+              .build();
+      ServiceInstance instance = RecordCodec.decode(node.name(), id(key), in.bytes());
+      if (!WanNames.fold(instance.service()).equals(topic.service())
+          || !instance.node().equals(Optional.of(node.name()))) {
+        throw new WireFormatException(Reason.INVALID_VALUE, "record of another service or node");
+      }
+      return ServiceEntry.of(instance, node, suspicion);
+    } catch (IllegalArgumentException e) {
+      throw new WireFormatException(Reason.INVALID_VALUE, "entry with an invalid field");
+    }
+  }
+}

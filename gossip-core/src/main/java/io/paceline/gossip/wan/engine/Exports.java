@@ -1,0 +1,107 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.gossip.wan.limits.WanNames;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Fills the subscribed topics of the local datacenter with the exported part of its catalog. */
+final class Exports {
+  private static final String BY_TAG = "tag:";
+  private static final Bytes LISTED = Bytes.wrap(new byte[] {1});
+
+  /** What a topic was last filled from. A catalog keeps the objects that did not change. */
+  private record Source(ServiceView view, IdentityHashMap<ServiceEntry, Bytes> encoded) {
+    static Source none() {
+      return new Source(ServiceView.of("", List.of()), new IdentityHashMap<>());
+    }
+  }
+
+  private final WanState state;
+  private final Map<Topic, Source> topics = new LinkedHashMap<>();
+  private CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
+
+  Exports(WanState state) {
+    this.state = state;
+  }
+
+  void add(Topic topic) {
+    topics.computeIfAbsent(topic, key -> fill(topic, Source.none()));
+  }
+
+  void remove(Topic topic) {
+    topics.remove(topic);
+  }
+
+  void onCatalog(CatalogSnapshot snapshot) {
+    catalog = snapshot;
+    topics.replaceAll(this::fill);
+  }
+
+  void onPatternsChanged() {
+    topics.replaceAll((topic, last) -> fill(topic, Source.none()));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the catalog's contract
+  private Source fill(Topic topic, Source last) {
+    if (topic.name.isDirectory()) {
+      topic.export(directory());
+      return last;
+    }
+    ServiceView view = catalog.service(topic.name.service());
+    if (view == last.view()) {
+      return last;
+    }
+    Source next = new Source(view, new IdentityHashMap<>(view.entries().size()));
+    Map<String, Bytes> content = new LinkedHashMap<>();
+    for (ServiceEntry entry : view.select(this::isExported)) {
+      String key = EntryCodec.key(entry);
+      Bytes value = last.encoded().computeIfAbsent(entry, EntryCodec::encode);
+      next.encoded().put(entry, value);
+      if (Entries.bytes(key, value) <= WanLimits.ENTRY_BYTES) {
+        content.put(key, value);
+      } else {
+        state.problem(
+            "not exporting instance %s of node %s: it exceeds %d bytes"
+                .formatted(entry.instance().id(), entry.node().name(), WanLimits.ENTRY_BYTES));
+      }
+    }
+    topic.export(content);
+    return next;
+  }
+
+  private Map<String, Bytes> directory() {
+    Map<String, Bytes> names = new LinkedHashMap<>();
+    for (ServiceView view : catalog.services()) {
+      if (view.entries().stream().anyMatch(this::isExported)) {
+        names.put(WanNames.fold(view.service()), LISTED);
+      }
+    }
+    return names;
+  }
+
+  private boolean isExported(ServiceEntry entry) {
+    return entry.node().datacenter().equalsIgnoreCase(state.pool.datacenter())
+        && (ServiceFilter.tag(WanConfig.EXPORT_TAG).test(entry)
+            || state.pool.exports().stream().anyMatch(pattern -> matches(pattern, entry)));
+  }
+
+  private static boolean matches(String pattern, ServiceEntry entry) {
+    if (pattern.startsWith(BY_TAG)) {
+      return ServiceFilter.tag(pattern.substring(BY_TAG.length())).test(entry);
+    }
+    String service = entry.instance().service();
+    return pattern.endsWith("*")
+        ? service.regionMatches(true, 0, pattern, 0, pattern.length() - 1)
+        : service.equalsIgnoreCase(pattern);
+  }
+}

@@ -1,0 +1,40 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.limits.WanLimits;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The settings that a member takes from its gateway, unless it has its own.
+ *
+ * @param order the preferred datacenters
+ */
+record FailoverPolicy(long staleNanos, List<String> order) {
+  static final FailoverPolicy DEFAULT = new FailoverPolicy(WanLimits.STALE_NANOS, List.of());
+
+  FailoverPolicy overriddenBy(WanConfig config) {
+    return new FailoverPolicy(
+        config.staleTime().map(Duration::toNanos).orElse(staleNanos),
+        config.failoverOrder().isEmpty() ? order : config.failoverOrder());
+  }
+
+  /** Whether a copy of this age would exceed the stale time before the next tick. */
+  boolean expires(long ageNanos) {
+    return ageNanos + WanLimits.TICK_NANOS > staleNanos;
+  }
+
+  Comparator<RemoteDatacenter> comparator() {
+    return Comparator.comparing(RemoteDatacenter::isStale)
+        .thenComparingInt(this::rank)
+        .thenComparing(RemoteDatacenter::roundTrip)
+        .thenComparing(RemoteDatacenter::name);
+  }
+
+  private int rank(RemoteDatacenter datacenter) {
+    int index = order.indexOf(datacenter.name());
+    return index < 0 ? order.size() : index;
+  }
+}

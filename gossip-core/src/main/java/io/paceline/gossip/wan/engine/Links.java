@@ -1,0 +1,221 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.gossip.wan.engine.WanMessage.Gateway;
+import io.paceline.gossip.wan.engine.WanMessage.Hello;
+import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.Refusal;
+import io.paceline.gossip.wan.engine.WanMessage.Route;
+import io.paceline.gossip.wan.limits.WanLimits;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Opens and closes links: the exchange of {@link Hello}, name conflicts, duplicates, timeouts. */
+final class Links {
+  private static final int REASON_CHARS_MAX = 400;
+
+  private final WanState state;
+  private final Routes routes;
+  private final Topics topics;
+  private final Runnable onGatewayLinksChanged;
+  private final Dialler dialler;
+  private final Map<WanStream, Link> links = new LinkedHashMap<>();
+
+  Links(WanState state, Routes routes, Topics topics, Runnable onGatewayLinksChanged) {
+    this.state = state;
+    this.routes = routes;
+    this.topics = topics;
+    this.onGatewayLinksChanged = onGatewayLinksChanged;
+    this.dialler = new Dialler(state, this::connect);
+  }
+
+  @Nullable Link of(WanStream stream) {
+    return links.get(stream);
+  }
+
+  // Opening.
+
+  void dial() {
+    learnGateways();
+    dialler.dial();
+  }
+
+  private void learnGateways() {
+    routes.reachable().forEach(route -> dialler.learn(route.datacenter(), route.gateways()));
+  }
+
+  private Link connect(Dialler.Target target) {
+    Link link =
+        new Link(
+            state, state.out.connect(target.address(), target.inPool()), target.inPool(), true);
+    links.put(link.stream, link);
+    link.nonce = state.random.nextLong();
+    greet(link);
+    return link;
+  }
+
+  void accept(WanStream stream, boolean inPool) {
+    links.put(stream, new Link(state, stream, inPool, false));
+  }
+
+  private void greet(Link link) {
+    Pool pool = state.pool;
+    List<Hop> origins = link.inPool ? List.of() : routes.reachable().map(Route::origin).toList();
+    link.send(
+        new Hello(
+            pool.datacenter(),
+            pool.localName(),
+            pool.localId(),
+            link.nonce,
+            state.serving,
+            pool.gateways(),
+            origins,
+            state.policy));
+  }
+
+  void onHello(Link link, Hello hello) {
+    String name = "gateway." + hello.datacenter() + ".paceline";
+    Stream<Hop> claims =
+        Stream.concat(Stream.of(new Hop(hello.id(), hello.datacenter())), hello.origins().stream());
+    if (!link.inPool && state.config.verifyNames() && !link.stream.isCertifiedAs(name)) {
+      refuse(link, hello, "the certificate of " + hello.name() + " lacks the DNS name " + name);
+    } else if (!link.inPool && state.serving && claims.anyMatch(this::isConflict)) {
+      refuseConflict(link, hello);
+    } else {
+      open(link, hello);
+    }
+  }
+
+  private void open(Link link, Hello hello) {
+    if (link.dialled) {
+      dialler.onHello(link, hello);
+    } else {
+      link.nonce = hello.nonce();
+      greet(link);
+    }
+    if (!isWanted(link, hello)) {
+      boolean deadEnd =
+          state.config.joinOnly()
+              && !link.inPool
+              && hello.gateways().stream().noneMatch(each -> each.id() == hello.id());
+      close(link, deadEnd ? "it is no gateway, and only join addresses are dialled" : null);
+    } else if (hello.serving()) {
+      openToGateway(link, hello);
+    } else {
+      link.open(hello);
+      state.memberLinks.add(link);
+    }
+  }
+
+  /** Both sides come to the same result. */
+  private boolean isWanted(Link link, Hello hello) {
+    boolean sameDatacenter = hello.datacenter().equals(state.pool.datacenter());
+    if (link.inPool) {
+      return sameDatacenter && (link.dialled ? hello.serving() : state.serving);
+    }
+    return !sameDatacenter && state.serving && hello.serving();
+  }
+
+  private void openToGateway(Link link, Hello hello) {
+    Link duplicate =
+        state.gatewayLinks.stream()
+            .filter(other -> other.peer().id() == hello.id())
+            .findFirst()
+            .orElse(null);
+    if (duplicate != null && duplicate.nonce <= link.nonce) {
+      close(link, null);
+    } else if (state.gatewayLinks.size() >= WanLimits.GATEWAY_LINKS) {
+      refuse(link, hello, "a gateway has at most " + WanLimits.GATEWAY_LINKS + " links");
+    } else {
+      link.open(hello);
+      state.gatewayLinks.add(link);
+      if (duplicate != null) {
+        link.received.putAll(duplicate.received); // no datacenter becomes unreachable by this
+        close(duplicate, null);
+      }
+      if (!state.serving) {
+        state.policy = hello.policy().overriddenBy(state.config);
+      }
+      onGatewayLinksChanged.run();
+    }
+  }
+
+  // Closing.
+
+  /** Whether a gateway has the name of the local datacenter, but is of another pool. */
+  boolean isConflict(Hop gateway) {
+    return gateway.datacenter().equals(state.pool.datacenter())
+        && !state.pool.contains(gateway.id());
+  }
+
+  void refuseConflict(Link link, Hello peer) {
+    refuse(
+        link,
+        peer,
+        "two separate pools have the datacenter name \""
+            + state.pool.datacenter()
+            + "\"; rename one of them, or join them into one pool"
+            + (state.alone ? " (" + state.pool.localName() + " has not found its peers yet)" : ""));
+  }
+
+  private void refuse(Link link, Hello peer, String reason) {
+    state.problem(
+        "refused the link to %s of %s: %s".formatted(peer.name(), peer.datacenter(), reason));
+    link.send(new Refusal(reason));
+    close(link, null);
+  }
+
+  void onRefusal(Link link, String reason) {
+    state.problem(
+        link.stream
+            + " refused the link: "
+            + reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
+    close(link, null);
+  }
+
+  /**
+   * Closes the links to gateways that their pool has replaced, without waiting for a timeout. Only
+   * a change counts, because the halves of a split pool disagree for long.
+   */
+  void closeReplaced(List<Gateway> before, List<Gateway> after) {
+    for (Link link : List.copyOf(state.gatewayLinks)) {
+      Predicate<Gateway> isPeer = gateway -> gateway.id() == link.peer().id();
+      if (before.stream().anyMatch(isPeer) && after.stream().noneMatch(isPeer)) {
+        close(link, null);
+      }
+    }
+  }
+
+  void closeAll() {
+    List.copyOf(links.values()).forEach(link -> close(link, null));
+  }
+
+  void onTick() {
+    for (Link link : List.copyOf(links.values())) {
+      if (link.isTimedOut()) {
+        close(link, "timed out");
+      } else {
+        link.onTick();
+      }
+    }
+  }
+
+  /** Closes a link; {@code failure} is null if that is on purpose. */
+  void close(Link link, @Nullable String failure) {
+    links.remove(link.stream);
+    link.stream.close();
+    state.memberLinks.remove(link);
+    topics.onClosed(link);
+    if (link.dialled) {
+      dialler.onClosed(link, failure);
+    }
+    if (state.gatewayLinks.remove(link) || link.dialled) {
+      learnGateways(); // a route that ends before the next tick must be dialled, too
+      routes.reconsider(link);
+      onGatewayLinksChanged.run();
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.collect.Multiset;
+import io.paceline.collect.SortedTree;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.replication.CatalogPeer;
+import io.paceline.gossip.serf.Members;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.WanStatus;
+import io.paceline.gossip.wan.engine.WanMessage.Gateway;
+import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.hash.StableHash;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the tags of the local datacenter's members say: gateways, join addresses and exports. The
+ * election needs no messages, because equal member lists give equal results. While lists differ
+ * there may be more gateways, which is harmless. Immutable.
+ */
+public final class Pool {
+  private static final String PREFIX = "pl_wan";
+  private static final String PORT = PREFIX;
+  private static final String ADVERTISE = PREFIX + "_addr";
+  private static final String EXTERNAL = PREFIX + "_ext";
+  private static final String JOIN = PREFIX + "_join";
+  private static final String EXPORT = PREFIX + "_export";
+
+  /** A member that listens on the WAN port, at {@code inPool} for its peers. */
+  record Candidate(Gateway gateway, HostAndPort inPool, boolean external) {}
+
+  /** Sums over the members of the datacenter. Only alive candidates can be elected. */
+  private record Totals(
+      int up,
+      Multiset<Long> candidateIds,
+      SortedTree<Long, Candidate> electable,
+      SortedTree<Long, Candidate> electableExternal,
+      Multiset<String> joins,
+      Multiset<String> exports) {
+    static final Totals ZERO =
+        new Totals(
+            0,
+            Multiset.empty(),
+            SortedTree.empty(),
+            SortedTree.empty(),
+            Multiset.empty(),
+            Multiset.empty());
+
+    /** Adds a member if the sign is 1, and subtracts it if the sign is -1. */
+    Totals plus(Member member, int sign) {
+      boolean alive = isCandidate(member) && member.status() == MemberStatus.ALIVE;
+      Optional<Candidate> candidate = alive ? candidate(member) : Optional.empty();
+      return new Totals(
+          member.status().isUp() ? up + sign : up,
+          isCandidate(member) ? candidateIds.plus(id(member), sign) : candidateIds,
+          plusCandidate(electable, candidate, sign),
+          plusCandidate(electableExternal, candidate.filter(Candidate::external), sign),
+          plusTag(joins, member, JOIN, sign),
+          plusTag(exports, member, EXPORT, sign));
+    }
+
+    private static SortedTree<Long, Candidate> plusCandidate(
+        SortedTree<Long, Candidate> byId, Optional<Candidate> candidate, int sign) {
+      if (candidate.isEmpty()) {
+        return byId;
+      }
+      long id = candidate.get().gateway().id();
+      return sign > 0 ? byId.with(id, candidate.get()) : byId.without(id);
+    }
+
+    /** Includes failed members, so that a crash does not change the datacenter's configuration. */
+    private static Multiset<String> plusTag(
+        Multiset<String> values, Member member, String tag, int sign) {
+      String value = member.tags().get(tag);
+      return value == null || member.status() == MemberStatus.LEFT
+          ? values
+          : values.plus(value, sign);
+    }
+
+    /** All gateways must export the same, so candidates with an external source exclude others. */
+    List<Candidate> elect() {
+      SortedTree<Long, Candidate> byId =
+          electableExternal.size() > 0 ? electableExternal : electable;
+      return byId.values().stream().limit(WanLimits.GATEWAYS).toList();
+    }
+  }
+
+  private final String datacenter;
+  private final String localName;
+  private final long localId;
+  private final List<Member> all;
+  private final Totals totals;
+  private final List<Candidate> elected;
+  private final List<HostAndPort> joins;
+  private final List<String> exports;
+
+  /**
+   * Reads the members that have the local member's {@code dc} tag.
+   *
+   * @param all immutable, and ordered by name
+   */
+  public Pool(Member local, List<Member> all) {
+    this(local, all, List.of(), Totals.ZERO);
+  }
+
+  private Pool(Member local, List<Member> all, List<Member> allBefore, Totals before) {
+    datacenter = datacenter(local);
+    localName = local.name();
+    localId = id(local);
+    this.all = all;
+    Totals sum = before;
+    for (Difference<Member> change : Members.differences(allBefore, all)) {
+      sum = plusIfLocal(sum, change.before(), -1);
+      sum = plusIfLocal(sum, change.after(), 1);
+    }
+    totals = sum;
+    elected = sum.elect();
+    joins =
+        union(sum.joins()).flatMap(text -> address(text).stream()).limit(WanLimits.JOINS).toList();
+    exports = union(sum.exports()).limit(WanLimits.EXPORTS).toList();
+  }
+
+  private Totals plusIfLocal(Totals sum, @Nullable Member member, int sign) {
+    return member != null && datacenter(member).equals(datacenter) ? sum.plus(member, sign) : sum;
+  }
+
+  /** The pool of a later member list, in O(log n) for each member that has changed. */
+  public Pool next(Member local, List<Member> latest) {
+    return datacenter(local).equals(datacenter)
+        ? new Pool(local, latest, all, totals)
+        : new Pool(local, latest);
+  }
+
+  /** The tags that announce a configuration; {@code port} is the bound port of a candidate. */
+  public static Map<String, String> tags(WanConfig config, int port) {
+    Map<String, String> tags = new LinkedHashMap<>();
+    if (config.isCandidate()) {
+      tags.put(PORT, Integer.toString(port));
+      tags.put(ADVERTISE, config.advertise().map(HostAndPort::toString).orElse(""));
+      tags.put(EXTERNAL, config.externalSource() ? "1" : "");
+    }
+    tags.put(JOIN, String.join(",", config.join()));
+    tags.put(EXPORT, String.join(",", config.exports()));
+    tags.values().removeIf(String::isEmpty);
+    return tags;
+  }
+
+  /** Whether a member announces a WAN port. */
+  public static boolean isCandidate(Member member) {
+    return member.tags().containsKey(PORT);
+  }
+
+  /** Whether {@link #tags} can have this key. */
+  public static boolean isWanTag(String key) {
+    return key.startsWith(PREFIX);
+  }
+
+  /** An address from a peer; empty if it is invalid. */
+  static Optional<HostAndPort> address(String text) {
+    try {
+      return Optional.of(HostAndPort.parse(text, WanConfig.DEFAULT_PORT))
+          .filter(address -> WanNames.isValid(address.host()));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Candidate> candidate(Member member) {
+    Map<String, String> tags = member.tags();
+    Optional<HostAndPort> advertised =
+        Optional.ofNullable(tags.get(ADVERTISE)).flatMap(Pool::address);
+    return address("host:" + tags.get(PORT)) // validates the port
+        .map(parsed -> HostAndPort.of(host(member), parsed.port()))
+        .filter(inPool -> WanNames.isValid(member.name()))
+        .map(
+            inPool ->
+                new Candidate(
+                    new Gateway(id(member), member.name(), advertised.orElse(inPool)),
+                    inPool,
+                    tags.containsKey(EXTERNAL)));
+  }
+
+  private static Stream<String> union(Multiset<String> lists) {
+    return lists.elements().stream()
+        .flatMap(list -> Arrays.stream(list.split(",")))
+        .filter(item -> !item.isEmpty())
+        .distinct();
+  }
+
+  private static long id(Member member) {
+    long name = StableHash.with(StableHash.of(member.name()), StableHash.of(datacenter(member)));
+    long ip = StableHash.of(member.address().getAddress().getAddress());
+    return StableHash.with(StableHash.with(name, ip), member.address().getPort());
+  }
+
+  private static String host(Member member) {
+    return member.address().getAddress().getHostAddress();
+  }
+
+  private static String datacenter(Member member) {
+    return WanNames.fold(CatalogPeer.datacenter(member.tags()));
+  }
+
+  String datacenter() {
+    return datacenter;
+  }
+
+  String localName() {
+    return localName;
+  }
+
+  long localId() {
+    return localId;
+  }
+
+  int members() {
+    return totals.up();
+  }
+
+  List<Candidate> elected() {
+    return elected;
+  }
+
+  List<Gateway> gateways() {
+    return elected.stream().map(Candidate::gateway).toList();
+  }
+
+  boolean isElected(long id) {
+    return elected.stream().anyMatch(candidate -> candidate.gateway().id() == id);
+  }
+
+  /** Whether this is a candidate of the pool, in any status. */
+  boolean contains(long id) {
+    return totals.candidateIds().contains(id);
+  }
+
+  List<HostAndPort> joins() {
+    return joins;
+  }
+
+  List<String> exports() {
+    return exports;
+  }
+
+  /** The status of a member that runs no engine. */
+  public WanStatus idleStatus() {
+    return new StatusReport(
+        datacenter, members(), List.of(), false, List.of(), 0, Map.of(), List.of());
+  }
+}

@@ -1,0 +1,215 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Update;
+import io.paceline.gossip.wan.limits.WanLimits;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The local copy of one service of one datacenter. It has one upstream and any subscribers. */
+final class Topic {
+  /*
+   * Copies have no versions and no tombstones. Two rules keep a removed instance from returning:
+   *
+   * 1. Changes come from one upstream, in order.
+   * 2. A member that has had a copy subscribes with "fresh". Each gateway on the route then repeats
+   *    the request instead of responding from its own copy, which may be older. So the response was
+   *    read at the origin after everything that the subscriber has seen.
+   */
+
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  final TopicName name;
+  final Entries entries = new Entries();
+  final Subscribers subscribers;
+
+  /** Gets the changes, also none if only the age has changed; null unless imported here. */
+  @Nullable Consumer<Map<String, Bytes>> importer;
+
+  private final WanState state;
+  private final ImportBudget budget;
+
+  private @Nullable Link upstream;
+  private long serial;
+  private boolean pending;
+  private OptionalLong rejectedNanos = OptionalLong.empty();
+
+  /** The parts of an incomplete update. */
+  private Map<String, Bytes> staged = new LinkedHashMap<>();
+
+  private long stagedBytes;
+  private long chargedBytes;
+
+  private boolean hadCopy;
+
+  /** Whether the origin's changes arrive; if not, they did until {@link #currentUntilNanos}. */
+  private boolean current;
+
+  private long currentUntilNanos;
+
+  Topic(TopicName name, WanState state, ImportBudget budget) {
+    this.name = name;
+    this.state = state;
+    this.budget = budget;
+    this.subscribers = new Subscribers(name, entries);
+    this.currentUntilNanos = state.nowNanos;
+  }
+
+  /** 0 while the origin's changes arrive. */
+  long ageNanos() {
+    return current ? 0 : Math.max(1, state.since(currentUntilNanos));
+  }
+
+  /** Whether there is a copy, or no response to wait for. */
+  boolean isSettled() {
+    return hadCopy || !pending;
+  }
+
+  boolean isUnused() {
+    return importer == null && subscribers.isEmpty();
+  }
+
+  /** At the origin: this is the content now. */
+  void export(Map<String, Bytes> content) {
+    apply(entries.changesTo(content), 0);
+  }
+
+  /** Away from the origin: a peer has been added to the subscribers. */
+  void onSubscribe(Link link, boolean fresh) {
+    if (!fresh && isSettled()) {
+      subscribers.respond(link, ageNanos());
+    } else if (!pending) {
+      request();
+    }
+  }
+
+  /** Changes the upstream; null for none. */
+  void follow(@Nullable Link link) {
+    if (!Objects.equals(link, upstream)) {
+      unsubscribe();
+      upstream = link;
+      request();
+    }
+  }
+
+  private void request() {
+    if (current && !pending && upstream != null) {
+      currentUntilNanos = upstream.heardNanos();
+    }
+    unstage();
+    pending = upstream != null && rejectedNanos.isEmpty();
+    if (upstream != null && pending) {
+      serial = state.random.nextLong();
+      boolean fresh = subscribers.onRequest() || hadCopy;
+      upstream.send(new Subscribe(name, serial, fresh, entries.digest()));
+    } else {
+      subscribers.respondToAll(false, ageNanos());
+    }
+  }
+
+  private void unsubscribe() {
+    if (upstream != null) {
+      upstream.send(new Unsubscribe(name));
+      becomeStale(pending ? currentUntilNanos : upstream.heardNanos());
+    }
+  }
+
+  private void becomeStale(long sinceNanos) {
+    if (current) {
+      apply(Map.of(), Math.max(1, state.since(sinceNanos)));
+    }
+  }
+
+  void onUpdate(Link link, Update update) {
+    if (!link.equals(upstream) || update.serial() != serial || rejectedNanos.isPresent()) {
+      return;
+    }
+    staged.putAll(update.entries());
+    update.entries().forEach((key, value) -> stagedBytes += Entries.bytes(key, value));
+    if (!charge()) {
+      reject();
+    } else if (!update.more()) {
+      complete(update);
+    }
+  }
+
+  private void complete(Update last) {
+    hadCopy = true;
+    apply(last.whole() ? entries.changesTo(staged) : staged, last.ageNanos());
+    unstage();
+    if (pending) {
+      pending = false;
+      subscribers.respondToAll(true, ageNanos());
+      if (subscribers.isAnyWaiting()) {
+        request();
+      }
+    }
+    expire();
+  }
+
+  private void apply(Map<String, Bytes> changes, long ageNanos) {
+    boolean wasCurrent = current;
+    current = ageNanos == 0;
+    currentUntilNanos = state.nowNanos - ageNanos;
+    changes.forEach(entries::put);
+    if (!changes.isEmpty() || !current || !wasCurrent) {
+      subscribers.forward(changes, ageNanos);
+    }
+    if (importer != null) {
+      importer.accept(changes);
+    }
+  }
+
+  private void reject() {
+    state.problem(
+        "could not import %s from %s; retrying in a minute: %s"
+            .formatted(name.service(), name.datacenter(), ImportBudget.RULE));
+    rejectedNanos = OptionalLong.of(state.nowNanos);
+    unsubscribe();
+    request();
+  }
+
+  void onTick() {
+    if (rejectedNanos.isPresent() && state.since(rejectedNanos.getAsLong()) >= RETRY_NANOS) {
+      rejectedNanos = OptionalLong.empty();
+      request();
+    }
+    if (pending && state.since(currentUntilNanos) >= WanLimits.TIMEOUT_NANOS) {
+      becomeStale(currentUntilNanos); // no change is accepted while a request is pending
+    }
+    expire();
+  }
+
+  private void expire() {
+    if (!current && entries.bytes() > 0 && state.policy.expires(ageNanos())) {
+      subscribers.suspend();
+      apply(entries.changesTo(Map.of()), ageNanos());
+      request();
+    }
+  }
+
+  /** Ends the subscription of an unused topic. */
+  void close() {
+    unsubscribe();
+    budget.charge(name.datacenter(), -chargedBytes);
+  }
+
+  private void unstage() {
+    staged = new LinkedHashMap<>();
+    stagedBytes = 0;
+    charge();
+  }
+
+  private boolean charge() {
+    long added = entries.bytes() + stagedBytes - chargedBytes;
+    chargedBytes += added;
+    return budget.charge(name.datacenter(), added);
+  }
+}

@@ -1,0 +1,217 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.wan.engine.WanMessage.Gateway;
+import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
+import io.paceline.gossip.wan.engine.WanMessage.Hello;
+import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.Refusal;
+import io.paceline.gossip.wan.engine.WanMessage.Route;
+import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Update;
+import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.gossip.wire.MsgpackReader;
+import io.paceline.gossip.wire.MsgpackWriter;
+import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Messages of links to bytes and back: a type, then the fields as msgpack values (docs/wire.md).
+ * Unknown types and trailing fields are ignored, so that later releases can add both.
+ */
+final class WanCodec {
+  private static final int HELLO = 1;
+  private static final int REFUSAL = 2;
+  private static final int HEARTBEAT = 3;
+  private static final int ROUTE = 4;
+  private static final int SUBSCRIBE = 5;
+  private static final int UNSUBSCRIBE = 6;
+  private static final int UPDATE = 7;
+
+  /** Gateways in a list; more than this release elects. */
+  private static final int GATEWAYS_MAX = 4;
+
+  private interface Element<T> {
+    T read(MsgpackReader in) throws WireFormatException;
+  }
+
+  private WanCodec() {}
+
+  static Bytes encode(WanMessage message) {
+    MsgpackWriter out = new MsgpackWriter();
+    if (message instanceof Hello hello) {
+      writeHello(out.rawByte(HELLO), hello);
+    } else if (message instanceof Refusal refusal) {
+      out.rawByte(REFUSAL).string(refusal.reason());
+    } else if (message instanceof Heartbeat beat) {
+      out.rawByte(HEARTBEAT).bool(beat.ack()).int64(beat.stampNanos());
+      writeNanos(out, beat.roundTripNanos());
+    } else if (message instanceof Route route) {
+      writeRoute(out.rawByte(ROUTE), route);
+    } else if (message instanceof Subscribe request) {
+      writeTopic(out.rawByte(SUBSCRIBE), request.topic());
+      out.int64(request.serial()).bool(request.fresh()).int64(request.digest());
+    } else if (message instanceof Unsubscribe request) {
+      writeTopic(out.rawByte(UNSUBSCRIBE), request.topic());
+    } else {
+      writeUpdate(out.rawByte(UPDATE), (Update) message);
+    }
+    return out.toBytes();
+  }
+
+  private static void writeHello(MsgpackWriter out, Hello hello) {
+    out.string(hello.datacenter()).string(hello.name());
+    out.int64(hello.id()).int64(hello.nonce()).bool(hello.serving());
+    writeGateways(out, hello.gateways());
+    writeHops(out, hello.origins());
+    writeNanos(out, hello.policy().staleNanos());
+    out.arrayHeader(hello.policy().order().size());
+    hello.policy().order().forEach(out::string);
+  }
+
+  private static void writeRoute(MsgpackWriter out, Route route) {
+    writeHops(out.string(route.datacenter()), route.path());
+    writeNanos(out, route.roundTripNanos());
+    writeGateways(out.uint64(route.members()), route.gateways());
+    writeNanos(out, route.ageNanos());
+    out.bool(route.alone());
+  }
+
+  private static void writeUpdate(MsgpackWriter out, Update update) {
+    writeTopic(out, update.topic());
+    out.int64(update.serial()).bool(update.whole()).bool(update.more());
+    writeNanos(out, update.ageNanos());
+    out.mapHeader(update.entries().size());
+    update.entries().forEach((key, value) -> out.string(key).bytes(value));
+  }
+
+  private static void writeGateways(MsgpackWriter out, List<Gateway> gateways) {
+    out.arrayHeader(gateways.size());
+    gateways.forEach(
+        g -> out.arrayHeader(3).int64(g.id()).string(g.name()).string(g.address().toString()));
+  }
+
+  private static void writeHops(MsgpackWriter out, List<Hop> hops) {
+    out.arrayHeader(hops.size());
+    hops.forEach(hop -> out.arrayHeader(2).int64(hop.id()).string(hop.datacenter()));
+  }
+
+  private static void writeTopic(MsgpackWriter out, TopicName topic) {
+    out.string(topic.datacenter()).string(topic.service());
+  }
+
+  private static void writeNanos(MsgpackWriter out, long nanos) {
+    out.uint64(Math.min(nanos, WanLimits.AGE_NANOS));
+  }
+
+  /** The message, or null if its type is unknown. */
+  static @Nullable WanMessage decode(Bytes message) throws WireFormatException {
+    MsgpackReader in = new MsgpackReader(message.toByteArray());
+    return switch (in.rawByte()) {
+      case HELLO -> hello(in);
+      case REFUSAL -> new Refusal(in.string());
+      case HEARTBEAT -> new Heartbeat(in.bool(), in.int64(), nanos(in));
+      case ROUTE -> route(in);
+      case SUBSCRIBE -> new Subscribe(topic(in), in.int64(), in.bool(), in.int64());
+      case UNSUBSCRIBE -> new Unsubscribe(topic(in));
+      case UPDATE ->
+          new Update(topic(in), in.int64(), in.bool(), in.bool(), nanos(in), entries(in));
+      default -> null;
+    };
+  }
+
+  private static Hello hello(MsgpackReader in) throws WireFormatException {
+    return new Hello(
+        folded(in),
+        name(in),
+        in.int64(),
+        in.int64(),
+        in.bool(),
+        list(in, GATEWAYS_MAX, WanCodec::gateway),
+        list(in, WanLimits.DATACENTERS, WanCodec::hop),
+        new FailoverPolicy(nanos(in), list(in, WanLimits.DATACENTERS, WanCodec::folded)));
+  }
+
+  private static Route route(MsgpackReader in) throws WireFormatException {
+    Route route =
+        new Route(
+            folded(in),
+            list(in, WanLimits.HOPS, WanCodec::hop),
+            nanos(in),
+            (int) in.uint(Integer.MAX_VALUE),
+            list(in, GATEWAYS_MAX, WanCodec::gateway),
+            nanos(in),
+            in.bool());
+    require(
+        route.isWithdrawn() || route.origin().datacenter().equals(route.datacenter()),
+        "a route must end in its datacenter");
+    return route;
+  }
+
+  private static Gateway gateway(MsgpackReader in) throws WireFormatException {
+    require(in.arrayHeader() == 3, "a gateway needs three parts");
+    return new Gateway(
+        in.int64(),
+        name(in),
+        Pool.address(in.string())
+            .orElseThrow(() -> new WireFormatException(Reason.INVALID_VALUE, "invalid address")));
+  }
+
+  private static Hop hop(MsgpackReader in) throws WireFormatException {
+    require(in.arrayHeader() == 2, "a hop needs two parts");
+    return new Hop(in.int64(), folded(in));
+  }
+
+  private static TopicName topic(MsgpackReader in) throws WireFormatException {
+    return new TopicName(folded(in), folded(in));
+  }
+
+  private static Map<String, Bytes> entries(MsgpackReader in) throws WireFormatException {
+    Map<String, Bytes> entries = new LinkedHashMap<>();
+    for (int left = in.mapHeader(); left > 0; left--) {
+      String key = in.string();
+      Bytes value = in.bytes();
+      require(Entries.bytes(key, value) <= WanLimits.ENTRY_BYTES, "an entry is too large");
+      entries.put(key, value);
+    }
+    return entries;
+  }
+
+  private static <T> List<T> list(MsgpackReader in, int max, Element<T> element)
+      throws WireFormatException {
+    int size = in.arrayHeader();
+    require(size <= max, "a list is too long");
+    List<T> list = new ArrayList<>(size);
+    while (list.size() < size) {
+      list.add(element.read(in));
+    }
+    return List.copyOf(list);
+  }
+
+  private static long nanos(MsgpackReader in) throws WireFormatException {
+    return in.uint(WanLimits.AGE_NANOS);
+  }
+
+  private static String folded(MsgpackReader in) throws WireFormatException {
+    return WanNames.fold(name(in));
+  }
+
+  private static String name(MsgpackReader in) throws WireFormatException {
+    String name = in.string();
+    require(WanNames.isValid(name), "invalid name");
+    return name;
+  }
+
+  private static void require(boolean valid, String problem) throws WireFormatException {
+    if (!valid) {
+      throw new WireFormatException(Reason.INVALID_VALUE, problem);
+    }
+  }
+}

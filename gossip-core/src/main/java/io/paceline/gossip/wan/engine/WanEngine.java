@@ -1,0 +1,289 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.WanStatus;
+import io.paceline.gossip.wan.engine.WanMessage.Gateway;
+import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
+import io.paceline.gossip.wan.engine.WanMessage.Hello;
+import io.paceline.gossip.wan.engine.WanMessage.Refusal;
+import io.paceline.gossip.wan.engine.WanMessage.Route;
+import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Update;
+import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.gossip.wire.WireFormatException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member's part in linking datacenters (ADR 43). It reads the gossip engine's members and
+ * catalog, and never writes to them. It is passive: inputs carry the time, and output goes to a
+ * {@link WanOutbox}. One thread owns it.
+ *
+ * <pre>
+ * member --- gateway === gateway (transit) === gateway --- catalog of the origin
+ *    pool's key       TLS                  TLS
+ * </pre>
+ *
+ * {@link Pool} elects the gateways, {@link Links} connects them, and {@link Routes} finds a link
+ * for each datacenter. Subscriptions travel to the right, and each {@link Topic} passes changes to
+ * the left, from {@link Exports} to {@link Imports}.
+ */
+public final class WanEngine {
+  /** A member that has just joined is still fetching the catalog, and would export only a part. */
+  private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** A pool retries its seeds every 15 s, and each failed member about every 30 s. */
+  private static final long ALONE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** Routes change in rounds, so that a mesh does not try every path to a lost datacenter. */
+  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final WanState state;
+  private final Routes routes;
+  private final Exports exports;
+  private final Topics topics;
+  private final Imports imports;
+  private final Links links;
+  private final DeadlineQueue timers = new DeadlineQueue();
+
+  private boolean hasCatalog;
+  private boolean ready;
+  private boolean roundScheduled;
+
+  /** An engine whose first deadline is due now. */
+  public WanEngine(
+      long nowNanos, WanConfig config, Pool pool, RandomGenerator random, WanOutbox out) {
+    state = new WanState(config, pool, random, out);
+    routes = new Routes(state, this::onTopologyChanged);
+    exports = new Exports(state);
+    topics = new Topics(state, routes, exports);
+    imports = new Imports(state, routes, topics);
+    links = new Links(state, routes, topics, this::onTopologyChanged);
+    timers.at(nowNanos, this::onTick);
+    if (pool.members() == 1) {
+      state.alone = true;
+      timers.at(nowNanos + ALONE_NANOS, now -> onPoolKnown());
+    }
+  }
+
+  // Inputs of the local member.
+
+  /** The member list has changed. */
+  public void onMembers(long nowNanos, Member local, List<Member> all) {
+    input(nowNanos, () -> changePool(state.pool.next(local, all)));
+  }
+
+  /** The catalog to export from. The first call says that the member has joined its pool. */
+  public void onCatalog(long nowNanos, CatalogSnapshot catalog) {
+    if (!hasCatalog) {
+      hasCatalog = true;
+      timers.at(nowNanos + WARM_UP_NANOS, now -> onReady());
+    }
+    input(nowNanos, () -> exports.onCatalog(catalog));
+  }
+
+  /** That catalog has been without its external source for this long; zero once it is in sync. */
+  public void onSourceAge(long nowNanos, Duration age) {
+    state.sourceAgeNanos = age.toNanos();
+    input(nowNanos, this::onTopologyChanged);
+  }
+
+  /** Replaces the imported services: valid and folded {@link WanNames}, or {@code *}. */
+  public void onImports(long nowNanos, Set<String> services) {
+    input(nowNanos, () -> imports.select(services));
+  }
+
+  /** Runs the timers that are due. */
+  public void onDeadline(long nowNanos) {
+    input(nowNanos, () -> timers.run(nowNanos));
+  }
+
+  // Inputs of streams.
+
+  /** A peer has opened a stream, authenticated by the pool's key or else by TLS. */
+  public void onAccepted(long nowNanos, WanStream stream, boolean inPool) {
+    input(nowNanos, () -> links.accept(stream, inPool));
+  }
+
+  /** One message; an invalid one closes its stream. */
+  public void onMessage(long nowNanos, WanStream stream, Bytes message) {
+    Link link = links.of(stream);
+    if (link != null) {
+      input(nowNanos, () -> receive(link, message));
+    }
+  }
+
+  /** A stream has ended, or could not be opened. */
+  public void onClosed(long nowNanos, WanStream stream, String reason) {
+    Link link = links.of(stream);
+    if (link != null) {
+      input(nowNanos, () -> links.close(link, reason));
+    }
+  }
+
+  // Results.
+
+  /** When {@link #onDeadline} is next due. */
+  public long nextDeadline() {
+    return timers.next();
+  }
+
+  /** The remote datacenters in failover order: the same object as long as nothing changed. */
+  public List<RemoteDatacenter> datacenters() {
+    return imports.datacenters();
+  }
+
+  /** Whether no first response for an imported service is outstanding. */
+  public boolean isSettled(String service) {
+    return imports.isSettled(service);
+  }
+
+  /** The state as of the last input. */
+  public WanStatus status() {
+    return new StatusReport(
+        state.pool.datacenter(),
+        state.pool.members(),
+        state.pool.gateways().stream().map(Gateway::name).toList(),
+        state.serving,
+        state.gatewayLinks.stream().map(Link::report).toList(),
+        state.memberLinks.size(),
+        imports.lag(),
+        state.problems());
+  }
+
+  // Transitions.
+
+  private void input(long nowNanos, Runnable transition) {
+    state.nowNanos = nowNanos;
+    transition.run();
+    imports.refresh();
+  }
+
+  private void receive(Link link, Bytes bytes) {
+    link.onReceived(bytes.size());
+    try {
+      dispatch(link, WanCodec.decode(bytes));
+    } catch (WireFormatException e) {
+      state.problem("closed the link to " + link.stream + ": invalid message: " + e.getMessage());
+      links.close(link, null);
+    }
+  }
+
+  /** A message that is unknown, or does not fit the roles of the two sides, is ignored. */
+  private void dispatch(Link link, @Nullable WanMessage message) {
+    if (message instanceof Refusal refusal) {
+      links.onRefusal(link, refusal.reason());
+    } else if (!link.isOpen()) {
+      if (message instanceof Hello hello) {
+        links.onHello(link, hello);
+      }
+    } else if (message instanceof Heartbeat heartbeat) {
+      onHeartbeat(link, heartbeat);
+    } else if (message instanceof Route route && link.peer().serving()) {
+      onRoute(link, route);
+    } else if (message instanceof Subscribe request && state.serving) {
+      topics.onSubscribe(link, request);
+    } else if (message instanceof Unsubscribe request) {
+      topics.onUnsubscribe(link, request.topic());
+    } else if (message instanceof Update update) {
+      topics.onUpdate(link, update);
+    }
+  }
+
+  private void onHeartbeat(Link link, Heartbeat heartbeat) {
+    long distanceNanos = link.distanceNanos();
+    link.onHeartbeat(heartbeat);
+    if (link.distanceNanos() != distanceNanos) {
+      routes.reconsider(link);
+    }
+    routes.announce(link, true);
+  }
+
+  private void onRoute(Link link, Route route) {
+    if (!route.datacenter().equals(state.pool.datacenter())) {
+      Route last = link.received.get(route.datacenter());
+      routes.onRoute(link, route);
+      if (last != null && route.datacenter().equals(link.peer().datacenter())) {
+        links.closeReplaced(last.gateways(), route.gateways());
+      }
+    } else if (!route.isWithdrawn() && links.isConflict(route.origin())) {
+      links.refuseConflict(link, link.peer());
+    }
+  }
+
+  private void changePool(Pool pool) {
+    Pool before = state.pool;
+    if (pool.localId() != before.localId()) { // another address or datacenter
+      links.closeAll();
+      routes.remove(pool.datacenter());
+    }
+    state.pool = pool;
+    if (state.alone && before.members() == 1 && pool.members() > 1) {
+      timers.at(state.nowNanos + WARM_UP_NANOS, now -> onPoolKnown());
+    }
+    if (!pool.exports().equals(before.exports())) {
+      exports.onPatternsChanged();
+    }
+    updateRole();
+    links.closeReplaced(before.gateways(), pool.gateways());
+    onTopologyChanged();
+  }
+
+  private void onPoolKnown() {
+    state.alone = false;
+    onTopologyChanged();
+  }
+
+  private void onReady() {
+    ready = true;
+    updateRole();
+  }
+
+  private void updateRole() {
+    boolean serving = ready && state.pool.isElected(state.pool.localId());
+    if (serving != state.serving) {
+      state.serving = false; // the routes that are lost now are not worth a log line
+      links.closeAll();
+      state.serving = serving;
+      state.out.info(
+          (serving ? "now" : "no longer") + " a gateway of datacenter " + state.pool.datacenter());
+      onTopologyChanged();
+    }
+  }
+
+  private void onTopologyChanged() {
+    imports.invalidate();
+    if (!roundScheduled) {
+      roundScheduled = true;
+      timers.at(state.nowNanos + (state.serving ? ROUND_NANOS : 0), now -> onRound());
+    }
+  }
+
+  private void onRound() {
+    roundScheduled = false;
+    topics.routeAll();
+    state.gatewayLinks.forEach(link -> routes.announce(link, false));
+    state.memberLinks.forEach(link -> routes.announce(link, false));
+    links.dial();
+  }
+
+  private void onTick(long nowNanos) {
+    timers.at(nowNanos + WanLimits.TICK_NANOS, this::onTick);
+    links.onTick();
+    topics.onTick();
+    imports.onTick();
+    routes.expire();
+    links.dial();
+  }
+}

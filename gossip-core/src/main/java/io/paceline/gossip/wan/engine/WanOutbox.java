@@ -1,0 +1,19 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.HostAndPort;
+
+/** The output of a {@link WanEngine}. Calls must never re-enter the engine. */
+public interface WanOutbox {
+  /**
+   * Opens a stream to a WAN port; a failure arrives as {@link WanEngine#onClosed}.
+   *
+   * @param inPool whether the pool's key protects it, instead of TLS
+   */
+  WanStream connect(HostAndPort address, boolean inPool);
+
+  /** Logs a change of role or reachability. */
+  void info(String text);
+
+  /** Logs a problem; the engine limits the rate. */
+  void warn(String text);
+}

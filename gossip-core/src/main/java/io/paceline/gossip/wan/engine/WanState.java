@@ -1,0 +1,70 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.validation.DisplayText;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** What all parts of an engine read, and the log of their problems. */
+final class WanState {
+  private static final int PROBLEMS_MAX = 32;
+  private static final long PROBLEM_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  final WanConfig config;
+  final WanOutbox out;
+  final RandomGenerator random;
+
+  /** The open links to gateways, of this and of other datacenters. */
+  final Set<Link> gatewayLinks = new LinkedHashSet<>();
+
+  /** The open links from members that import through this gateway. */
+  final Set<Link> memberLinks = new LinkedHashSet<>();
+
+  /** The time of the current input. */
+  long nowNanos;
+
+  Pool pool;
+  FailoverPolicy policy;
+
+  /** Whether the local member is elected and ready. */
+  boolean serving;
+
+  /** Whether the local member has just started, and may not have found its pool yet. */
+  boolean alone;
+
+  /** How long the exported catalog has been without its external source; usually 0. */
+  long sourceAgeNanos;
+
+  private final Map<String, Long> problemLoggedNanos = new LinkedHashMap<>();
+
+  WanState(WanConfig config, Pool pool, RandomGenerator random, WanOutbox out) {
+    this.config = config;
+    this.pool = pool;
+    this.random = random;
+    this.out = out;
+    this.policy = FailoverPolicy.DEFAULT.overriddenBy(config);
+  }
+
+  long since(long thenNanos) {
+    return nowNanos - thenNanos;
+  }
+
+  /** Logs a problem, at most once a minute. */
+  void problem(String text) {
+    String line = DisplayText.line(text);
+    if (problems().size() < PROBLEMS_MAX
+        && problemLoggedNanos.putIfAbsent(line, nowNanos) == null) {
+      out.warn(line);
+    }
+  }
+
+  List<String> problems() {
+    problemLoggedNanos.values().removeIf(logged -> since(logged) > PROBLEM_NANOS);
+    return List.copyOf(problemLoggedNanos.keySet());
+  }
+}

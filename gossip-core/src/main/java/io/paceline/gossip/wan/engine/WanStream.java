@@ -1,0 +1,17 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+
+/** An authenticated, ordered stream of messages. Calls must never re-enter the engine. */
+public interface WanStream {
+  /** Queues a message, also while the stream is still connecting. Ignored once it is closed. */
+  void send(Bytes message);
+
+  /** Whether the peer has presented a certificate with exactly this DNS name, in any case. */
+  default boolean isCertifiedAs(String name) {
+    return false;
+  }
+
+  /** Closes the stream. Queued messages are sent if the socket has room for them. */
+  void close();
+}

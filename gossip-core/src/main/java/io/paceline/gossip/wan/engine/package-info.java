@@ -1,0 +1,9 @@
+/**
+ * Links between datacenters (ADR 43): gateways, routes and subscriptions to services. {@code
+ * WanEngine} has the overview. Like the gossip engine it has no clock, socket, thread or randomness
+ * of its own, and one thread owns it.
+ */
+@NullMarked
+package io.paceline.gossip.wan.engine;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,306 @@
+package io.paceline.gossip.wan.node;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ListenException;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.engine.EngineEvent;
+import io.paceline.gossip.node.NodeEvents;
+import io.paceline.gossip.transport.EngineOwner;
+import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.gossip.transport.NodeState;
+import io.paceline.gossip.wan.Wan;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.WanStatus;
+import io.paceline.gossip.wan.engine.Pool;
+import io.paceline.gossip.wan.engine.WanEngine;
+import io.paceline.gossip.wan.transport.WanDriver;
+import io.paceline.tls.PemTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feeds a node's members, catalog and imports to its WAN engine, and publishes the results. The
+ * engine starts when the pool has a candidate for gateway.
+ */
+@SuppressWarnings("ReferenceEquality")
+public // engines return the same object if nothing changed
+final class NodeWan implements Wan, EngineOwner, AutoCloseable {
+  private final WanConfig config;
+  private final boolean addressMayChange;
+  private final NettyDriver node;
+  private final NodeEvents events;
+  private final ImportedNames names;
+  private final Set<CoalescedTask> watches = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean feedDue = new AtomicBoolean();
+  private final AtomicBoolean namesChanged = new AtomicBoolean();
+
+  private volatile @Nullable WanDriver driver;
+  private volatile Optional<InetSocketAddress> address = Optional.empty();
+  private volatile List<RemoteDatacenter> datacenters = List.of();
+  private volatile @Nullable ServiceCatalog source;
+  private volatile @Nullable Subscription sourceWatch;
+  private volatile boolean started;
+  private volatile boolean closed;
+
+  // What the engine was last given; written by its thread.
+  private volatile @Nullable List<Member> members;
+  private @Nullable CatalogSnapshot catalog;
+  private Set<String> imports = Set.of();
+  private Duration sourceAge = Duration.ZERO;
+
+  /** Kept, so that a status reads only the members that have changed since the last one. */
+  private volatile @Nullable Pool idlePool;
+
+  /**
+   * @param addressMayChange whether the node follows its host's address in a network
+   */
+  public NodeWan(WanConfig config, boolean addressMayChange, NettyDriver node, NodeEvents events) {
+    this.config = config;
+    this.addressMayChange = addressMayChange;
+    this.node = node;
+    this.events = events;
+    this.names = new ImportedNames(this::hasInstances, System::nanoTime, this::onNamesChanged);
+    for (String service : config.imports()) {
+      names.retain(service);
+    }
+  }
+
+  /** Binds the WAN port of a candidate. Call it before the gossip engine starts. */
+  public void bind() throws IOException {
+    events.feed(this);
+    if (!config.isCandidate()) {
+      return;
+    }
+
+    Optional<PemTls> tls =
+        config.caFile().isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                PemTls.mutual(
+                    config.caFile().get(),
+                    config.certificateFile().orElseThrow(),
+                    config.keyFile().orElseThrow()));
+    WanDriver created = new WanDriver(node, tls, this::publish);
+    driver = created;
+    InetAddress ip = node.address().getAddress();
+    InetSocketAddress usual =
+        addressMayChange && !ip.isLoopbackAddress()
+            ? new InetSocketAddress(WanConfig.DEFAULT_PORT)
+            : new InetSocketAddress(ip, WanConfig.DEFAULT_PORT);
+    try {
+      address = Optional.of(created.bind(config.bind().orElse(usual)));
+    } catch (ListenException e) {
+      if (config.bind().isPresent() || !ip.isLoopbackAddress()) {
+        throw e;
+      }
+      address = Optional.of(created.bind(new InetSocketAddress(ip, 0)));
+    }
+  }
+
+  /** The bound port, 0 if there is none. */
+  public int port() {
+    return address.isPresent() ? address.get().getPort() : 0;
+  }
+
+  public void start() {
+    started = true;
+    feedSoon();
+  }
+
+  @Override
+  public void onEvent(EngineEvent event) {
+    if (driver == null
+        && event instanceof EngineEvent.Membership change
+        && Pool.isCandidate(change.event().member())) {
+      driver = new WanDriver(node, Optional.empty(), this::publish);
+      feedSoon();
+    }
+  }
+
+  /** Only a candidate needs the catalog. */
+  @Override
+  public void onState(NodeState state) {
+    if (config.isCandidate() || state.members() != members) {
+      feedSoon();
+    }
+  }
+
+  private void onNamesChanged() {
+    namesChanged.set(true);
+    feedSoon();
+  }
+
+  /** An input of the engine has changed. */
+  private void feedSoon() {
+    WanDriver running = driver;
+    if (running != null && started && !feedDue.getAndSet(true)) {
+      running.execute(() -> feed(running));
+    }
+  }
+
+  private void feed(WanDriver running) {
+    feedDue.set(false);
+    NodeState state = events.state();
+    if (members == null) {
+      running.start(config, pool(state));
+    } else if (members != state.members()) {
+      running.input((engine, now) -> engine.onMembers(now, state.localMember(), state.members()));
+    }
+    members = state.members();
+    CatalogSnapshot exported = exported();
+    if (exported != null && exported != catalog) {
+      catalog = exported;
+      running.input((engine, now) -> engine.onCatalog(now, exported));
+    }
+    if (!sourceAge.equals(readSourceAge())) {
+      sourceAge = readSourceAge();
+      running.input((engine, now) -> engine.onSourceAge(now, sourceAge));
+    }
+    if (namesChanged.getAndSet(false)) {
+      imports = names.all();
+      running.input((engine, now) -> engine.onImports(now, imports));
+    }
+  }
+
+  private static Pool pool(NodeState state) {
+    return new Pool(state.localMember(), state.members());
+  }
+
+  /** Null while this node could not serve as a gateway. */
+  private @Nullable CatalogSnapshot exported() {
+    boolean loaded = source != null || !config.externalSource();
+    return config.isCandidate() && loaded && events.seeds().hasJoined() ? local() : null;
+  }
+
+  private CatalogSnapshot local() {
+    ServiceCatalog external = source;
+    return external == null ? events.state().catalog() : external.snapshot();
+  }
+
+  /** In whole seconds, so that it is one input per second. */
+  private Duration readSourceAge() {
+    ServiceCatalog external = source;
+    return external == null ? Duration.ZERO : external.staleness().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private void publish(WanEngine engine) {
+    if (engine.datacenters() != datacenters) {
+      datacenters = engine.datacenters();
+      watches.forEach(CoalescedTask::wake);
+    }
+    names.settle(name -> imports.contains(name) && engine.isSettled(name));
+    // There is no event when the first member of a pool joins, or when a source ages.
+    if ((catalog == null && exported() != null) || !sourceAge.equals(readSourceAge())) {
+      feedSoon();
+    }
+  }
+
+  private boolean hasInstances(String service) {
+    return !local().service(service).isEmpty()
+        || datacenters.stream().anyMatch(each -> !each.catalog().service(service).isEmpty());
+  }
+
+  @Override
+  public List<RemoteDatacenter> datacenters() {
+    return datacenters;
+  }
+
+  @Override
+  public CompletableFuture<Void> importService(String service) {
+    return names.query(service, !datacenters.isEmpty());
+  }
+
+  @Override
+  public Subscription retain(String service) {
+    return names.retain(service);
+  }
+
+  @Override
+  public Subscription watch(Runnable listener, Executor executor) {
+    return new Watch(requireNonNull(listener, "listener"), requireNonNull(executor, "executor"));
+  }
+
+  private final class Watch implements Subscription, Runnable {
+    private final Runnable listener;
+    private final CoalescedTask task;
+
+    Watch(Runnable listener, Executor executor) {
+      this.listener = listener;
+      this.task = new CoalescedTask("a listener of datacenters", this, executor);
+      watches.add(task);
+      task.wake();
+    }
+
+    @Override
+    public void run() {
+      task.call(listener);
+    }
+
+    @Override
+    public void close() {
+      watches.remove(task);
+      task.close();
+    }
+  }
+
+  @Override
+  public Optional<InetSocketAddress> address() {
+    return address;
+  }
+
+  @Override
+  public synchronized void exportFrom(ServiceCatalog external) {
+    if (!config.externalSource() || source != null) {
+      throw new IllegalStateException("exportFrom needs externalSource(true), and is called once");
+    }
+    source = requireNonNull(external, "source");
+    sourceWatch = external.watchAll(snapshot -> feedSoon());
+  }
+
+  @Override
+  public CompletableFuture<WanStatus> status() {
+    WanDriver running = driver;
+    if (closed) {
+      return CompletableFuture.failedFuture(node.stopped());
+    }
+    return running == null
+        ? CompletableFuture.completedFuture(idleStatus())
+        : running
+            .status()
+            .thenApplyAsync(status -> status.orElseGet(this::idleStatus), SharedThreads.EXECUTOR);
+  }
+
+  private WanStatus idleStatus() {
+    NodeState state = events.state();
+    Pool last = idlePool;
+    Pool pool = last == null ? pool(state) : last.next(state.localMember(), state.members());
+    idlePool = pool;
+    return pool.idleStatus();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    Optional.ofNullable(sourceWatch).ifPresent(Subscription::close);
+    Optional.ofNullable(driver).ifPresent(WanDriver::close);
+    watches.forEach(CoalescedTask::close);
+  }
+}

@@ -1,0 +1,282 @@
+package io.paceline.gossip.wan.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.wan.engine.WanStream;
+import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One TCP connection of the WAN port: frames, their protection, and the queue of unsent bytes.
+ * Confined to the stream loop.
+ *
+ * <pre>kind 1 | length 2 | message</pre>
+ *
+ * Between datacenters the frames are inside TLS. Within a pool, {@link PoolFrames} seals each
+ * message. The first byte of a connection tells these apart.
+ */
+final class WanChannel extends ByteToMessageDecoder implements WanStream {
+  private static final int TLS_HANDSHAKE = 0x16;
+  private static final int POOL = 'P';
+  private static final int REMOTE = 'W';
+  private static final int HEADER_BYTES = 3;
+
+  /** The type of a subject alternative name (RFC 5280, section 4.2.1.6). */
+  private static final Integer DNS_NAME = 2;
+
+  /** About what Netty keeps for each queued write. */
+  private static final int WRITE_OVERHEAD_BYTES = 200;
+
+  private final WanTransport transport;
+  private final String peer;
+  private final PoolFrames poolFrames;
+  private final List<Bytes> early = new ArrayList<>();
+
+  private @Nullable Channel channel;
+  private boolean inPool;
+
+  /** Whether the engine has this stream; an accepted one only after its first valid frame. */
+  private boolean admitted;
+
+  private @Nullable SSLEngine tlsEngine;
+  private boolean flushing;
+  private boolean closed;
+  private long queuedBytes;
+
+  private WanChannel(WanTransport transport, String peer) {
+    this.transport = transport;
+    this.peer = peer;
+    this.poolFrames = transport.newPoolFrames();
+  }
+
+  static WanChannel accepted(WanTransport transport, Channel channel) {
+    WanChannel accepted = new WanChannel(transport, ip(channel).getHostAddress());
+    accepted.channel = channel;
+    channel.pipeline().addLast(accepted);
+    return accepted;
+  }
+
+  static WanChannel dialled(WanTransport transport, HostAndPort address, boolean inPool) {
+    WanChannel dialled = new WanChannel(transport, address.toString());
+    dialled.inPool = inPool;
+    dialled.admitted = true;
+    return dialled;
+  }
+
+  void onConnected(Channel connected) {
+    if (closed) {
+      connected.close();
+      return;
+    }
+    channel = connected;
+    connected.pipeline().addLast(this);
+    if (!inPool) {
+      transport.tls().ifPresent(tls -> secure(connected, tls.clientEngine()));
+    }
+    early.forEach(this::send);
+    early.clear();
+  }
+
+  private void secure(Channel plain, SSLEngine engine) {
+    tlsEngine = engine;
+    plain.pipeline().addFirst(new SslHandler(engine));
+  }
+
+  @Override
+  public boolean isCertifiedAs(String name) {
+    if (tlsEngine == null) {
+      return false;
+    }
+    try {
+      var certificate = (X509Certificate) tlsEngine.getSession().getPeerCertificates()[0];
+      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+      return names != null
+          && names.stream()
+              .filter(each -> DNS_NAME.equals(each.get(0)))
+              .anyMatch(each -> WanNames.fold((String) each.get(1)).equals(WanNames.fold(name)));
+    } catch (SSLException | CertificateParsingException e) {
+      return false;
+    }
+  }
+
+  private static InetAddress ip(Channel channel) {
+    return ((InetSocketAddress) channel.remoteAddress()).getAddress();
+  }
+
+  // Reading.
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+    ByteBuf bytes = (ByteBuf) message;
+    boolean first =
+        !admitted && tlsEngine == null && actualReadableBytes() == 0 && bytes.isReadable();
+    if (first
+        && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE
+        && transport.tls().isPresent()) {
+      secure(context.channel(), transport.tls().get().serverEngine());
+      context.pipeline().fireChannelRead(bytes);
+    } else {
+      super.channelRead(context, bytes);
+    }
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
+      throws WireFormatException {
+    if (closed) {
+      in.skipBytes(in.readableBytes());
+      return;
+    }
+    int kind = in.getByte(in.readerIndex());
+    if (!admitted) {
+      inPool = kind == POOL;
+      requireAllowed(kind, ip(context.channel()));
+    }
+    require(kind == kind(), "not Paceline's WAN protocol");
+    if (in.readableBytes() >= HEADER_BYTES
+        && in.readableBytes() >= HEADER_BYTES + in.getUnsignedShort(in.readerIndex() + 1)) {
+      byte[] body = new byte[in.skipBytes(1).readUnsignedShort()];
+      in.readBytes(body);
+      deliver(inPool ? poolFrames.unseal(body) : Bytes.wrap(body));
+    }
+  }
+
+  private void requireAllowed(int kind, InetAddress source) throws WireFormatException {
+    require(kind != TLS_HANDSHAKE, "the peer uses TLS, but this node has no certificate");
+    require(kind != POOL || transport.mayBeMember(source), "not the address of a member");
+    require(
+        kind != REMOTE || tlsEngine != null || transport.allowsPlaintext(source),
+        "TLS is required");
+  }
+
+  private static void require(boolean valid, String problem) throws WireFormatException {
+    if (!valid) {
+      throw new WireFormatException(Reason.MALFORMED, problem);
+    }
+  }
+
+  private void deliver(Bytes message) {
+    if (!admitted) {
+      admitted = true;
+      transport.onAdmitted(this, inPool);
+    }
+    transport.onMessage(this, message);
+  }
+
+  private int kind() {
+    return inPool ? POOL : REMOTE;
+  }
+
+  // Writing.
+
+  @Override
+  public void send(Bytes message) {
+    if (closed) {
+      return;
+    }
+    if (channel == null) {
+      early.add(message);
+    } else {
+      write(channel, inPool ? poolFrames.seal(message) : message.toByteArray());
+    }
+  }
+
+  private void write(Channel to, byte[] body) {
+    ByteBuf frame = to.alloc().buffer(HEADER_BYTES + body.length);
+    int cost = body.length + WRITE_OVERHEAD_BYTES;
+    to.write(frame.writeByte(kind()).writeShort(body.length).writeBytes(body))
+        .addListener(done -> queue(-cost));
+    if (transport.isCongested()) {
+      to.flush();
+    } else if (!flushing) {
+      flushing = true;
+      to.eventLoop()
+          .execute(
+              () -> {
+                flushing = false;
+                to.flush();
+              });
+    }
+    queue(cost);
+  }
+
+  private void queue(long bytes) {
+    if (!closed) {
+      queuedBytes += bytes;
+      transport.onQueued(bytes);
+    }
+  }
+
+  long queuedBytes() {
+    return queuedBytes;
+  }
+
+  // Closing.
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) throws Exception {
+    super.channelInactive(context);
+    if (admitted) {
+      fail("closed by the peer; its log may have the reason");
+    } else {
+      close(); // such as the health check of a load balancer
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
+    fail(
+        thrown instanceof DecoderException && thrown.getCause() != null
+            ? thrown.getCause()
+            : thrown);
+  }
+
+  void fail(Throwable cause) {
+    fail(
+        (cause instanceof SSLException ? "TLS: " : "")
+            + Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+  }
+
+  void fail(String reason) {
+    if (!closed) {
+      close();
+      transport.onFailed(this, admitted, reason);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    queue(-queuedBytes);
+    closed = true;
+    transport.forget(this);
+    if (channel != null) {
+      channel.flush().close();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return peer;
+  }
+}

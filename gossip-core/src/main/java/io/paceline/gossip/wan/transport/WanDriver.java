@@ -1,0 +1,163 @@
+package io.paceline.gossip.wan.transport;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ListenException;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.transport.EngineTimer;
+import io.paceline.gossip.transport.Faults;
+import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.WanStatus;
+import io.paceline.gossip.wan.engine.Pool;
+import io.paceline.gossip.wan.engine.WanEngine;
+import io.paceline.gossip.wan.engine.WanOutbox;
+import io.paceline.gossip.wan.engine.WanStream;
+import io.paceline.tls.PemTls;
+import io.paceline.validation.DisplayText;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link WanEngine} on real sockets and real time. It uses the node's stream loop, so that
+ * TLS and large services never delay an ack. Methods are confined to that loop unless noted.
+ */
+public final class WanDriver implements Executor, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WanDriver.class);
+
+  private final EventLoop loop;
+  private final Faults faults;
+  private final WanTransport transport;
+  private final EngineTimer timer;
+  private final Consumer<WanEngine> afterBatch;
+
+  private volatile @Nullable Channel server;
+  private volatile boolean closed;
+  private @Nullable WanEngine engine;
+  private boolean inBatch;
+
+  /**
+   * A driver without an engine. From any thread.
+   *
+   * @param afterBatch reads the engine's results
+   */
+  public WanDriver(NettyDriver node, Optional<PemTls> tls, Consumer<WanEngine> afterBatch) {
+    NettyDriver.Shared shared = node.shared();
+    this.loop = shared.loops().streams();
+    this.faults = shared.faults();
+    this.afterBatch = afterBatch;
+    this.transport = new WanTransport(shared, this, tls);
+    this.timer =
+        new EngineTimer(
+            loop, () -> requireNonNull(engine).nextDeadline(), () -> input(WanEngine::onDeadline));
+  }
+
+  /** Binds the WAN port and returns its address. From another thread, before {@link #start}. */
+  public InetSocketAddress bind(InetSocketAddress address) throws ListenException {
+    Channel bound = transport.bind(address);
+    server = bound;
+    InetSocketAddress actual =
+        new InetSocketAddress(
+            address.getAddress(), ((InetSocketAddress) bound.localAddress()).getPort());
+    LOG.info("listening for other datacenters on {}", PeerAddress.of(actual));
+    return actual;
+  }
+
+  /** Starts the engine and accepts connections. */
+  public void start(WanConfig config, Pool pool) {
+    RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
+    engine = new WanEngine(System.nanoTime(), config, pool, random, new Output());
+    timer.arm();
+    Channel bound = server;
+    if (bound != null) {
+      bound.config().setAutoRead(true);
+    }
+  }
+
+  /** Gives the engine one input with the time. An exception is a bug, and is logged. */
+  public void input(ObjLongConsumer<WanEngine> input) {
+    WanEngine running = engine;
+    if (running == null || closed) {
+      return;
+    }
+    try {
+      input.accept(running, System.nanoTime());
+    } catch (RuntimeException | AssertionError e) {
+      faults.bug("WAN engine", e);
+    }
+    timer.onSocketActivity();
+    if (!inBatch) {
+      inBatch = true;
+      execute(
+          () -> {
+            inBatch = false;
+            timer.arm();
+            afterBatch.accept(running);
+          });
+    }
+  }
+
+  /** The engine's status; empty before the start. From any thread. */
+  public CompletableFuture<Optional<WanStatus>> status() {
+    try {
+      return CompletableFuture.supplyAsync(
+          () -> Optional.ofNullable(engine).map(WanEngine::status), loop);
+    } catch (RejectedExecutionException e) {
+      return CompletableFuture.failedFuture(new IllegalStateException("the node is closed", e));
+    }
+  }
+
+  /** Runs a task on the loop, unless that has ended. From any thread. */
+  @Override
+  public void execute(Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("dropped a task: the node is closed");
+    }
+  }
+
+  /**
+   * Stops the engine and releases the port. From another thread, before the node's driver closes.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    Channel bound = server;
+    if (bound != null && bound.isOpen()) {
+      bound.close().awaitUninterruptibly();
+    }
+    transport.close();
+  }
+
+  private final class Output implements WanOutbox {
+    @Override
+    public WanStream connect(HostAndPort address, boolean inPool) {
+      return transport.connect(address, inPool);
+    }
+
+    @Override
+    public void info(String text) {
+      LOG.info("{}", DisplayText.line(text));
+    }
+
+    @Override
+    public void warn(String text) {
+      LOG.warn("{}", text);
+    }
+  }
+}

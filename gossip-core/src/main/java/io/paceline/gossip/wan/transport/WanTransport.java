@@ -1,0 +1,255 @@
+package io.paceline.gossip.wan.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ListenException;
+import io.paceline.catalog.Transport;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.gossip.transport.SeedResolver;
+import io.paceline.gossip.wan.engine.WanStream;
+import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.gossip.wire.PacketCodec;
+import io.paceline.gossip.wire.WireOptions;
+import io.paceline.tls.PemTls;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The connections of the WAN port, and their common limits. Confined to the stream loop. */
+final class WanTransport {
+  /** Enough for all members of the largest pool at one gateway. */
+  private static final int CONNECTIONS_MAX = 16_384;
+
+  /** Connections that have not authenticated yet; a new one evicts the oldest. */
+  private static final int UNVERIFIED_MAX = 256;
+
+  /** Unsent bytes of all connections; beyond it, the one with the most is closed. */
+  private static final long QUEUED_BYTES_MAX = 64 << 20;
+
+  /** All members of a failed gateway connect at once. */
+  private static final int BACKLOG = 4_096;
+
+  private final NettyDriver.Shared node;
+  private final WanDriver driver;
+  private final Optional<PemTls> tls;
+  private final PacketCodec codec;
+  private final SeedResolver resolver;
+  private final Set<WanChannel> connections = new HashSet<>();
+  private final Set<WanChannel> unverified = new LinkedHashSet<>();
+  private long queuedBytes;
+
+  WanTransport(NettyDriver.Shared node, WanDriver driver, Optional<PemTls> tls) {
+    this.node = node;
+    this.driver = driver;
+    this.tls = tls;
+    this.codec = new PacketCodec(node.settings().wire().withCompress(false));
+    // Not the pool's resolver: names of an unreachable datacenter could occupy all its threads.
+    this.resolver =
+        new SeedResolver(node.settings().nodeName() + "-wan", () -> new InetSocketAddress(0));
+  }
+
+  /** Binds the port, without accepting yet. From any other thread. */
+  Channel bind(InetSocketAddress address) throws ListenException {
+    ChannelFuture binding =
+        new ServerBootstrap()
+            .group(node.loops().streamGroup())
+            .channel(node.loops().serverChannel())
+            .option(ChannelOption.AUTO_READ, false)
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    accept(channel);
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!binding.isSuccess()) {
+      throw new ListenException(
+          ListenException.Protocol.WAN, Transport.TCP, address, binding.cause());
+    }
+    return binding.channel();
+  }
+
+  private void accept(Channel channel) {
+    WanChannel accepted = WanChannel.accepted(this, channel);
+    connections.add(accepted);
+    unverified.add(accepted);
+    if (unverified.size() > UNVERIFIED_MAX || connections.size() > CONNECTIONS_MAX) {
+      WanChannel oldest = unverified.iterator().next();
+      node.faults().count("too many WAN connections", oldest, "closed before it authenticated");
+      oldest.close();
+    }
+    Future<?> timeout =
+        loop()
+            .schedule(
+                () -> {
+                  if (unverified.contains(accepted)) {
+                    accepted.fail("timed out");
+                  }
+                },
+                WanLimits.TIMEOUT_NANOS,
+                TimeUnit.NANOSECONDS);
+    channel.closeFuture().addListener(closed -> timeout.cancel(false));
+  }
+
+  WanStream connect(HostAndPort address, boolean inPool) {
+    WanChannel dialled = WanChannel.dialled(this, address, inPool);
+    connections.add(dialled);
+    if (address.isIpAddress()) {
+      driver.execute(
+          () ->
+              dial(
+                  dialled, inPool, List.of(new InetSocketAddress(address.host(), address.port()))));
+    } else {
+      resolver.resolve(
+          address.toString(),
+          found -> driver.execute(() -> dialAny(dialled, inPool, found.others())));
+    }
+    return dialled;
+  }
+
+  private void dialAny(WanChannel dialled, boolean inPool, List<PeerAddress> addresses) {
+    if (addresses.isEmpty()) {
+      dialled.fail("the name does not resolve");
+    } else {
+      List<PeerAddress> shuffled = new ArrayList<>(addresses);
+      Collections.shuffle(shuffled);
+      dial(dialled, inPool, shuffled.stream().map(PeerAddress::toSocketAddress).toList());
+    }
+  }
+
+  /** Tries the addresses in order, until the engine closes the stream. */
+  private void dial(WanChannel dialled, boolean inPool, List<InetSocketAddress> addresses) {
+    InetSocketAddress to = addresses.get(0);
+    if (!inPool && tls.isEmpty() && (to.isUnresolved() || !allowsPlaintext(to.getAddress()))) {
+      dialled.fail("a link beyond loopback needs a CA, a certificate and a key");
+      return;
+    }
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(node.loops().streamGroup())
+            .channel(node.loops().streamChannel())
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(
+                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                (int) TimeUnit.NANOSECONDS.toMillis(WanLimits.TIMEOUT_NANOS))
+            .handler(new ChannelInboundHandlerAdapter())
+            .connect(to, inPool ? sourceFor(to) : null);
+    connecting.addListener(
+        done -> {
+          if (done.isSuccess()) {
+            dialled.onConnected(connecting.channel());
+          } else if (addresses.size() > 1 && connections.contains(dialled)) {
+            dial(dialled, inPool, addresses.subList(1, addresses.size()));
+          } else {
+            dialled.fail(done.cause());
+          }
+        });
+  }
+
+  /** The gossip address, for the gateway's {@link #mayBeMember}; null lets the system choose. */
+  private @Nullable InetSocketAddress sourceFor(InetSocketAddress gateway) {
+    InetAddress ip = node.settings().bind().getAddress();
+    boolean sameFamily = ip.getClass().isInstance(gateway.getAddress());
+    return sameFamily && !ip.isAnyLocalAddress() ? new InetSocketAddress(ip, 0) : null;
+  }
+
+  // Authentication.
+
+  Optional<PemTls> tls() {
+    return tls;
+  }
+
+  boolean allowsPlaintext(InetAddress peer) {
+    return tls.isEmpty() && peer.isLoopbackAddress();
+  }
+
+  /** Other datacenters reach this port too, so a pool without a key must rely on addresses. */
+  boolean mayBeMember(InetAddress source) {
+    WireOptions wire = node.settings().wire();
+    boolean keyed = wire.keyring() != null && wire.verifyIncoming();
+    return node.settings().allowed().test(source) && (keyed || node.isMember().test(source));
+  }
+
+  PoolFrames newPoolFrames() {
+    return new PoolFrames(codec);
+  }
+
+  // Events of connections.
+
+  void onAdmitted(WanChannel connection, boolean inPool) {
+    unverified.remove(connection);
+    driver.input((engine, now) -> engine.onAccepted(now, connection, inPool));
+  }
+
+  void onMessage(WanChannel connection, Bytes message) {
+    driver.input((engine, now) -> engine.onMessage(now, connection, message));
+  }
+
+  /**
+   * Whether to flush each write: one large service for thousands of members must not fill the
+   * queue.
+   */
+  boolean isCongested() {
+    return queuedBytes > QUEUED_BYTES_MAX / 64;
+  }
+
+  void onQueued(long bytes) {
+    queuedBytes += bytes;
+    if (bytes > 0 && queuedBytes > QUEUED_BYTES_MAX) {
+      WanChannel slowest =
+          Collections.max(connections, Comparator.comparingLong(WanChannel::queuedBytes));
+      node.faults()
+          .count(
+              "WAN link too slow",
+              slowest,
+              "closed with " + slowest.queuedBytes() + " unsent bytes");
+      slowest.fail("the peer reads too slowly");
+    }
+  }
+
+  /** May be called within an input of the engine, which therefore gets the event later. */
+  void onFailed(WanChannel connection, boolean admitted, String reason) {
+    if (admitted) {
+      driver.execute(() -> driver.input((engine, now) -> engine.onClosed(now, connection, reason)));
+    } else {
+      node.faults().count("WAN connection rejected", connection, reason);
+    }
+  }
+
+  void forget(WanChannel connection) {
+    connections.remove(connection);
+    unverified.remove(connection);
+  }
+
+  private EventLoop loop() {
+    return node.loops().streams();
+  }
+
+  /** From any thread. The connections end with the loop. */
+  void close() {
+    resolver.close();
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Sockets for the engine of links: the WAN port, its frames and TLS, on the stream loop of the
+ * node.
+ */
+@NullMarked
+package io.paceline.gossip.wan.transport;
+
+import org.jspecify.annotations.NullMarked;

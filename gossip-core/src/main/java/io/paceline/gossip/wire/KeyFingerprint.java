@@ -1,0 +1,35 @@
+package io.paceline.gossip.wire;
+
+import io.paceline.catalog.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.HexFormat;
+
+/** Names gossip keys in logs and tables without showing them. */
+public final class KeyFingerprint {
+  private static final int DIGITS = 12;
+
+  private KeyFingerprint() {}
+
+  /** The first 12 digits of the SHA-256 of the key's base64 text. */
+  public static String of(Bytes key) {
+    return sha256(Base64.getEncoder().encodeToString(key.toByteArray())).substring(0, DIGITS);
+  }
+
+  /** Differs between two keyrings with different keys, or the same ones in another order. */
+  public static String of(Keyring ring) {
+    return sha256(KeyringFile.format(ring));
+  }
+
+  private static String sha256(String text) {
+    try {
+      byte[] hash =
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.US_ASCII));
+      return HexFormat.of().formatHex(hash);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.paceline.gossip.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.GossipTuning;
+import io.paceline.gossip.message.Coordinate;
+import io.paceline.gossip.message.Vector;
+import io.paceline.testing.DelayingUdpProxy;
+import io.paceline.testing.Interop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class EstimatedRoundTripsTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final GossipTuning EAGER =
+      GossipTuning.local().probe(Duration.ofMillis(120), Duration.ofMillis(100)).build();
+
+  private final List<AutoCloseable> open = new ArrayList<>();
+  private final List<CompletableFuture<Map<String, Coordinate>>> asked = new ArrayList<>();
+  private final AtomicLong now = new AtomicLong(-5);
+  private final EstimatedRoundTrips ofAll =
+      new EstimatedRoundTrips(
+          () -> {
+            asked.add(new CompletableFuture<>());
+            return asked.get(asked.size() - 1);
+          },
+          now::get);
+  private final RoundTrips estimates = ofAll.from("a");
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable each : open) {
+      each.close();
+    }
+  }
+
+  @Test
+  void estimates_do_not_block_and_read_the_engine_at_most_once_a_second() {
+    assertThat(estimates.seconds("b")).isNaN();
+    assertThat(estimates.seconds("b")).isNaN();
+    asked.get(0).complete(at(3));
+    now.addAndGet(999_999_999);
+    assertThat(estimates.seconds("b")).isEqualTo(0.003);
+    assertThat(ofAll.from("b").seconds("a")).isEqualTo(0.003);
+    assertThat(estimates.seconds("a")).isZero();
+    assertThat(estimates.seconds("stranger")).isNaN();
+    assertThat(ofAll.from("stranger").seconds("a")).isNaN();
+    assertThat(ofAll.from("stranger").seconds("stranger")).isNaN();
+    assertThat(asked).hasSize(1);
+
+    now.addAndGet(1);
+    assertThat(estimates.seconds("b")).isEqualTo(0.003);
+    asked.get(1).complete(at(4));
+    assertThat(estimates.seconds("b")).isEqualTo(0.004);
+    assertThat(asked).hasSize(2);
+  }
+
+  @Test
+  void a_closed_node_keeps_its_last_estimates() {
+    assertThat(estimates.seconds("b")).isNaN();
+    asked.get(0).complete(at(3));
+    now.addAndGet(Duration.ofSeconds(2).toNanos());
+    assertThat(estimates.seconds("b")).isEqualTo(0.003);
+    asked.get(1).completeExceptionally(new IllegalStateException("the node is closed"));
+    assertThat(estimates.seconds("b")).isEqualTo(0.003);
+  }
+
+  @Test
+  @Interop // the proxy needs other loopback addresses
+  void a_chooser_prefers_the_instance_with_the_lower_rtt() throws Exception {
+    DelayingUdpProxy proxy = new DelayingUdpProxy(Duration.ofMillis(40));
+    open.add(proxy);
+    GossipNode a = start(GossipConfig.local("a").bind("127.0.0.1", 0));
+    GossipNode near = start(GossipConfig.local("near").bind("127.0.0.1", 0));
+    GossipNode far =
+        start(
+            GossipConfig.local("far")
+                .bind(DelayingUdpProxy.END, proxy.port())
+                .advertise(DelayingUdpProxy.BEGIN, proxy.port()));
+    for (GossipNode node : List.of(near, far)) {
+      node.join(List.of("127.0.0.1:" + a.address().getPort())).join();
+      node.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
+    }
+    ServiceChooser web =
+        a.catalog()
+            .chooser("web")
+            .policy(SelectionPolicy.builder().locality(Locality.SHORTEST_ROUND_TRIP).build())
+            .build();
+
+    await().atMost(PATIENCE).until(() -> a.catalog().lookup("web").entries().size() == 2);
+    await().atMost(PATIENCE).until(() -> nodes(web.selection().entries()).equals(List.of("near")));
+
+    RoundTrips roundTrips = a.catalog().roundTrips();
+    RoundTrips fromFar = a.catalog().roundTrips("far");
+    // On a busy machine, delayed pings distort coordinates and can cause false failures.
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              double toFar = roundTrips.seconds("far");
+              double toNear = roundTrips.seconds("near");
+              assertThat(toFar).isGreaterThan(toNear + 0.005);
+              assertThat(fromFar.seconds("far")).isZero();
+              assertThat(fromFar.seconds("near")).isGreaterThan(toNear + 0.005);
+              assertThat(
+                      nodes(
+                          a.catalog().lookup("web").entries().stream()
+                              .sorted(roundTrips.nearestFirst())
+                              .toList()))
+                  .containsExactly("near", "far");
+            });
+    assertThat(roundTrips.seconds("a")).isZero();
+    near.shutdown();
+    await().atMost(PATIENCE).until(() -> nodes(web.selection().entries()).equals(List.of("far")));
+  }
+
+  /** Member a at the origin, and b this many milliseconds away. */
+  private static Map<String, Coordinate> at(int millis) {
+    double[] b = new double[8];
+    b[0] = millis / 1e3;
+    return Map.of(
+        "a", new Coordinate(Vector.of(new double[8]), 1, 0, 0),
+        "b", new Coordinate(Vector.of(b), 1, 0, 0));
+  }
+
+  private GossipNode start(GossipConfig.Builder config) throws IOException {
+    GossipNode node = GossipNode.start(config.tuning(EAGER).build());
+    open.add(node::shutdown);
+    return node;
+  }
+
+  private static List<String> nodes(List<ServiceEntry> entries) {
+    return entries.stream().map(entry -> entry.node().name()).toList();
+  }
+}

@@ -1,0 +1,219 @@
+package io.paceline.gossip.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Storage limits per owner and in total: the owner gets an error, and peers count rejections. */
+class CatalogBoundsTest {
+  private static final Duration SETTLED = Duration.ofSeconds(30);
+  private static final int ENOUGH = 10_000;
+
+  /** Three records of {@link #padded} fit, and a fourth does not. */
+  private static final int THREE = 20_000;
+
+  private final VirtualCatalogs cluster = new VirtualCatalogs(7);
+
+  @Test
+  void a_record_above_32_kib_is_rejected_with_its_size_and_nothing_changes() {
+    cluster.startMany(2);
+    node("n1").register(padded("big", 6_000));
+    assertThatThrownBy(() -> node("n1").register(padded("big", 32_800)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("\"big\" takes 328")
+        .hasMessageContaining("at most 32768");
+    assertThat(node("n1").registrations()).containsExactly(padded("big", 6_000));
+  }
+
+  /** A failed check says why, often at length: that must not keep the service healthy. */
+  @Test
+  void a_record_without_room_for_the_output_of_a_check_shows_its_status() {
+    cluster.startMany(2);
+    ServiceInstance full = padded("full", 32_600);
+    node("n1").register(full);
+    CheckReport failed =
+        CheckReport.builder("up", HealthStatus.CRITICAL)
+            .name("")
+            .type("http")
+            .output("x".repeat(500))
+            .build();
+    node("n1").register(full.toBuilder().putCheck(failed).build());
+    assertThat(node("n1").registrations())
+        .containsExactly(
+            full.toBuilder()
+                .putCheck(
+                    CheckReport.builder("up", HealthStatus.CRITICAL).name("").type("http").build())
+                .build());
+  }
+
+  @Test
+  void a_log_that_is_full_to_the_byte_reaches_its_peers_and_can_become_critical() {
+    Node owner = cluster.start("owner", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    Node peer = cluster.start("peer", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    cluster.running().forEach(cluster::announce);
+    CheckReport passing =
+        CheckReport.builder("up", HealthStatus.PASSING).name("").type("http").build();
+    int overhead =
+        new CatalogRecord(
+                    "full",
+                    1,
+                    RecordCodec.encode(padded("full", 1_000).toBuilder().putCheck(passing).build()),
+                    null)
+                .bytes()
+            - 1_000;
+    assertThatThrownBy(
+            () ->
+                owner.register(
+                    padded("full", THREE - overhead + 1).toBuilder().putCheck(passing).build()))
+        .hasMessageContaining("would take 20001 bytes");
+    ServiceInstance full = padded("full", THREE - overhead);
+    owner.register(full.toBuilder().putCheck(passing).build());
+    owner.register(
+        full.toBuilder()
+            .putCheck(
+                CheckReport.builder("up", HealthStatus.CRITICAL)
+                    .name("")
+                    .type("http")
+                    .output("refused")
+                    .build())
+            .build());
+    cluster.runFor(SETTLED);
+    assertThat(peer.catalog.snapshot().service("full").entries())
+        .extracting(entry -> entry.instance().health())
+        .containsExactly(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void a_registration_beyond_the_service_limit_is_rejected() {
+    Node small = cluster.start("small", 0, true, limited(2, 16 << 20, 256L << 20));
+    small.register("web", "w1");
+    small.register("web", "w2");
+    assertThatThrownBy(() -> small.register("web", "w3"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage("this node would own 3 services, at most 2 are allowed");
+    small.deregister("w1");
+    small.register("web", "w3");
+    assertThat(small.registrations()).hasSize(2);
+  }
+
+  @Test
+  void the_byte_limit_rejects_new_services_but_allows_replacements() {
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    registerBig(small, 3);
+    assertThatThrownBy(() -> small.register(padded("small-3", 6_000)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageMatching(
+            "the services of this node would take 24\\d{3} bytes, at most 20000 are allowed");
+    assertThat(small.registrations()).hasSize(3);
+    small.register(padded("small-0", 100));
+    small.register(padded("small-3", 5_000));
+    assertThat(small.registrations()).hasSize(4);
+  }
+
+  @Test
+  void an_oversized_log_is_rejected_counted_and_not_requested_at_each_digest() {
+    cluster.startMany(1);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    cluster.announce(small);
+    registerBig(node("n1"), 10);
+    cluster.runFor(SETTLED);
+    assertThat(small.showing()).isLessThan(4);
+    assertThat(refused(small)).isBetween(1L, 3L);
+    for (int i = 1; i < 10; i++) {
+      node("n1").deregister("n1-" + i);
+    }
+    cluster.runFor(Duration.ofMinutes(3));
+    assertThat(small.shown()).containsExactly("n1-0/n1/n1-0:0");
+  }
+
+  @Test
+  void logs_beyond_the_total_limit_are_rejected_and_counted_until_there_is_room() {
+    cluster.startMany(2);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, THREE));
+    cluster.announce(small);
+    registerBig(node("n1"), 2);
+    cluster.runFor(SETTLED);
+    assertThat(refused(small)).isZero();
+    registerBig(node("n2"), 2);
+    cluster.runFor(SETTLED);
+    assertThat(small.shown()).contains("n1-0/n1/n1-0:0", "n1-1/n1/n1-1:0").hasSizeLessThan(4);
+    assertThat(refused(small)).isPositive();
+    assertThat(node("n1").showing()).as("which has room").isEqualTo(4);
+    node("n1").deregister("n1-0");
+    cluster.runFor(Duration.ofMinutes(3));
+    assertThat(small.shown()).containsExactly("n1-1/n1/n1-1:0", "n2-0/n2/n2-0:0", "n2-1/n2/n2-1:0");
+  }
+
+  @Test
+  void local_services_do_not_count_against_the_total_limit() {
+    cluster.startMany(1);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, THREE));
+    cluster.announce(small);
+    registerBig(node("n1"), 3);
+    cluster.runFor(SETTLED);
+    registerBig(small, 3);
+    cluster.runFor(SETTLED);
+    assertThat(refused(small)).isZero();
+    cluster.running().forEach(node -> assertThat(node.showing()).isEqualTo(6));
+  }
+
+  @Test
+  void a_hidden_log_is_evicted_for_a_visible_one() {
+    cluster.startMany(2);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, THREE));
+    cluster.announce(small);
+    registerBig(node("n1"), 3);
+    cluster.runFor(SETTLED);
+    small.catalog.onMemberDown(cluster.now, "n1");
+    registerBig(node("n2"), 3);
+    cluster.runFor(SETTLED);
+    assertThat(refused(small)).isZero();
+    assertThat(small.showing()).isEqualTo(3);
+  }
+
+  private Node node(String name) {
+    return cluster.node(name);
+  }
+
+  private static long refused(Node node) {
+    return node.catalog.counters().count(CatalogCounter.REFUSED);
+  }
+
+  private static void registerBig(Node node, int services) {
+    for (int i = 0; i < services; i++) {
+      node.register(padded(node.name + "-" + i, 6_000));
+    }
+  }
+
+  private static ServiceInstance padded(String service, int bytes) {
+    return ServiceInstance.builder(service)
+        .id(service)
+        .node("n1")
+        .meta(Map.of("padding", "x".repeat(bytes)))
+        .build();
+  }
+
+  private static ReplicationConfig limited(int records, int bytes, long totalBytes) {
+    ReplicationConfig c = VirtualCatalogs.CONFIG;
+    return new ReplicationConfig(
+        c.digestInterval(),
+        c.fanOut(),
+        c.retransmits(),
+        c.retransmitInterval(),
+        c.broadcastBytesPerSecond(),
+        c.packetBytesMax(),
+        c.epochHold(),
+        c.tombstoneKeep(),
+        c.downKeep(),
+        records,
+        bytes,
+        totalBytes);
+  }
+}

@@ -1,0 +1,30 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.replication.CatalogMessage.Blocks;
+import io.paceline.gossip.wire.WireFormatException;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes as a member to which all records are new. The codec alone leaves them encoded. */
+final class DecodedMessages {
+  private DecodedMessages() {}
+
+  static @Nullable CatalogMessage withRecords(Bytes body) throws WireFormatException {
+    CatalogMessage message = CatalogCodec.decode(body);
+    return message instanceof Blocks all
+        ? new Blocks(
+            all.blocks().stream().map(DecodedMessages::withRecords).toList(), all.broadcast())
+        : message;
+  }
+
+  private static LogBlock withRecords(LogBlock block) {
+    return new LogBlock(
+        block.owner(),
+        block.logId(),
+        block.floor(),
+        block.from(),
+        block.to(),
+        block.whole(),
+        block.records().stream().map(record -> record.decoded(block.owner())).toList());
+  }
+}

@@ -1,0 +1,84 @@
+package io.paceline.gossip.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.replication.CatalogMessage.Fragment;
+import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Large messages to members that streams do not reach. */
+class FragmentsTest {
+  private static final int SERVICES = 100;
+
+  private final VirtualCatalogs cluster = new VirtualCatalogs(1);
+
+  private void startWithoutTcp(int nodes) {
+    cluster.tcpBlocked = true;
+    cluster.startMany(nodes);
+    cluster.runFor(Duration.ofSeconds(2));
+  }
+
+  private static void registerLarge(Node node, int count) {
+    for (int i = 0; i < count; i++) {
+      node.register(
+          ServiceInstance.builder("web")
+              .node(node.name)
+              .id("web" + i)
+              .port(80)
+              .meta(Map.of("text", "x".repeat(7_000)))
+              .build());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.0, 100, 1", "0.1, 100, 20", "0.4, 5, 30"})
+  void a_large_log_arrives_without_a_stream(double loss, int services, int seconds) {
+    startWithoutTcp(2);
+    cluster.loss = loss;
+    registerLarge(cluster.node("n1"), services);
+    cluster.runUntil(c -> c.node("n2").showing() == services, Duration.ofSeconds(seconds));
+  }
+
+  @Test
+  void a_member_that_starts_later_gets_the_whole_log() {
+    startWithoutTcp(1);
+    registerLarge(cluster.node("n1"), SERVICES);
+    cluster.runFor(Duration.ofSeconds(10));
+    cluster.announce(cluster.start("n2", 0));
+    cluster.runUntil(c -> c.node("n2").showing() == SERVICES, Duration.ofSeconds(10));
+  }
+
+  @Test
+  void a_fragment_from_an_unknown_member_or_by_stream_is_ignored() {
+    startWithoutTcp(2);
+    Node n2 = cluster.node("n2");
+    int received = cluster.node("n1").received.size();
+    Bytes stranger = CatalogCodec.encode(new Fragment("x", 1, 0, 2, Bytes.utf8("data")));
+    Bytes streamed = CatalogCodec.encode(new Fragment("n1", 1, 0, 2, Bytes.utf8("data")));
+    cluster.inject(n2, cluster.node("n1").address, stranger);
+    cluster.inject(n2, null, streamed);
+    cluster.runFor(Duration.ofMillis(5));
+    assertThat(cluster.node("n1").received).hasSize(received);
+  }
+
+  @Test
+  void no_fragment_is_sent_again_to_the_address_of_a_dead_member() {
+    startWithoutTcp(2);
+    Node n1 = cluster.node("n1");
+    cluster.loss = 1;
+    registerLarge(n1, 1);
+    cluster.runFor(Duration.ofMillis(50));
+
+    n1.catalog.onMemberDown(cluster.now, "n2");
+    long sent = n1.packetsSent;
+    cluster.runFor(Duration.ofMinutes(1));
+
+    assertThat(n1.packetsSent).isEqualTo(sent);
+  }
+}

@@ -1,0 +1,87 @@
+package io.paceline.gossip.storage;
+
+import static io.paceline.gossip.LoopbackNodes.PATIENCE;
+import static io.paceline.gossip.LoopbackNodes.awaitInstances;
+import static io.paceline.gossip.LoopbackNodes.awaitStatus;
+import static io.paceline.gossip.LoopbackNodes.config;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.LoopbackNodes;
+import io.paceline.gossip.cluster.MemberStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a real node restores from its data directory after a restart. */
+@Timeout(120)
+final class GossipNodeRestartTest {
+  private final LoopbackNodes nodes = new LoopbackNodes();
+
+  @AfterEach
+  void close() {
+    nodes.shutdown();
+  }
+
+  @Test
+  void a_node_with_a_data_directory_rejoins_with_its_services_after_a_crash(@TempDir Path folder)
+      throws IOException {
+    GossipNode a = nodes.start(config("a"));
+    GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
+    GossipNode first = nodes.start(remembering, a);
+    first.catalog().register(ServiceInstance.builder("web").port(80).build()).join();
+    awaitInstances(a, "web", "b/web");
+    awaitStatus(first, a, MemberStatus.ALIVE);
+    first.shutdown();
+
+    GossipNode second = nodes.start(remembering.bind(first.address()));
+
+    awaitStatus(second, a, MemberStatus.ALIVE);
+    awaitStatus(a, second, MemberStatus.ALIVE);
+    assertThat(second.catalog().registrations())
+        .extracting(ServiceInstance::port)
+        .containsExactly(80);
+    second.catalog().register(ServiceInstance.builder("web").port(81).build()).join();
+    await("the log of the second life replaces that of the first")
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                a.catalog().lookup("web").entries().stream()
+                    .anyMatch(entry -> entry.instance().port() == 81));
+  }
+
+  /** It was away during a key rotation, and its operator has configured the new key since. */
+  @Test
+  void a_newly_configured_key_takes_effect_though_another_one_is_stored(@TempDir Path folder)
+      throws IOException {
+    GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
+    nodes.start(remembering.key(new byte[16])).shutdown();
+    byte[] newKey = new byte[32];
+    GossipNode a = nodes.start(config("a").key(newKey));
+
+    GossipNode b = nodes.start(remembering.key(newKey), a);
+
+    awaitStatus(a, b, MemberStatus.ALIVE);
+  }
+
+  @Test
+  void a_node_that_left_does_not_rejoin_automatically(@TempDir Path folder) throws IOException {
+    GossipNode a = nodes.start(config("a"));
+    GossipConfig.Builder remembering = config("b").dataDirectory(folder.resolve("b"));
+    GossipNode first = nodes.start(remembering, a);
+    first.leave().orTimeout(30, TimeUnit.SECONDS).join();
+    first.shutdown();
+
+    try (DataDirectory kept = DataDirectory.open(folder.resolve("b"))) {
+      assertThat(kept.peers()).isEmpty();
+      assertThat(kept.epoch()).isPositive();
+    }
+  }
+}

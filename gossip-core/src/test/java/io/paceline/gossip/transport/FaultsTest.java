@@ -1,0 +1,63 @@
+package io.paceline.gossip.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
+
+final class FaultsTest {
+  @Test
+  void every_fault_is_counted_by_its_kind() {
+    Faults faults = new Faults(NettyDriver.class);
+
+    faults.count("one", "10.0.0.1:1", "");
+    faults.count("two", "10.0.0.1:1", "");
+    faults.count("two", "10.0.0.2:1", "");
+
+    assertThat(faults.counts()).containsEntry("one", 1L).containsEntry("two", 2L).hasSize(2);
+  }
+
+  @Test
+  void an_exception_message_cannot_forge_a_log_line() {
+    Throwable thrown = new IllegalStateException("a\nWARN", new IOException("b\u001b[31m"));
+
+    StringWriter log = new StringWriter();
+    new EscapedThrowable(thrown).printStackTrace(new PrintWriter(log));
+
+    assertThat(log.toString())
+        .contains("EscapedThrowable: java.lang.IllegalStateException: a?WARN")
+        .contains("java.io.IOException: b?[31m")
+        .contains("FaultsTest.an_exception_message")
+        .doesNotContain("\u001b");
+  }
+
+  @Test
+  void a_bug_is_counted_by_its_location() {
+    Faults faults = new Faults(NettyDriver.class);
+
+    faults.bug("engine", new IllegalStateException());
+    faults.bug("engine", new IllegalStateException());
+
+    assertThat(faults.counts()).containsEntry("bug: engine", 2L);
+  }
+
+  @Test
+  void a_fault_kind_is_logged_immediately_and_then_summarized_every_ten_seconds() {
+    Faults.Kind kind = new Faults.Kind();
+    long start = Long.MAX_VALUE - 1;
+
+    assertThat(reported(kind, 1, start)).isEqualTo(1);
+    assertThat(reported(kind, 5, start + 9_999_999_999L)).isZero();
+    assertThat(reported(kind, 1, start + 10_000_000_000L)).isEqualTo(6);
+  }
+
+  /** What one look at the kind says after some more were counted. */
+  private static long reported(Faults.Kind kind, int more, long nowNanos) {
+    for (int i = 0; i < more; i++) {
+      kind.increment();
+    }
+    return kind.toReport(nowNanos);
+  }
+}

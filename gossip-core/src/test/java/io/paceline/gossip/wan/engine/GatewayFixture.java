@@ -1,0 +1,125 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
+import io.paceline.gossip.wan.engine.WanMessage.Hello;
+import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.Route;
+import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Update;
+import io.paceline.gossip.wire.FuzzRules;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** The only gateway of the datacenter "east", which imports "web". The test plays its peers. */
+final class GatewayFixture implements WanOutbox {
+  static final TopicName WEB = new TopicName("west", "web");
+
+  final WanEngine engine;
+  final List<String> warnings = new ArrayList<>();
+  long nowNanos;
+  private long ids;
+
+  GatewayFixture() {
+    WanConfig config = WanConfig.builder().candidate(true).exports(List.of("*")).build();
+    Member local = member("local", "east", config);
+    engine =
+        new WanEngine(0, config, new Pool(local, List.of(local)), new SplittableRandom(1), this);
+    engine.onCatalog(0, new SnapshotBuilder().snapshot());
+    engine.onImports(0, Set.of("web"));
+    advance(Duration.ofSeconds(2));
+  }
+
+  static Member member(String name, String datacenter, WanConfig config) {
+    Map<String, String> tags = new LinkedHashMap<>(Pool.tags(config, 8302));
+    tags.put("dc", datacenter);
+    return Member.builder(name, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
+        .tags(tags)
+        .build();
+  }
+
+  void advance(Duration time) {
+    nowNanos += time.toNanos();
+    engine.onDeadline(nowNanos);
+  }
+
+  Peer accept(boolean inPool) {
+    Peer peer = new Peer();
+    engine.onAccepted(nowNanos, peer, inPool);
+    return peer;
+  }
+
+  Peer linkTo(String datacenter) {
+    Peer peer = open(datacenter, true);
+    peer.deliver(
+        new Route(datacenter, List.of(new Hop(ids, datacenter)), 0, 1, List.of(), 0, false));
+    return peer;
+  }
+
+  Peer open(String datacenter, boolean gateway) {
+    Peer peer = accept(!gateway);
+    peer.deliver(
+        new Hello(
+            datacenter, "peer", ++ids, 0, gateway, List.of(), List.of(), FailoverPolicy.DEFAULT));
+    peer.deliver(new Heartbeat(false, 0, 0));
+    return peer;
+  }
+
+  /** The far end of a stream. */
+  final class Peer implements WanStream {
+    private final List<WanMessage> received = new ArrayList<>();
+    boolean closed;
+
+    void deliver(WanMessage message) {
+      engine.onMessage(nowNanos, this, WanCodec.encode(message));
+    }
+
+    /** Responds to the last subscription to a topic. */
+    void update(TopicName topic, boolean more, Map<String, Bytes> entries) {
+      Subscribe last =
+          received(Subscribe.class).stream()
+              .filter(each -> each.topic().equals(topic))
+              .reduce((a, b) -> b)
+              .orElseThrow();
+      deliver(new Update(topic, last.serial(), false, more, 0, entries));
+    }
+
+    <T> List<T> received(Class<T> type) {
+      return received.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    @Override
+    public void send(Bytes message) {
+      received.add(FuzzRules.decodeOwn(() -> WanCodec.decode(message)));
+    }
+
+    @Override
+    public void close() {
+      closed = true;
+    }
+  }
+
+  @Override
+  public WanStream connect(HostAndPort address, boolean inPool) {
+    return new Peer();
+  }
+
+  @Override
+  public void info(String text) {}
+
+  @Override
+  public void warn(String text) {
+    warnings.add(text);
+  }
+}

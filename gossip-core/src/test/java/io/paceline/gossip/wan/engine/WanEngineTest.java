@@ -1,0 +1,252 @@
+package io.paceline.gossip.wan.engine;
+
+import static io.paceline.gossip.wan.engine.GatewayFixture.WEB;
+import static io.paceline.gossip.wan.engine.GatewayFixture.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.engine.GatewayFixture.Peer;
+import io.paceline.gossip.wan.engine.WanMessage.Gateway;
+import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
+import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.Route;
+import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
+import io.paceline.gossip.wan.engine.WanMessage.Update;
+import io.paceline.gossip.wan.limits.WanLimits;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class WanEngineTest {
+  private final GatewayFixture gateway = new GatewayFixture();
+  private final Peer west = gateway.linkTo("west");
+
+  @Test
+  void a_subscriber_with_a_copy_waits_for_a_request_that_was_sent_after_its_own() {
+    west.update(WEB, false, encoded("web", "a"));
+    Peer first = subscriber(true);
+    Peer second = subscriber(true);
+    assertThat(subscriber(false).received(Update.class)).hasSize(1);
+    assertThat(first.received(Update.class)).isEmpty();
+
+    west.update(WEB, false, Map.of());
+    assertThat(first.received(Update.class)).hasSize(1);
+    assertThat(second.received(Update.class)).isEmpty();
+
+    west.update(WEB, false, Map.of());
+    assertThat(second.received(Update.class)).hasSize(1);
+  }
+
+  @Test
+  void the_parts_of_an_update_take_effect_together() {
+    west.update(WEB, true, encoded("web", "a"));
+    assertThat(shown()).isEmpty();
+    assertThat(gateway.engine.isSettled("web")).isFalse();
+
+    west.update(WEB, false, encoded("web", "b"));
+    assertThat(shown()).containsExactly("a", "b");
+    assertThat(gateway.engine.isSettled("web")).isTrue();
+  }
+
+  @Test
+  void the_last_user_of_a_topic_ends_its_subscription() {
+    Peer member = subscriber(false);
+    gateway.engine.onImports(gateway.nowNanos, Set.of());
+    assertThat(west.received(Unsubscribe.class)).isEmpty();
+
+    gateway.engine.onClosed(gateway.nowNanos, member, "reset");
+    assertThat(west.received(Unsubscribe.class)).containsExactly(new Unsubscribe(WEB));
+  }
+
+  @Test
+  void a_service_stays_subscribed_when_the_directory_drops_it() {
+    TopicName directory = new TopicName("west", "*");
+    gateway.engine.onImports(gateway.nowNanos, Set.of("*"));
+    west.update(directory, false, Map.of("db", Bytes.utf8("1")));
+    west.update(new TopicName("west", "db"), false, encoded("db", "a"));
+
+    west.update(directory, false, Map.of("db", Bytes.EMPTY));
+
+    assertThat(shown()).as("only its own topic removes an instance").containsExactly("a");
+  }
+
+  @Test
+  void a_peer_cannot_inject_another_service_or_update_another_links_topic() {
+    west.update(WEB, false, encoded("db", "a"));
+    long serial = west.received(Subscribe.class).get(0).serial();
+    gateway.linkTo("south").deliver(new Update(WEB, serial, true, false, 0, encoded("web", "b")));
+
+    assertThat(shown()).isEmpty();
+    assertThat(gateway.warnings).singleElement().asString().contains("another service");
+  }
+
+  @Test
+  void an_endless_update_is_rejected_and_the_copy_stays() {
+    west.update(WEB, false, encoded("web", "a"));
+    Bytes large = Bytes.wrap(new byte[40_000]);
+    for (int i = 0; i <= WanLimits.DATACENTER_BYTES / large.size(); i++) {
+      west.update(WEB, true, Map.of("key" + i, large));
+    }
+
+    assertThat(west.received(Unsubscribe.class)).hasSize(1);
+    assertThat(gateway.warnings).singleElement().asString().contains("16 MiB per datacenter");
+    assertThat(shown()).containsExactly("a");
+
+    for (int second = 0; second < 60; second++) {
+      west.deliver(new Heartbeat(false, 0, 0));
+      gateway.advance(Duration.ofSeconds(1));
+    }
+    west.update(WEB, false, encoded("web", "b"));
+    assertThat(shown()).containsExactly("a", "b");
+  }
+
+  @Test
+  void datacenters_links_and_topics_are_limited() {
+    for (int i = 0; i < WanLimits.GATEWAY_LINKS; i++) {
+      gateway.linkTo("dc" + i);
+    }
+    for (int i = 0; i < WanLimits.TOPICS; i++) {
+      west.deliver(new Subscribe(new TopicName("unknown", "s" + i), i, false, 0));
+    }
+
+    assertThat(gateway.engine.datacenters()).hasSize(WanLimits.DATACENTERS);
+    assertThat(gateway.engine.status().links()).hasSize(WanLimits.GATEWAY_LINKS);
+    assertThat(west.received(Update.class).size())
+        .isEqualTo(WanLimits.TOPICS - WanLimits.DATACENTERS);
+    assertThat(gateway.warnings).hasSize(3);
+  }
+
+  @Test
+  void the_imports_of_all_datacenters_together_are_limited() {
+    ImportBudget budget = new ImportBudget();
+    for (int i = 0; i < WanLimits.IMPORTED_BYTES / WanLimits.DATACENTER_BYTES; i++) {
+      assertThat(budget.charge("dc" + i, WanLimits.DATACENTER_BYTES)).isTrue();
+    }
+
+    assertThat(budget.charge("another", 1)).isFalse();
+    assertThat(budget.charge("dc0", -1)).isTrue();
+  }
+
+  @Test
+  void a_route_is_ignored_if_a_further_hop_would_exceed_the_limit() {
+    for (int hops : new int[] {WanLimits.HOPS - 1, WanLimits.HOPS}) {
+      String name = "hops" + hops;
+      west.deliver(
+          new Route(name, Collections.nCopies(hops, new Hop(7, name)), 0, 1, List.of(), 0, false));
+    }
+
+    assertThat(gateway.engine.datacenters())
+        .extracting(RemoteDatacenter::name)
+        .containsExactly("hops5", "west");
+  }
+
+  @Test
+  void an_instance_that_is_too_large_is_not_exported() {
+    NodeEntry large =
+        NodeEntry.builder("node", "10.0.0.1", "east")
+            .meta(Map.of("large", "x".repeat(WanLimits.ENTRY_BYTES)))
+            .build();
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    catalog.put(entry("east", "web", "a"));
+    catalog.put(ServiceEntry.of(entry("east", "web", "b").instance(), large));
+    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
+
+    west.deliver(new Subscribe(new TopicName("east", "web"), 1, false, 0));
+
+    assertThat(west.received(Update.class).get(0).entries()).containsOnlyKeys("node\na");
+    assertThat(gateway.warnings).singleElement().asString().contains("not exporting instance b");
+  }
+
+  @Test
+  void the_join_addresses_and_exports_of_a_pool_are_limited() {
+    List<String> names =
+        IntStream.rangeClosed(0, WanLimits.EXPORTS).mapToObj(i -> "n" + i).toList();
+    Member member = member("a", "east", WanConfig.builder().join(names).exports(names).build());
+
+    Pool pool = new Pool(member, List.of(member));
+
+    assertThat(pool.joins()).hasSize(WanLimits.JOINS);
+    assertThat(pool.exports()).hasSize(WanLimits.EXPORTS);
+  }
+
+  @Test
+  void an_unknown_message_is_ignored_and_an_invalid_one_closes_the_link() {
+    gateway.engine.onMessage(gateway.nowNanos, west, Bytes.wrap(new byte[] {99}));
+    assertThat(west.closed).isFalse();
+
+    gateway.engine.onMessage(gateway.nowNanos, west, Bytes.wrap(new byte[] {4}));
+    assertThat(west.closed).isTrue();
+  }
+
+  @Test
+  void members_of_another_datacenter_in_the_same_pool_are_not_exported() {
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    catalog.put(entry("east", "web", "a"));
+    catalog.put(entry("north", "web", "b"));
+    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
+
+    west.deliver(new Subscribe(new TopicName("east", "web"), 1, false, 0));
+
+    assertThat(west.received(Update.class).get(0).entries()).containsOnlyKeys("node\na");
+  }
+
+  @Test
+  void only_candidates_with_an_external_source_are_elected_if_the_datacenter_has_one() {
+    WanConfig plain = WanConfig.builder().candidate(true).build();
+    WanConfig external = plain.toBuilder().externalSource(true).build();
+    List<Member> members =
+        List.of(
+            member("a", "east", plain),
+            member("b", "east", external),
+            member("c", "north", external));
+
+    assertThat(new Pool(members.get(0), members).gateways())
+        .extracting(Gateway::name)
+        .containsExactly("b");
+  }
+
+  @Test
+  void a_subscription_has_the_documented_bytes() {
+    assertThat(
+            HexFormat.of().formatHex(WanCodec.encode(new Subscribe(WEB, 7, true, 0)).toByteArray()))
+        .isEqualTo("05a477657374a377656207c300");
+  }
+
+  private Peer subscriber(boolean fresh) {
+    Peer member = gateway.open("east", false);
+    member.deliver(new Subscribe(WEB, 1, fresh, 0));
+    return member;
+  }
+
+  private static ServiceEntry entry(String datacenter, String service, String id) {
+    return ServiceEntry.of(
+        ServiceInstance.builder(service).id(id).node("node").build(),
+        NodeEntry.builder("node", "10.0.0.1", datacenter).build());
+  }
+
+  private static Map<String, Bytes> encoded(String service, String id) {
+    ServiceEntry entry = entry("west", service, id);
+    return Map.of(EntryCodec.key(entry), EntryCodec.encode(entry));
+  }
+
+  private List<String> shown() {
+    return gateway.engine.datacenters().stream()
+        .flatMap(each -> each.catalog().services().stream())
+        .flatMap(view -> view.entries().stream())
+        .map(entry -> entry.instance().id())
+        .toList();
+  }
+}

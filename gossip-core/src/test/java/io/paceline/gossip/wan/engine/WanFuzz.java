@@ -1,0 +1,38 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.gossip.wan.engine.WanMessage.Update;
+import io.paceline.gossip.wire.FuzzRules;
+import io.paceline.gossip.wire.WireFormatException;
+import java.time.Duration;
+
+/** Fuzz target: a message of a link, what an engine does with it, and an imported entry. */
+public final class WanFuzz {
+  private WanFuzz() {}
+
+  public static void fuzzerTestOneInput(byte[] in) {
+    Bytes body = Bytes.copyOf(in);
+    WanMessage message = FuzzRules.decode(in.length, () -> WanCodec.decode(body));
+    if (message != null) {
+      FuzzRules.same(message, FuzzRules.decodeOwn(() -> WanCodec.decode(WanCodec.encode(message))));
+      GatewayFixture gateway = new GatewayFixture();
+      GatewayFixture.Peer peer = gateway.linkTo("west");
+      if (message instanceof Update update) {
+        peer.update(GatewayFixture.WEB, update.more(), update.entries());
+      }
+      peer.deliver(message);
+      gateway.accept(false).deliver(message);
+      gateway.advance(Duration.ofSeconds(1));
+    }
+    ServiceEntry entry = FuzzRules.decode(in.length, () -> entry(body));
+    if (entry != null) {
+      FuzzRules.same(
+          entry.instance(), FuzzRules.decodeOwn(() -> entry(EntryCodec.encode(entry))).instance());
+    }
+  }
+
+  private static ServiceEntry entry(Bytes value) throws WireFormatException {
+    return EntryCodec.decode(GatewayFixture.WEB, "node\nid", value);
+  }
+}
