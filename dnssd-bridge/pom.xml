@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>catalog</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
@@ -73,6 +73,11 @@
       <groupId>com.google.auto.value</groupId>
       <artifactId>auto-value-annotations</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>gossip-core</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

@@ -5,7 +5,7 @@
 @SuppressWarnings("requires-automatic") // JmDNS and JNA have no module descriptor.
 module io.paceline.dns {
   requires static auto.value.annotations;
-  requires transitive io.paceline.gossip;
+  requires transitive io.paceline.catalog;
   requires io.paceline.tls;
   requires io.netty.buffer;
   requires io.netty.codec;

@@ -37,7 +37,7 @@ final class BrowsingZone implements Zone {
     this.origin = origin;
     this.hosts = hosts;
     this.ttls = config.ttls();
-    this.policy = config.responses().narrowed(config.selection().browsing());
+    this.policy = SelectedInstances.narrowed(config.selection().browsing(), config.responses());
   }
 
   @Override
@@ -94,7 +94,7 @@ final class BrowsingZone implements Zone {
         boolean offered = view.entries().stream().anyMatch(e -> isListed(e, transport));
         Name type = offered ? new ServiceType(view.service(), transport).in(lookup.origin()) : null;
         if (type != null) {
-          pointers.add(pointer(lookup.name(), ttls.serviceSeconds(view.service()), type));
+          pointers.add(pointer(lookup.name(), ttls.service(view.service()).toSeconds(), type));
         }
       }
     }
@@ -154,7 +154,7 @@ final class BrowsingZone implements Zone {
     ServiceView view = lookup.catalog().service(type.service());
     List<ServiceEntry> all = view.entries();
     List<String> names = InstanceName.of(all); // of all: a name must not depend on health
-    long ttl = ttls.serviceSeconds(type.service());
+    long ttl = ttls.service(type.service()).toSeconds();
     Map<ServiceEntry, InstanceRecords> instances = new LinkedHashMap<>();
     for (int i = 0; i < all.size(); i++) {
       ServiceEntry entry = all.get(i);

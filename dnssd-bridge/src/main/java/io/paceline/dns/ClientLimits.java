@@ -1,9 +1,9 @@
 package io.paceline.dns;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.OptionalInt;
 
 /**
  * The limits on TCP connections and on the rate of UDP responses. Immutable.
@@ -11,155 +11,112 @@ import org.jspecify.annotations.Nullable;
  * <p>Response rate limiting (RRL) mitigates reflection attacks with forged source addresses. It
  * does not apply over TCP, or to clients with a private address or a valid cookie.
  */
-public final class ClientLimits {
+@AutoValue
+public abstract class ClientLimits {
   /** The memory that a client can hold by not reading its responses. */
   private static final int CONNECTION_BYTES = 256 << 10;
 
-  private record Values(
-      int responsesPerSecond,
-      int slip,
-      Duration idleTimeout,
-      int connectionsMax,
-      Optional<Integer> connectionsPerAddressMax) {}
-
-  private final Values values;
-
-  private ClientLimits(Values values) {
-    this.values = values;
-  }
+  ClientLimits() {}
 
   /** A builder with the defaults. */
   public static Builder builder() {
-    return new Builder();
+    return new AutoValue_ClientLimits.Builder()
+        .responsesPerSecond(1_000)
+        .slip(1)
+        .idleTimeout(Duration.ofSeconds(10))
+        .connectionsMax(connectionsForHeap());
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder();
-    builder.responsesPerSecond = values.responsesPerSecond();
-    builder.slip = values.slip();
-    builder.idleTimeout = values.idleTimeout();
-    builder.connectionsMax = values.connectionsMax();
-    builder.connectionsPerAddressMax = values.connectionsPerAddressMax();
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /** The rate limit per event loop for one network: a /24 of IPv4 or a /56 of IPv6. */
-  public int responsesPerSecond() {
-    return values.responsesPerSecond();
-  }
+  public abstract int responsesPerSecond();
 
   /** Beyond the rate limit, every n-th response is truncated and the others are dropped. */
-  public int slip() {
-    return values.slip();
-  }
+  public abstract int slip();
 
   /**
    * A TCP connection is closed after this time without a complete query or progress in reading a
    * response (RFC 7766 section 6.2.3).
    */
-  public Duration idleTimeout() {
-    return values.idleTimeout();
-  }
+  public abstract Duration idleTimeout();
 
   /** The total limit of TCP connections; further ones are closed immediately. */
-  public int connectionsMax() {
-    return values.connectionsMax();
-  }
+  public abstract int connectionsMax();
 
   /** The limit of TCP connections per client address. */
   public int connectionsPerAddressMax() {
-    return values.connectionsPerAddressMax().orElse(Math.max(1, connectionsMax() / 4));
+    return configuredPerAddressMax().orElse(Math.max(1, connectionsMax() / 4));
   }
 
-  boolean isRateLimited() {
-    return responsesPerSecond() < Integer.MAX_VALUE;
+  abstract OptionalInt configuredPerAddressMax();
+
+  static int connectionsForHeap() {
+    return (int) Math.max(64, Math.min(4_096, Runtime.getRuntime().maxMemory() / CONNECTION_BYTES));
   }
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof ClientLimits that && values.equals(that.values);
+  /** The rules for connections with and without TLS. */
+  static void requireValid(Duration idleTimeout, int connectionsMax) {
+    Arguments.require(
+        idleTimeout.compareTo(Duration.ofHours(1)) <= 0
+            && idleTimeout.compareTo(Duration.ofMillis(1)) >= 0,
+        "TCP idle timeout",
+        idleTimeout,
+        "be 1 ms to 1 h");
+    Arguments.positive("TCP connections", connectionsMax);
   }
 
-  @Override
-  public int hashCode() {
-    return values.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return values.toString().replaceFirst("Values", "ClientLimits");
-  }
-
-  /** Setters throw {@link IllegalArgumentException} for an invalid value. Not thread-safe. */
-  public static final class Builder {
-    private int responsesPerSecond = 1_000;
-    private int slip = 1;
-    private Duration idleTimeout = Duration.ofSeconds(10);
-    private int connectionsMax =
-        (int) Math.max(64, Math.min(4_096, Runtime.getRuntime().maxMemory() / CONNECTION_BYTES));
-    private Optional<Integer> connectionsPerAddressMax = Optional.empty();
-
-    private Builder() {}
+  /** {@link #build} checks the values. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /**
      * The rate limit, positive; {@link Integer#MAX_VALUE} disables it. Lowering it sends busy
      * clients without cookies to TCP. Default: 1,000.
      */
-    public Builder responsesPerSecond(int value) {
-      responsesPerSecond = Arguments.positive("responses per second", value);
-      return this;
-    }
+    public abstract Builder responsesPerSecond(int value);
 
     /**
      * BIND's {@code slip}: 0 drops all excess responses, n truncates every n-th. Default: 1, so
      * real clients retry over TCP, and a victim receives no more bytes than the attacker sends.
      */
-    public Builder slip(int value) {
-      Arguments.require(value >= 0, "slip", value, "not be negative");
-      slip = value;
-      return this;
-    }
+    public abstract Builder slip(int value);
 
     /** The idle timeout of TCP connections, 1 ms to 1 h. Default: 10 s. */
-    public Builder idleTimeout(Duration value) {
-      Arguments.require(
-          value.compareTo(Duration.ofHours(1)) <= 0 && value.compareTo(Duration.ofMillis(1)) >= 0,
-          "TCP idle timeout",
-          value,
-          "be 1 ms to 1 h");
-      idleTimeout = value;
-      return this;
-    }
+    public abstract Builder idleTimeout(Duration value);
 
     /** Positive. Default: one connection for each 256 KiB of heap, from 64 to 4,096. */
-    public Builder connectionsMax(int value) {
-      connectionsMax = Arguments.positive("TCP connections", value);
-      return this;
-    }
+    public abstract Builder connectionsMax(int value);
 
     /** Positive. Default: a quarter of {@link #connectionsMax}. */
     public Builder connectionsPerAddressMax(int value) {
-      connectionsPerAddressMax =
-          Optional.of(Arguments.positive("TCP connections per address", value));
-      return this;
+      return configuredPerAddressMax(value);
     }
+
+    abstract Builder configuredPerAddressMax(int value);
 
     /**
      * The immutable settings.
      *
-     * @throws IllegalArgumentException if the limit per address exceeds the total limit
+     * @throws IllegalArgumentException naming the invalid setting and its rule
      */
     public ClientLimits build() {
-      int perAddress = connectionsPerAddressMax.orElse(1);
+      ClientLimits limits = autoBuild();
+      Arguments.positive("responses per second", limits.responsesPerSecond());
+      Arguments.require(limits.slip() >= 0, "slip", limits.slip(), "not be negative");
+      requireValid(limits.idleTimeout(), limits.connectionsMax());
+      int perAddress = limits.connectionsPerAddressMax();
+      Arguments.positive("TCP connections per address", perAddress);
       Arguments.require(
-          perAddress <= connectionsMax,
+          perAddress <= limits.connectionsMax(),
           "TCP connections per address",
           perAddress,
-          "not exceed the total limit (" + connectionsMax + ")");
-      return new ClientLimits(
-          new Values(
-              responsesPerSecond, slip, idleTimeout, connectionsMax, connectionsPerAddressMax));
+          "not exceed the total limit (" + limits.connectionsMax() + ")");
+      return limits;
     }
+
+    abstract ClientLimits autoBuild();
   }
 }

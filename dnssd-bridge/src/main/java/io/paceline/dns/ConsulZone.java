@@ -37,7 +37,7 @@ final class ConsulZone implements Zone {
     this.hosts = hosts;
     this.ttls = config.ttls();
     this.settings = config.responses();
-    this.policy = settings.narrowed(config.selection().consul());
+    this.policy = SelectedInstances.narrowed(config.selection().consul(), settings);
   }
 
   @Override
@@ -142,7 +142,7 @@ final class ConsulZone implements Zone {
     if (selected.isEmpty()) {
       return null;
     }
-    long ttl = ttls.serviceSeconds(service);
+    long ttl = ttls.service(service).toSeconds();
     var dependency = CacheDependency.ofService(catalog, service, selected.validUntilEpochMillis());
     return new ServiceRecords(lookup, selected, priority, hosts, settings, ttl, dependency);
   }

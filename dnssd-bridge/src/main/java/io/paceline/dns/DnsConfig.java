@@ -1,353 +1,248 @@
 package io.paceline.dns;
 
+import com.google.auto.value.AutoValue;
+import io.paceline.dns.internal.Labels;
 import io.paceline.validation.Arguments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
 /**
  * The configuration of a {@link DnsServer}. Zone names have at most 128 bytes, and are returned
  * with a trailing dot. Immutable.
  */
-public final class DnsConfig {
+@AutoValue
+public abstract class DnsConfig {
   private static final int EVENT_LOOPS_MAX = 256;
 
-  private record Values(
-      InetSocketAddress bind,
-      Optional<DnsTlsConfig> tls,
-      int eventLoops,
-      Name domain,
-      Optional<Name> alternativeDomain,
-      Optional<List<Name>> browsingDomains,
-      List<Name> reverseZones,
-      String datacenter,
-      Optional<String> node,
-      boolean allowStale,
-      Duration maxStale,
-      TtlConfig ttls,
-      ResponseConfig responses,
-      SelectionConfig selection,
-      RecursorConfig recursors,
-      UpdateConfig updates,
-      ClientLimits clientLimits) {}
+  /** The longest domain that leaves room for the target of an IPv6 address below it. */
+  private static final int ZONE_BYTES_MAX = 128;
 
-  private final Values values;
-  private final ZoneOrigins origins;
-
-  private DnsConfig(Values values) {
-    this.values = values;
-    List<Name> browsing =
-        values
-            .browsingDomains()
-            .orElseGet(() -> List.of(ZoneOrigins.parse("dnssd." + values.domain())));
-    this.origins =
-        new ZoneOrigins(
-            values.domain(), values.alternativeDomain(), browsing, values.reverseZones());
-  }
+  DnsConfig() {}
 
   /** A builder with the defaults. */
   public static Builder builder() {
-    return new Builder();
+    return new AutoValue_DnsConfig.Builder()
+        .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 8600))
+        .eventLoops(Math.min(4, Runtime.getRuntime().availableProcessors()))
+        .domain("consul.")
+        .reverseZones(List.of())
+        .datacenter("dc1")
+        .allowStale(true)
+        .maxStale(Duration.ofDays(3_650))
+        .ttls(TtlConfig.builder().build())
+        .responses(ResponseConfig.builder().build())
+        .selection(SelectionConfig.builder().build())
+        .recursors(RecursorConfig.builder().build())
+        .updates(UpdateConfig.builder().build())
+        .clientLimits(ClientLimits.builder().build());
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder();
-    builder.bind = values.bind();
-    builder.tls = values.tls();
-    builder.eventLoops = values.eventLoops();
-    builder.domain = values.domain();
-    builder.alternativeDomain = values.alternativeDomain();
-    builder.browsingDomains = values.browsingDomains();
-    builder.reverseZones = values.reverseZones();
-    builder.datacenter = values.datacenter();
-    builder.node = values.node();
-    builder.allowStale = values.allowStale();
-    builder.maxStale = values.maxStale();
-    builder.ttls = values.ttls();
-    builder.responses = values.responses();
-    builder.selection = values.selection();
-    builder.recursors = values.recursors();
-    builder.updates = values.updates();
-    builder.clientLimits = values.clientLimits();
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /** The listen address, for UDP and TCP. */
-  public InetSocketAddress bind() {
-    return values.bind();
-  }
+  public abstract InetSocketAddress bind();
 
   /** The settings of DNS over TLS, if it is served. */
-  public Optional<DnsTlsConfig> tls() {
-    return values.tls();
-  }
+  public abstract Optional<DnsTlsConfig> tls();
 
   /** The number of threads that handle queries. TLS has as many of its own. */
-  public int eventLoops() {
-    return values.eventLoops();
-  }
+  public abstract int eventLoops();
 
   /** The zone with Consul's names. */
-  public String domain() {
-    return origins.domain().toString();
-  }
+  public abstract String domain();
 
   /** A second name of the {@link #domain}. */
-  public Optional<String> alternativeDomain() {
-    return origins.alternativeDomain().map(Name::toString);
-  }
+  public abstract Optional<String> alternativeDomain();
 
   /** The zones for DNS service discovery (RFC 6763). */
   public List<String> browsingDomains() {
-    return origins.browsingDomains().stream().map(Name::toString).toList();
+    return configuredBrowsingDomains().orElseGet(() -> List.of(zone("dnssd." + domain())));
   }
 
   /** The reverse zones that this server owns, such as {@code 10.in-addr.arpa.} */
-  public List<String> reverseZones() {
-    return origins.reverseZones().stream().map(Name::toString).toList();
-  }
+  public abstract List<String> reverseZones();
 
   /** The local datacenter, the default for names without one. */
-  public String datacenter() {
-    return values.datacenter();
-  }
+  public abstract String datacenter();
 
   /** The local node, whose address is published for the name server. */
-  public Optional<String> node() {
-    return values.node();
-  }
+  public abstract Optional<String> node();
 
   /** Whether stale data is served while the catalog's source is unreachable. */
-  public boolean allowStale() {
-    return values.allowStale();
-  }
+  public abstract boolean allowStale();
 
   /** How long stale data is served; after that, queries get SERVFAIL. */
-  public Duration maxStale() {
-    return values.maxStale();
-  }
+  public abstract Duration maxStale();
 
   /** How long responses may be cached. */
-  public TtlConfig ttls() {
-    return values.ttls();
-  }
+  public abstract TtlConfig ttls();
 
   /** The contents of responses. */
-  public ResponseConfig responses() {
-    return values.responses();
-  }
+  public abstract ResponseConfig responses();
 
   /** Which instances are returned, and how often each comes first. */
-  public SelectionConfig selection() {
-    return values.selection();
-  }
+  public abstract SelectionConfig selection();
 
   /** The upstream resolvers for names outside the zones. */
-  public RecursorConfig recursors() {
-    return values.recursors();
-  }
+  public abstract RecursorConfig recursors();
 
   /** Registration by DNS UPDATE. */
-  public UpdateConfig updates() {
-    return values.updates();
-  }
+  public abstract UpdateConfig updates();
 
   /** The limits on TCP connections and on the rate of UDP responses. */
-  public ClientLimits clientLimits() {
-    return values.clientLimits();
+  public abstract ClientLimits clientLimits();
+
+  abstract Optional<List<String>> configuredBrowsingDomains();
+
+  private void requireValid() {
+    Arguments.require(!bind().isUnresolved(), "bind address", bind(), "be resolved");
+    Arguments.require(
+        eventLoops() >= 1 && eventLoops() <= EVENT_LOOPS_MAX,
+        "event loops",
+        eventLoops(),
+        "be 1 to " + EVENT_LOOPS_MAX);
+    Arguments.require(
+        datacenter().matches("[^.]{1,63}"),
+        "datacenter",
+        "\"" + datacenter() + "\"",
+        "be one DNS label");
+    Arguments.require(
+        node().filter(String::isEmpty).isEmpty(), "node name", "\"\"", "not be empty");
+    Arguments.notNegative("maximum staleness", maxStale());
+
+    List<Name> zones =
+        Stream.of(
+                List.of(domain()),
+                alternativeDomain().stream().toList(),
+                browsingDomains(),
+                reverseZones())
+            .flatMap(List::stream)
+            .map(Labels::absolute)
+            .toList();
+    for (Name zone : zones) {
+      if (Collections.frequency(zones, zone) > 1) {
+        throw new IllegalArgumentException("zone " + zone + " is configured twice");
+      }
+    }
   }
 
-  ZoneOrigins origins() {
-    return origins;
+  private static List<String> zones(List<String> texts) {
+    return texts.stream().map(DnsConfig::zone).toList();
   }
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof DnsConfig that && values.equals(that.values);
+  /** The name with its trailing dot. */
+  private static String zone(String text) {
+    Name zone = Labels.absolute(text);
+    if (zone.labels() < 2 || zone.length() > ZONE_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "zone " + zone + " must have 1 label or more and at most " + ZONE_BYTES_MAX + " bytes");
+    }
+    return zone.toString();
   }
 
-  @Override
-  public int hashCode() {
-    return values.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return values.toString().replaceFirst("Values", "DnsConfig");
-  }
-
-  /** Setters throw {@link IllegalArgumentException} for an invalid value. Not thread-safe. */
-  public static final class Builder {
-    private InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 8600);
-    private Optional<DnsTlsConfig> tls = Optional.empty();
-    private int eventLoops = Math.min(4, Runtime.getRuntime().availableProcessors());
-    private Name domain = Name.fromConstantString("consul.");
-    private Optional<Name> alternativeDomain = Optional.empty();
-    private Optional<List<Name>> browsingDomains = Optional.empty();
-    private List<Name> reverseZones = List.of();
-    private String datacenter = "dc1";
-    private Optional<String> node = Optional.empty();
-    private boolean allowStale = true;
-    private Duration maxStale = Duration.ofDays(3_650);
-    private TtlConfig ttls = TtlConfig.builder().build();
-    private ResponseConfig responses = ResponseConfig.builder().build();
-    private SelectionConfig selection = SelectionConfig.builder().build();
-    private RecursorConfig recursors = RecursorConfig.builder().build();
-    private UpdateConfig updates = UpdateConfig.builder().build();
-    private ClientLimits clientLimits = ClientLimits.builder().build();
-
-    private Builder() {}
+  /** {@link #build} checks the values. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /** Port 0 selects a free port, the same for UDP and TCP. Default: loopback, port 8600. */
-    public Builder bind(InetSocketAddress value) {
-      Arguments.require(!value.isUnresolved(), "bind address", value, "be resolved");
-      bind = value;
-      return this;
+    public abstract Builder bind(InetSocketAddress value);
+
+    /** Like {@link #bind(InetSocketAddress)}. A host name is resolved now. */
+    public Builder bind(String host, int port) {
+      return bind(new InetSocketAddress(host, port));
     }
 
     /** Also serves DNS over TLS. Default: off. */
-    public Builder tls(DnsTlsConfig value) {
-      tls = Optional.of(value);
-      return this;
-    }
+    public abstract Builder tls(DnsTlsConfig value);
 
     /** 1 to 256. Default: one per core, at most 4. */
-    public Builder eventLoops(int value) {
-      Arguments.require(
-          value >= 1 && value <= EVENT_LOOPS_MAX,
-          "event loops",
-          value,
-          "be 1 to " + EVENT_LOOPS_MAX);
-      eventLoops = value;
-      return this;
-    }
+    public abstract Builder eventLoops(int value);
 
     /** Default: {@code consul.} */
-    public Builder domain(String value) {
-      domain = ZoneOrigins.parse(value);
-      return this;
-    }
+    public abstract Builder domain(String value);
 
     /** Consul's {@code alt_domain}. Default: none. */
-    public Builder alternativeDomain(String value) {
-      alternativeDomain = Optional.of(ZoneOrigins.parse(value));
-      return this;
-    }
+    public abstract Builder alternativeDomain(String value);
 
     /** Default: {@code dnssd} below the domain, so that one forwarding rule covers both. */
     public Builder browsingDomains(List<String> value) {
-      browsingDomains = Optional.of(value.stream().map(ZoneOrigins::parse).toList());
-      return this;
+      return configuredBrowsingDomains(value);
     }
 
     /** Default: none. Reverse queries for addresses in the catalog are still answered. */
-    public Builder reverseZones(List<String> value) {
-      reverseZones = value.stream().map(ZoneOrigins::parse).toList();
-      return this;
-    }
+    public abstract Builder reverseZones(List<String> value);
 
     /** One DNS label. Default: {@code dc1}. */
-    public Builder datacenter(String value) {
-      Arguments.require(
-          value.matches("[^.]{1,63}"), "datacenter", "\"" + value + "\"", "be one DNS label");
-      datacenter = value;
-      return this;
-    }
+    public abstract Builder datacenter(String value);
 
     /** Not empty. Default: none; the name server's address is then the bound address. */
-    public Builder node(String value) {
-      Arguments.require(!value.isEmpty(), "node name", "\"" + value + "\"", "not be empty");
-      node = Optional.of(value);
-      return this;
-    }
+    public abstract Builder node(String value);
 
     /**
      * Consul's {@code allow_stale}. Stale responses have the extended error "Stale Answer" (RFC
      * 8914). If false, queries get SERVFAIL with "No Reachable Authority" instead. Default: true.
      */
-    public Builder allowStale(boolean value) {
-      allowStale = value;
-      return this;
-    }
+    public abstract Builder allowStale(boolean value);
 
     /**
      * Consul's {@code max_stale}, not negative. A longer outage of the catalog's source becomes an
      * outage for all clients. Default: ten years, as in Consul.
      */
-    public Builder maxStale(Duration value) {
-      Arguments.require(!value.isNegative(), "maximum staleness", value, "not be negative");
-      maxStale = value;
-      return this;
-    }
+    public abstract Builder maxStale(Duration value);
 
     /** Default: 0 for all records, as in Consul. */
-    public Builder ttls(TtlConfig value) {
-      ttls = Objects.requireNonNull(value, "ttls");
-      return this;
-    }
+    public abstract Builder ttls(TtlConfig value);
 
     /** Default: see {@link ResponseConfig.Builder}. */
-    public Builder responses(ResponseConfig value) {
-      responses = Objects.requireNonNull(value, "responses");
-      return this;
-    }
+    public abstract Builder responses(ResponseConfig value);
 
     /** Default: no locality preference. */
-    public Builder selection(SelectionConfig value) {
-      selection = Objects.requireNonNull(value, "selection");
-      return this;
-    }
+    public abstract Builder selection(SelectionConfig value);
 
     /** Default: none; queries for names outside the zones are refused. */
-    public Builder recursors(RecursorConfig value) {
-      recursors = Objects.requireNonNull(value, "recursors");
-      return this;
-    }
+    public abstract Builder recursors(RecursorConfig value);
 
     /** Default: no keys; updates are refused. */
-    public Builder updates(UpdateConfig value) {
-      updates = Objects.requireNonNull(value, "updates");
-      return this;
-    }
+    public abstract Builder updates(UpdateConfig value);
 
     /** Default: see {@link ClientLimits.Builder}. */
-    public Builder clientLimits(ClientLimits value) {
-      clientLimits = Objects.requireNonNull(value, "clientLimits");
-      return this;
-    }
+    public abstract Builder clientLimits(ClientLimits value);
 
     /**
      * The immutable settings.
      *
-     * @throws IllegalArgumentException if a zone is configured twice, or the default browsing
-     *     domain is too long
+     * @throws IllegalArgumentException naming the invalid setting and its rule, or a zone that is
+     *     configured twice
      */
     public DnsConfig build() {
-      return new DnsConfig(
-          new Values(
-              bind,
-              tls,
-              eventLoops,
-              domain,
-              alternativeDomain,
-              browsingDomains,
-              reverseZones,
-              datacenter,
-              node,
-              allowStale,
-              maxStale,
-              ttls,
-              responses,
-              selection,
-              recursors,
-              updates,
-              clientLimits));
+      domain(zone(domain()));
+      alternativeDomain().map(DnsConfig::zone).ifPresent(this::alternativeDomain);
+      configuredBrowsingDomains().map(DnsConfig::zones).ifPresent(this::browsingDomains);
+      reverseZones(zones(reverseZones()));
+
+      DnsConfig config = autoBuild();
+      config.requireValid();
+      return config;
     }
+
+    abstract DnsConfig autoBuild();
+
+    abstract String domain();
+
+    abstract Optional<String> alternativeDomain();
+
+    abstract Optional<List<String>> configuredBrowsingDomains();
+
+    abstract List<String> reverseZones();
+
+    abstract Builder configuredBrowsingDomains(List<String> value);
   }
 }

@@ -43,28 +43,4 @@ final class DnsCounters {
     failures.increment();
     return failureLogs.tryTake(nowNanos);
   }
-
-  DnsStatistics read() {
-    return new DnsStatistics(
-        new DnsStatistics.Values(
-            udpQueries.sum(),
-            tcpQueries.sum(),
-            cacheHits.sum(),
-            dropped.sum(),
-            malformed.sum(),
-            refused.sum(),
-            nxdomain.sum(),
-            truncated.sum(),
-            rateLimited.sum(),
-            forwarded.sum(),
-            updates.sum(),
-            updatesRejected.sum(),
-            stale.sum(),
-            failures.sum(),
-            tlsHandshakes.sum(),
-            tlsHandshakesFailed.sum(),
-            connections.sum(),
-            connectionsRejected.sum(),
-            connectionsTimedOut.sum()));
-  }
 }

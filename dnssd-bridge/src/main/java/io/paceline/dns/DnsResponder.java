@@ -1,11 +1,14 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.selection.Locality;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.dns.internal.Labels;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
@@ -19,7 +22,9 @@ import org.xbill.DNS.Type;
  * Thread-safe.
  */
 final class DnsResponder {
-  private final Zones zones;
+  /** The longest origin comes first. */
+  private final List<Zone> zones;
+
   private final ZoneAuthority authority;
   private final ResponseConfig settings;
   private final SelectionConfig selection;
@@ -30,12 +35,27 @@ final class DnsResponder {
   private volatile @Nullable CatalogIndex index;
 
   DnsResponder(DnsConfig config) {
-    this.zones = Zones.of(config);
+    this.zones = zones(config);
     this.authority = new ZoneAuthority(config);
     this.settings = config.responses();
     this.selection = config.selection();
     this.node = config.node().orElse("");
-    this.domain = config.origins().domain();
+    this.domain = Labels.absolute(config.domain());
+  }
+
+  private static List<Zone> zones(DnsConfig config) {
+    HostNames hosts = new HostNames(config);
+    List<Zone> zones = new ArrayList<>();
+    zones.add(new ConsulZone(Labels.absolute(config.domain()), config, hosts));
+    config
+        .alternativeDomain()
+        .ifPresent(d -> zones.add(new ConsulZone(Labels.absolute(d), config, hosts)));
+    config
+        .browsingDomains()
+        .forEach(d -> zones.add(new BrowsingZone(Labels.absolute(d), config, hosts)));
+    config.reverseZones().forEach(d -> zones.add(new ReverseZone(Labels.absolute(d), config)));
+    zones.sort(Comparator.comparingInt((Zone zone) -> zone.origin().labels()).reversed());
+    return List.copyOf(zones);
   }
 
   /**
@@ -60,7 +80,7 @@ final class DnsResponder {
 
   /** A name that a question is about or leads to; null if it lies outside our zones. */
   @Nullable Located locate(Name name, DnsQuestion question, CatalogSnapshot catalog) {
-    Zone zone = zones.of(name);
+    Zone zone = zoneOf(name);
     if (zone == null) {
       return null;
     }
@@ -73,8 +93,18 @@ final class DnsResponder {
     return new Located(origin, find(zone, lookup));
   }
 
+  /** The zone with the longest matching origin; null if the name is in none of ours. */
+  private @Nullable Zone zoneOf(Name name) {
+    for (Zone zone : zones) {
+      if (name.subdomain(zone.origin())) {
+        return zone;
+      }
+    }
+    return null;
+  }
+
   boolean isOurs(Name name) {
-    return zones.of(name) != null;
+    return zoneOf(name) != null;
   }
 
   private @Nullable NameRecords find(Zone zone, Zone.Lookup lookup) {
@@ -109,7 +139,7 @@ final class DnsResponder {
     var targets = new Targets(this, question, catalog, dependency, found.isStale());
     CNAMERecord alias = set.alias();
     if (alias != null && type != Type.CNAME && type != Type.ANY) {
-      return targets.follow(alias, settings.recordLimit(type), origin.length());
+      return targets.follow(alias, NameRecords.configuredLimit(type, settings), origin.length());
     }
     List<Record> additional = new ArrayList<>(set.additional());
     additional.addAll(targets.addresses(records, additional));
@@ -181,7 +211,11 @@ final class DnsResponder {
   }
 
   boolean dependsOnSource() {
-    return selection.dependsOnSource();
+    return dependsOnSource(selection.consul()) || dependsOnSource(selection.browsing());
+  }
+
+  private static boolean dependsOnSource(SelectionPolicy policy) {
+    return policy.locality() == Locality.SHORTEST_ROUND_TRIP || policy.subsetMax().isPresent();
   }
 
   QuerySource source(DnsQuery query, CatalogSnapshot catalog) {

@@ -62,7 +62,7 @@ public final class DnsServer implements AutoCloseable {
     this.transport = transport;
     this.responder = new DnsResponder(config);
     this.updates =
-        registry != null && config.updates().isEnabled()
+        registry != null && !config.updates().keys().isEmpty()
             ? new UpdateProcessor(config, responder, catalog, registry, counters, threads)
             : null;
     var cookies = new ServerCookies(new SecureRandom(), epochMillis() / 1_000);
@@ -85,7 +85,12 @@ public final class DnsServer implements AutoCloseable {
   private InetSocketAddress listen(DnsTlsConfig tls, EdnsWriter edns) throws IOException {
     var handshakes = new TlsHandshakes(tls, counters);
     List<ServerLoop> own = addLoops(edns.overTls(tls.idleTimeout()), false);
-    var acceptor = new TcpAcceptor(own, tls.limits(), counters, handshakes);
+    ClientLimits limits =
+        ClientLimits.builder()
+            .idleTimeout(tls.idleTimeout())
+            .connectionsMax(tls.connectionsMax())
+            .build();
+    var acceptor = new TcpAcceptor(own, limits, counters, handshakes);
     Channel socket = new Listeners(transport, own, acceptor).openTls(tls.bind());
     return (InetSocketAddress) socket.localAddress();
   }
@@ -102,7 +107,7 @@ public final class DnsServer implements AutoCloseable {
               config,
               edns,
               counters,
-              rateLimit(config.clientLimits()),
+              ResponseRateLimit.of(config.clientLimits(), new SecureRandom()),
               hosts,
               new SplittableRandom());
       var loop = new TicklessEventLoop(threads, transport.io());
@@ -149,7 +154,7 @@ public final class DnsServer implements AutoCloseable {
       @Nullable ServiceRegistry registry,
       NettyTransport transport)
       throws IOException {
-    if (config.updates().isEnabled() && (registry == null || config.node().isEmpty())) {
+    if (!config.updates().keys().isEmpty() && (registry == null || config.node().isEmpty())) {
       throw new IllegalArgumentException("update keys need a registry and the name of its node");
     }
     DnsServer server = new DnsServer(config, catalog, registry, transport);
@@ -189,7 +194,7 @@ public final class DnsServer implements AutoCloseable {
 
   /** The counters since the start. Thread-safe, and still available after {@link #close}. */
   public DnsStatistics statistics() {
-    return counters.read();
+    return DnsStatistics.of(counters);
   }
 
   /** Stops answering at once. Idempotent; when it returns, no thread and no socket is left. */
@@ -204,10 +209,6 @@ public final class DnsServer implements AutoCloseable {
     if (!threads.ownsCurrentThread()) {
       threads.join(CLOSE_MAX);
     }
-  }
-
-  private static @Nullable ResponseRateLimit rateLimit(ClientLimits settings) {
-    return settings.isRateLimited() ? new ResponseRateLimit(settings, new SecureRandom()) : null;
   }
 
   private static OwnedThreads numberedThreads() {

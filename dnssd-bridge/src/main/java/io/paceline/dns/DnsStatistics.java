@@ -1,143 +1,90 @@
 package io.paceline.dns;
 
-import org.jspecify.annotations.Nullable;
+import com.google.auto.value.AutoValue;
 
 /** The counters of a {@link DnsServer} since its start. Immutable. */
-public final class DnsStatistics {
-  record Values(
-      long udpQueries,
-      long tcpQueries,
-      long cacheHits,
-      long dropped,
-      long malformed,
-      long refused,
-      long nxdomain,
-      long truncated,
-      long rateLimited,
-      long forwarded,
-      long updates,
-      long updatesRejected,
-      long stale,
-      long failures,
-      long tlsHandshakes,
-      long tlsHandshakesFailed,
-      long connections,
-      long connectionsRejected,
-      long connectionsTimedOut) {}
+@AutoValue
+public abstract class DnsStatistics {
 
-  private final Values values;
+  DnsStatistics() {}
 
-  DnsStatistics(Values values) {
-    this.values = values;
+  static DnsStatistics of(DnsCounters counters) {
+    return new AutoValue_DnsStatistics(
+        counters.udpQueries.sum(),
+        counters.tcpQueries.sum(),
+        counters.cacheHits.sum(),
+        counters.dropped.sum(),
+        counters.malformed.sum(),
+        counters.refused.sum(),
+        counters.nxdomain.sum(),
+        counters.truncated.sum(),
+        counters.rateLimited.sum(),
+        counters.forwarded.sum(),
+        counters.updates.sum(),
+        counters.updatesRejected.sum(),
+        counters.stale.sum(),
+        counters.failures.sum(),
+        counters.tlsHandshakes.sum(),
+        counters.tlsHandshakesFailed.sum(),
+        counters.connections.sum(),
+        counters.connectionsRejected.sum(),
+        counters.connectionsTimedOut.sum());
   }
 
   /** Messages received over UDP. */
-  public long udpQueries() {
-    return values.udpQueries();
-  }
+  public abstract long udpQueries();
 
   /** Messages received over TCP, with or without TLS. */
-  public long tcpQueries() {
-    return values.tcpQueries();
-  }
+  public abstract long tcpQueries();
 
   /** Responses built from cached records. */
-  public long cacheHits() {
-    return values.cacheHits();
-  }
+  public abstract long cacheHits();
 
   /** Messages ignored because they were too short or were responses. */
-  public long dropped() {
-    return values.dropped();
-  }
+  public abstract long dropped();
 
   /** FORMERR responses. */
-  public long malformed() {
-    return values.malformed();
-  }
+  public abstract long malformed();
 
   /** REFUSED responses: the name is outside the zones, or the class is not IN. */
-  public long refused() {
-    return values.refused();
-  }
+  public abstract long refused();
 
   /** NXDOMAIN responses. */
-  public long nxdomain() {
-    return values.nxdomain();
-  }
+  public abstract long nxdomain();
 
   /** Responses that were truncated to fit. */
-  public long truncated() {
-    return values.truncated();
-  }
+  public abstract long truncated();
 
   /** Responses dropped or emptied by the rate limit. */
-  public long rateLimited() {
-    return values.rateLimited();
-  }
+  public abstract long rateLimited();
 
   /** Queries forwarded to recursors. */
-  public long forwarded() {
-    return values.forwarded();
-  }
+  public abstract long forwarded();
 
   /** Updates that were applied. */
-  public long updates() {
-    return values.updates();
-  }
+  public abstract long updates();
 
   /** Updates and signed queries that a server with update keys rejected. */
-  public long updatesRejected() {
-    return values.updatesRejected();
-  }
+  public abstract long updatesRejected();
 
   /** Responses, including SERVFAIL, sent while the catalog's source was unreachable. */
-  public long stale() {
-    return values.stale();
-  }
+  public abstract long stale();
 
   /** SERVFAIL responses after an internal error; anything but 0 is a bug. */
-  public long failures() {
-    return values.failures();
-  }
+  public abstract long failures();
 
   /** Completed TLS handshakes, full or resumed. */
-  public long tlsHandshakes() {
-    return values.tlsHandshakes();
-  }
+  public abstract long tlsHandshakes();
 
   /** TLS handshakes that were invalid, abandoned or too slow. */
-  public long tlsHandshakesFailed() {
-    return values.tlsHandshakesFailed();
-  }
+  public abstract long tlsHandshakesFailed();
 
   /** Accepted TCP connections, with or without TLS. */
-  public long connections() {
-    return values.connections();
-  }
+  public abstract long connections();
 
   /** TCP connections rejected by a limit. */
-  public long connectionsRejected() {
-    return values.connectionsRejected();
-  }
+  public abstract long connectionsRejected();
 
   /** TCP connections closed by the idle timeout. */
-  public long connectionsTimedOut() {
-    return values.connectionsTimedOut();
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof DnsStatistics that && values.equals(that.values);
-  }
-
-  @Override
-  public int hashCode() {
-    return values.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return values.toString().replaceFirst("Values", "DnsStatistics");
-  }
+  public abstract long connectionsTimedOut();
 }

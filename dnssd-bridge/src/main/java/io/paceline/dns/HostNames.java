@@ -29,7 +29,7 @@ final class HostNames {
 
   HostNames(DnsConfig config) {
     this.datacenter = config.datacenter();
-    this.ttl = config.ttls().nodeSeconds();
+    this.ttl = config.ttls().node().toSeconds();
     this.nodeMetaTxt = config.responses().nodeMetaTxt();
   }
 

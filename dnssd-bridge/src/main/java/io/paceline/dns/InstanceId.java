@@ -4,7 +4,6 @@ import io.paceline.dns.internal.InstanceName;
 import io.paceline.dns.internal.Labels;
 import io.paceline.dns.internal.ServiceType;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.PTRRecord;
@@ -16,8 +15,6 @@ import org.xbill.DNS.Record;
  * @param label the Instance part
  */
 record InstanceId(String label, ServiceType type) {
-  /** The names of services that can be updated. A dot would make {@link #text} ambiguous. */
-  static final Pattern SERVICE = Pattern.compile("[A-Za-z0-9_-]+");
 
   /** Null unless the name is a valid instance name in the domain. */
   static @Nullable InstanceId parse(Name name, Name domain) {
@@ -42,7 +39,7 @@ record InstanceId(String label, ServiceType type) {
     ServiceType type =
         size < 2 ? null : ServiceType.parse(labels.get(size - 2), labels.get(size - 1));
     return type != null
-            && SERVICE.matcher(type.service()).matches()
+            && ServiceType.UPDATABLE.matcher(type.service()).matches()
             && !Labels.same(type.service(), "dns-sd")
         ? type
         : null;

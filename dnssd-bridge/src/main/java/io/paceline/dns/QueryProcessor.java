@@ -86,7 +86,7 @@ final class QueryProcessor {
     this.plainAnswersMax = settings.udpAnswerLimit();
     this.subsetOffset = new SubsetOffset(config.node().orElse(""));
     this.recursive = !config.recursors().servers().isEmpty();
-    this.updatable = config.updates().isEnabled();
+    this.updatable = !config.updates().keys().isEmpty();
     this.forwardingWriter = new ForwardingWriter(edns);
     this.staleness = new Staleness(catalog, config);
     this.edns = edns;

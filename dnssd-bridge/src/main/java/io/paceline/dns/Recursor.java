@@ -13,6 +13,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.paceline.catalog.HostAndPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -43,6 +44,7 @@ final class Recursor {
   private static final int LENGTH_BYTES = 2;
 
   private final RecursorConfig settings;
+  private final List<InetSocketAddress> configured;
   private final EventLoop loop;
   private final NettyTransport transport;
   private final SecureRandom random = new SecureRandom();
@@ -51,6 +53,11 @@ final class Recursor {
 
   Recursor(RecursorConfig settings, EventLoop loop, NettyTransport transport) {
     this.settings = settings;
+    this.configured =
+        settings.servers().stream()
+            .map(text -> HostAndPort.parse(text, RecursorConfig.DEFAULT_PORT))
+            .map(server -> new InetSocketAddress(server.host(), server.port()))
+            .toList();
     this.loop = loop;
     this.transport = transport;
   }
@@ -66,7 +73,7 @@ final class Recursor {
     int id = random.nextInt(1 << 16);
     query[0] = (byte) (id >> 8);
     query[1] = (byte) id;
-    List<InetSocketAddress> configured = settings.servers();
+
     List<InetSocketAddress> servers =
         new ArrayList<>(configured.isEmpty() ? SystemHosts.nameServers() : configured);
     if (settings.strategy() == RecursorConfig.Strategy.RANDOM) {

@@ -1,18 +1,18 @@
 package io.paceline.dns;
 
+import com.google.auto.value.AutoValue;
+import io.paceline.catalog.HostAndPort;
 import io.paceline.validation.Arguments;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The upstream resolvers for names outside the server's zones. Without any, such queries are
  * refused. Every client of this server can use them, so restrict non-loopback access with a
  * firewall. Immutable.
  */
-public final class RecursorConfig {
+@AutoValue
+public abstract class RecursorConfig {
   /** The order in which recursors are tried. */
   public enum Strategy {
     /** In the configured order. */
@@ -21,100 +21,72 @@ public final class RecursorConfig {
     RANDOM
   }
 
+  /** The port of a resolver whose address has none. */
+  public static final int DEFAULT_PORT = 53;
+
   private static final int SERVERS_MAX = 8;
 
-  private record Values(List<InetSocketAddress> servers, Duration timeout, Strategy strategy) {}
-
-  private final Values values;
-
-  private RecursorConfig(Values values) {
-    this.values = values;
-  }
+  RecursorConfig() {}
 
   /** A builder with the defaults. */
   public static Builder builder() {
-    return new Builder();
+    return new AutoValue_RecursorConfig.Builder()
+        .servers(List.of())
+        .timeout(Duration.ofSeconds(2))
+        .strategy(Strategy.SEQUENTIAL);
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder();
-    builder.servers = values.servers();
-    builder.timeout = values.timeout();
-    builder.strategy = values.strategy();
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /** The upstream resolvers. */
-  public List<InetSocketAddress> servers() {
-    return values.servers();
-  }
+  public abstract List<String> servers();
 
   /** The timeout for each resolver. */
-  public Duration timeout() {
-    return values.timeout();
-  }
+  public abstract Duration timeout();
 
   /** The order in which the resolvers are tried. */
-  public Strategy strategy() {
-    return values.strategy();
-  }
+  public abstract Strategy strategy();
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof RecursorConfig that && values.equals(that.values);
-  }
+  /** {@link #build} checks the values. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
-  @Override
-  public int hashCode() {
-    return values.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return values.toString().replaceFirst("Values", "RecursorConfig");
-  }
-
-  /** Setters throw {@link IllegalArgumentException} for an invalid value. Not thread-safe. */
-  public static final class Builder {
-    private List<InetSocketAddress> servers = List.of();
-    private Duration timeout = Duration.ofSeconds(2);
-    private Strategy strategy = Strategy.SEQUENTIAL;
-
-    private Builder() {}
-
-    /** At most 8 resolved addresses with ports (Consul: {@code recursors}). Default: none. */
-    public Builder servers(List<InetSocketAddress> value) {
-      Arguments.require(
-          value.size() <= SERVERS_MAX, "recursors", value.size(), "be at most " + SERVERS_MAX);
-      for (InetSocketAddress server : value) {
-        Arguments.require(
-            !server.isUnresolved() && server.getPort() != 0,
-            "recursor",
-            server,
-            "be an address and port");
-      }
-      servers = List.copyOf(value);
-      return this;
-    }
+    /**
+     * At most 8 IP addresses, each with an optional port: {@code 10.0.0.1} or {@code [::1]:5353}
+     * (Consul: {@code recursors}). Default: none.
+     */
+    public abstract Builder servers(List<String> value);
 
     /** Positive; raising it delays failover (Consul: {@code recursor_timeout}). Default: 2 s. */
-    public Builder timeout(Duration value) {
-      Arguments.require(
-          value.compareTo(Duration.ZERO) > 0, "recursor timeout", value, "be positive");
-      timeout = value;
-      return this;
-    }
+    public abstract Builder timeout(Duration value);
 
     /** Consul's {@code recursor_strategy}. Default: sequential. */
-    public Builder strategy(Strategy value) {
-      strategy = Objects.requireNonNull(value, "strategy");
-      return this;
+    public abstract Builder strategy(Strategy value);
+
+    /**
+     * The immutable settings.
+     *
+     * @throws IllegalArgumentException naming the invalid setting and its rule
+     */
+    public RecursorConfig build() {
+      RecursorConfig config = servers(List.copyOf(servers())).autoBuild();
+      int count = config.servers().size();
+      Arguments.require(count <= SERVERS_MAX, "recursors", count, "be at most " + SERVERS_MAX);
+      for (String server : config.servers()) {
+        Arguments.require(
+            HostAndPort.parse(server, DEFAULT_PORT).isIpAddress(),
+            "recursor",
+            server,
+            "be an IP address");
+      }
+      Arguments.positive("recursor timeout", config.timeout());
+      return config;
     }
 
-    /** The immutable settings. */
-    public RecursorConfig build() {
-      return new RecursorConfig(new Values(servers, timeout, strategy));
-    }
+    abstract RecursorConfig autoBuild();
+
+    abstract List<String> servers();
   }
 }

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,14 @@ final class ResponseRateLimit {
   private final byte[] network = new byte[8];
   private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
 
-  ResponseRateLimit(ClientLimits settings, RandomGenerator random) {
+  /** Null if the settings disable the limit. */
+  static @Nullable ResponseRateLimit of(ClientLimits settings, RandomGenerator random) {
+    return settings.responsesPerSecond() == Integer.MAX_VALUE
+        ? null
+        : new ResponseRateLimit(settings, random);
+  }
+
+  private ResponseRateLimit(ClientLimits settings, RandomGenerator random) {
     this.settings = settings;
     this.key0 = random.nextLong();
     this.key1 = random.nextLong();

@@ -20,8 +20,8 @@ final class ReverseZone implements Zone {
 
   ReverseZone(Name origin, DnsConfig config) {
     this.origin = origin;
-    this.domain = config.origins().domain();
-    this.browsingDomains = config.origins().browsingDomains();
+    this.domain = Labels.absolute(config.domain());
+    this.browsingDomains = config.browsingDomains().stream().map(Labels::absolute).toList();
   }
 
   @Override

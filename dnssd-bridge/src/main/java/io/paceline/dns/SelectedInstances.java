@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import static io.paceline.dns.internal.SrvRecords.configuredWeight;
 
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.SelectionContext;
@@ -56,6 +57,13 @@ record SelectedInstances(
     }
     long until = Math.min(expiryMillis(first), expiryMillis(last));
     return new SelectedInstances(entries, weights, until);
+  }
+
+  /** Restricts a policy to the health states that responses may include. */
+  static SelectionPolicy narrowed(SelectionPolicy policy, ResponseConfig responses) {
+    return responses.onlyPassing()
+        ? policy.toBuilder().worstHealth(HealthStatus.PASSING).build()
+        : policy;
   }
 
   boolean isEmpty() {

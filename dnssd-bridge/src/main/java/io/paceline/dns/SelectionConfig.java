@@ -1,13 +1,12 @@
 package io.paceline.dns;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.catalog.selection.Locality;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.validation.Arguments;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Which instances of a service are returned, and how often each comes first. DNS uses the same
@@ -18,124 +17,72 @@ import org.jspecify.annotations.Nullable;
  * that has the sender's address, or one in the client subnet that the query carries (RFC 7871).
  * Such responses are cached only for queries from this host. Immutable.
  */
-public final class SelectionConfig {
+@AutoValue
+public abstract class SelectionConfig {
 
-  private record Values(
-      SelectionPolicy consul,
-      SelectionPolicy browsing,
-      Optional<String> zone,
-      Function<String, RoundTrips> roundTrips) {}
-
-  private final Values values;
-
-  private SelectionConfig(Values values) {
-    this.values = values;
-  }
+  SelectionConfig() {}
 
   /** A builder with the defaults. */
   public static Builder builder() {
-    return new Builder();
+    return new AutoValue_SelectionConfig.Builder()
+        .consul(SelectionPolicy.builder().suspectsEjected(false).build())
+        .browsing(SelectionPolicy.DEFAULT)
+        .roundTrips(member -> RoundTrips.UNKNOWN);
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder();
-    builder.consul = values.consul();
-    builder.browsing = values.browsing();
-    builder.zone = values.zone();
-    builder.roundTrips = values.roundTrips();
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /** The policy for Consul's names. */
-  public SelectionPolicy consul() {
-    return values.consul();
-  }
+  public abstract SelectionPolicy consul();
 
   /** The policy for browsing domains. */
-  public SelectionPolicy browsing() {
-    return values.browsing();
-  }
+  public abstract SelectionPolicy browsing();
 
   /** The failure domain of this server and its clients. */
-  public Optional<String> zone() {
-    return values.zone();
-  }
+  public abstract Optional<String> zone();
 
   /** The round-trip times from the named member to other nodes. */
-  public Function<String, RoundTrips> roundTrips() {
-    return values.roundTrips();
-  }
+  public abstract Function<String, RoundTrips> roundTrips();
 
-  boolean dependsOnSource() {
-    return dependsOnSource(consul()) || dependsOnSource(browsing());
-  }
-
-  private static boolean dependsOnSource(SelectionPolicy policy) {
-    return policy.locality() == Locality.SHORTEST_ROUND_TRIP || policy.subsetMax().isPresent();
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof SelectionConfig that && values.equals(that.values);
-  }
-
-  @Override
-  public int hashCode() {
-    return values.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return values.toString().replaceFirst("Values", "SelectionConfig");
-  }
-
-  /** Setters throw {@link IllegalArgumentException} for an invalid value. Not thread-safe. */
-  public static final class Builder {
-    private SelectionPolicy consul = SelectionPolicy.builder().suspectsEjected(false).build();
-    private SelectionPolicy browsing = SelectionPolicy.DEFAULT;
-    private Optional<String> zone = Optional.empty();
-    private Function<String, RoundTrips> roundTrips = member -> RoundTrips.UNKNOWN;
-
-    private Builder() {}
+  /** {@link #build} checks the values. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /**
      * The policy for Consul's names. By default it applies health, drain, weight and warm-up, and
      * includes instances of suspect members, as Consul does.
      */
-    public Builder consul(SelectionPolicy value) {
-      consul = Objects.requireNonNull(value, "consul");
-      return this;
-    }
+    public abstract Builder consul(SelectionPolicy value);
 
     /**
      * Decides which instances browsing domains list. An unlisted instance still resolves by name
      * while it is healthy. By default instances of suspect members are not listed.
      */
-    public Builder browsing(SelectionPolicy value) {
-      browsing = Objects.requireNonNull(value, "browsing");
-      return this;
-    }
+    public abstract Builder browsing(SelectionPolicy value);
 
     /** The failure domain for {@link Locality#SAME_ZONE}, not empty. Default: unknown. */
-    public Builder zone(String value) {
-      Arguments.require(!value.isEmpty(), "zone", "\"" + value + "\"", "not be empty");
-      zone = Optional.of(value);
-      return this;
-    }
+    public abstract Builder zone(String value);
 
     /**
      * The round-trip times from the named member, for {@link Locality#SHORTEST_ROUND_TRIP}. The
      * function must be non-blocking and thread-safe. Default: unknown.
      */
-    public Builder roundTrips(Function<String, RoundTrips> value) {
-      roundTrips = Objects.requireNonNull(value, "roundTrips");
-      return this;
+    public abstract Builder roundTrips(Function<String, RoundTrips> value);
+
+    /**
+     * The immutable settings.
+     *
+     * @throws IllegalArgumentException if the zone is empty
+     */
+    public SelectionConfig build() {
+      SelectionConfig config = autoBuild();
+      Arguments.require(
+          config.zone().filter(String::isEmpty).isEmpty(), "zone", "\"\"", "not be empty");
+      return config;
     }
 
-    /** The immutable settings. */
-    public SelectionConfig build() {
-      return new SelectionConfig(new Values(consul, browsing, zone, roundTrips));
-    }
+    abstract SelectionConfig autoBuild();
   }
 }

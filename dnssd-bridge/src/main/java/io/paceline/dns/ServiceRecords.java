@@ -70,7 +70,7 @@ final class ServiceRecords implements NameRecords {
   /** TXT has the limit of SRV, so that both describe the same instances. */
   @Override
   public int limit(int type, ResponseConfig config) {
-    return config.recordLimit(type == Type.TXT ? Type.SRV : type);
+    return NameRecords.configuredLimit(type == Type.TXT ? Type.SRV : type, config);
   }
 
   /** Instances that share an address share a record, which comes first as often as they all. */

@@ -1,5 +1,6 @@
 package io.paceline.dns;
 
+import io.paceline.dns.internal.Labels;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
@@ -40,8 +42,8 @@ record SignedRequest(Message message, @Nullable UpdateKey key, int error, boolea
       return new SignedRequest(message, null, Rcode.NOERROR, overTcp);
     }
     for (UpdateKey key : keys) {
-      if (key.isNamed(tsig.getName()) && tsig.getAlgorithm().equals(TSIG.HMAC_SHA256)) {
-        int error = key.tsig().verify(message, wire, null);
+      if (nameOf(key).equals(tsig.getName()) && tsig.getAlgorithm().equals(TSIG.HMAC_SHA256)) {
+        int error = signer(key).verify(message, wire, null);
         return new SignedRequest(
             message, key, error == Rcode.NOERROR ? policyError(tsig) : error, overTcp);
       }
@@ -92,7 +94,7 @@ record SignedRequest(Message message, @Nullable UpdateKey key, int error, boolea
   byte[] sign(Message response) {
     TSIGRecord tsig = message.getTSIG();
     if (key != null) {
-      response.setTSIG(key.tsig(), error, tsig);
+      response.setTSIG(signer(key), error, tsig);
     } else if (tsig != null) {
       response.addRecord(
           new TSIGRecord(
@@ -121,5 +123,13 @@ record SignedRequest(Message message, @Nullable UpdateKey key, int error, boolea
     response.getHeader().setOpcode(request[2] >> 3 & 0xf);
     response.getHeader().setRcode(rcode);
     return response;
+  }
+
+  private static TSIG signer(UpdateKey key) {
+    return new TSIG(TSIG.HMAC_SHA256, nameOf(key), key.secret());
+  }
+
+  private static Name nameOf(UpdateKey key) {
+    return Labels.absolute(key.name());
   }
 }

@@ -28,7 +28,7 @@ final class TlsHandshakes {
   private final DnsCounters counters;
 
   TlsHandshakes(DnsTlsConfig config, DnsCounters counters) throws IOException {
-    this.files = PemTls.server(config.certificate(), config.key());
+    this.files = PemTls.server(config.certificateFile(), config.keyFile());
     this.rate = new TokenBucket(config.handshakesPerSecond());
     this.counters = counters;
   }

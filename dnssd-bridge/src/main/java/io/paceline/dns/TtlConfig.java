@@ -1,70 +1,49 @@
 package io.paceline.dns;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.dns.internal.Labels;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How long resolvers may cache a response, in whole seconds from 0 to 2,147,483,647. All TTLs
  * default to zero, as in Consul, so clients see catalog changes immediately. A higher TTL saves
  * queries but delays changes by up to that time. Immutable.
  */
-public final class TtlConfig {
+@AutoValue
+public abstract class TtlConfig {
 
-  private record Values(Duration node, Map<String, Duration> services, Duration negative) {}
-
-  private final Values values;
-
-  private TtlConfig(Values values) {
-    this.values = values;
-  }
+  TtlConfig() {}
 
   /** A builder with the defaults. */
   public static Builder builder() {
-    return new Builder();
+    return new AutoValue_TtlConfig.Builder()
+        .node(Duration.ZERO)
+        .services(Map.of())
+        .negative(Duration.ZERO);
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder();
-    builder.node = values.node();
-    builder.services = values.services();
-    builder.negative = values.negative();
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /** The TTL of the addresses and TXT records of nodes. */
-  public Duration node() {
-    return values.node();
-  }
+  public abstract Duration node();
 
   /** The TTLs by service name or pattern, in lower case. */
-  public Map<String, Duration> services() {
-    return values.services();
-  }
+  public abstract Map<String, Duration> services();
 
   /** The TTL of NXDOMAIN and NODATA responses. */
-  public Duration negative() {
-    return values.negative();
-  }
+  public abstract Duration negative();
 
-  long nodeSeconds() {
-    return node().toSeconds();
-  }
-
-  long negativeSeconds() {
-    return negative().toSeconds();
-  }
-
-  long serviceSeconds(String service) {
+  /** The TTL of one service, by its exact name or else by the longest prefix. */
+  public Duration service(String service) {
     String name = Labels.lowerCase(service);
     Duration best = services().get(name);
     if (best != null) {
-      return best.toSeconds();
+      return best;
     }
     best = Duration.ZERO;
     int longest = -1;
@@ -77,59 +56,44 @@ public final class TtlConfig {
         best = entry.getValue();
       }
     }
-    return best.toSeconds();
+    return best;
   }
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof TtlConfig that && values.equals(that.values);
-  }
-
-  @Override
-  public int hashCode() {
-    return values.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return values.toString().replaceFirst("Values", "TtlConfig");
-  }
-
-  /** Setters throw {@link IllegalArgumentException} for an invalid value. Not thread-safe. */
-  public static final class Builder {
-    private Duration node = Duration.ZERO;
-    private Map<String, Duration> services = Map.of();
-    private Duration negative = Duration.ZERO;
-
-    private Builder() {}
+  /** {@link #build} checks the values. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /** The TTL of node records (Consul: {@code node_ttl}). */
-    public Builder node(Duration value) {
-      node = ttl("node TTL", value);
-      return this;
-    }
+    public abstract Builder node(Duration value);
 
     /**
      * The TTLs by service (Consul: {@code service_ttl}). A key is an exact name, a prefix that ends
      * in {@code *}, or {@code *} alone. The exact name wins, then the longest prefix.
      */
-    public Builder services(Map<String, Duration> value) {
-      Map<String, Duration> copy = new LinkedHashMap<>();
-      value.forEach((name, ttl) -> copy.put(pattern(name), ttl("TTL of service " + name, ttl)));
-      services = Collections.unmodifiableMap(copy);
-      return this;
-    }
+    public abstract Builder services(Map<String, Duration> value);
 
     /** The TTL of negative responses (RFC 2308; Consul: {@code soa.min_ttl}). */
-    public Builder negative(Duration value) {
-      negative = ttl("negative TTL", value);
-      return this;
+    public abstract Builder negative(Duration value);
+
+    /**
+     * The immutable settings.
+     *
+     * @throws IllegalArgumentException naming the invalid setting and its rule
+     */
+    public TtlConfig build() {
+      Map<String, Duration> byPattern = new LinkedHashMap<>();
+      services()
+          .forEach((name, ttl) -> byPattern.put(pattern(name), ttl("TTL of service " + name, ttl)));
+      TtlConfig config = services(Collections.unmodifiableMap(byPattern)).autoBuild();
+      ttl("node TTL", config.node());
+      ttl("negative TTL", config.negative());
+      return config;
     }
 
-    /** The immutable settings. */
-    public TtlConfig build() {
-      return new TtlConfig(new Values(node, services, negative));
-    }
+    abstract TtlConfig autoBuild();
+
+    abstract Map<String, Duration> services();
 
     private static String pattern(String value) {
       int star = value.indexOf('*');

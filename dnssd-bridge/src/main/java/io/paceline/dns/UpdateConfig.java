@@ -1,112 +1,83 @@
 package io.paceline.dns;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of registration by DNS UPDATE (RFC 2136), with TSIG (RFC 8945) and leases (RFC
- * 9664). Immutable.
+ * 9664). The server must be started with a registry. Immutable.
  *
  * <p>Keep the logger {@code org.xbill.DNS.TSIG} above debug level. At that level dnsjava logs the
  * correct signature of a forged message.
- *
- * @see DnsServer#start(DnsConfig, ServiceCatalog, ServiceRegistry)
  */
-public final class UpdateConfig {
+@AutoValue
+public abstract class UpdateConfig {
   private static final Duration LEASE_MAX = Duration.ofDays(365);
 
-  private record Values(List<UpdateKey> keys, Optional<Duration> defaultLease) {}
-
-  private final Values values;
-
-  private UpdateConfig(Values values) {
-    this.values = values;
-  }
+  UpdateConfig() {}
 
   /** A builder with the defaults. */
   public static Builder builder() {
-    return new Builder();
+    return new AutoValue_UpdateConfig.Builder().keys(List.of()).defaultLease(Duration.ofHours(2));
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder();
-    builder.keys = values.keys();
-    builder.defaultLease = values.defaultLease();
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /** The keys that may sign updates. */
-  public List<UpdateKey> keys() {
-    return values.keys();
-  }
+  public abstract List<UpdateKey> keys();
 
   /** The lease of an update that requests none; empty if such a registration does not expire. */
-  public Optional<Duration> defaultLease() {
-    return values.defaultLease();
-  }
+  public abstract Optional<Duration> defaultLease();
 
-  boolean isEnabled() {
-    return !keys().isEmpty();
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof UpdateConfig that && values.equals(that.values);
-  }
-
-  @Override
-  public int hashCode() {
-    return values.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return values.toString().replaceFirst("Values", "UpdateConfig");
-  }
-
-  /** Setters throw {@link IllegalArgumentException} for an invalid value. Not thread-safe. */
-  public static final class Builder {
-    private List<UpdateKey> keys = List.of();
-    private Optional<Duration> defaultLease = Optional.of(Duration.ofHours(2));
-
-    private Builder() {}
+  /** {@link #build} checks the values. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /** With different names. Default: none, so that all updates are refused. */
-    public Builder keys(List<UpdateKey> value) {
-      Set<String> names = new HashSet<>();
-      for (UpdateKey key : value) {
-        Arguments.require(names.add(key.name()), "update key", key.name(), "be given only once");
-      }
-      keys = List.copyOf(value);
-      return this;
-    }
+    public abstract Builder keys(List<UpdateKey> value);
 
     /**
      * 1 second to 365 days. A client that requests a lease gets 30 seconds to 24 hours; a default
      * outside that range extends it. Default: two hours.
      */
-    public Builder defaultLease(Duration value) {
-      boolean valid = value.toSeconds() >= 1 && value.compareTo(LEASE_MAX) <= 0;
-      Arguments.require(valid, "update lease", value, "be 1 second to 365 days");
-      defaultLease = Optional.of(value);
-      return this;
-    }
+    public abstract Builder defaultLease(Duration value);
 
     /** Registrations expire only if their update requests a lease. */
     public Builder noDefaultLease() {
-      defaultLease = Optional.empty();
-      return this;
+      return defaultLease(Optional.empty());
     }
 
-    /** The immutable settings. */
+    /**
+     * The immutable settings.
+     *
+     * @throws IllegalArgumentException naming the invalid setting and its rule
+     */
     public UpdateConfig build() {
-      return new UpdateConfig(new Values(keys, defaultLease));
+      UpdateConfig config = keys(List.copyOf(keys())).autoBuild();
+      Set<String> names = new HashSet<>();
+      for (UpdateKey key : config.keys()) {
+        Arguments.require(names.add(key.name()), "update key", key.name(), "be given only once");
+      }
+      config.defaultLease().ifPresent(Builder::requireLease);
+      return config;
+    }
+
+    abstract UpdateConfig autoBuild();
+
+    abstract List<UpdateKey> keys();
+
+    abstract Builder defaultLease(Optional<Duration> value);
+
+    private static void requireLease(Duration lease) {
+      boolean valid = lease.toSeconds() >= 1 && lease.compareTo(LEASE_MAX) <= 0;
+      Arguments.require(valid, "update lease", lease, "be 1 second to 365 days");
     }
   }
 }

@@ -41,14 +41,14 @@ record UpdateRequest(
     if (edns != null && edns.getVersion() != 0) {
       throw new UpdateException(Rcode.BADVERS, "the EDNS version is not 0");
     }
-    Name domain = domain(message.getSection(Section.ZONE), config.origins().browsingDomains());
+    Name domain = domain(message.getSection(Section.ZONE), config.browsingDomains());
     List<Record> updates = new ArrayList<>();
     for (Record update : message.getSection(Section.UPDATE)) {
       requireValid(update, domain);
       if (!isTypeEnumeration(update, domain)) {
         ServiceType type = InstanceId.typeOf(update.getName(), domain);
         require(
-            type == null || key.permits(type),
+            type == null || permits(key, type),
             Rcode.REFUSED,
             update,
             "is not permitted for the key");
@@ -67,12 +67,13 @@ record UpdateRequest(
    * A name below a domain is accepted for it. Clients discover the zone by the owner of an SOA
    * record, and in a NODATA response that is the query name (see {@link DnsResponder#soa}).
    */
-  private static Name domain(List<Record> zones, List<Name> domains) {
+  private static Name domain(List<Record> zones, List<String> domains) {
     if (zones.size() != 1 || zones.get(0).getType() != Type.SOA) {
       throw new UpdateException(Rcode.FORMERR, "the zone section must have one SOA entry");
     }
     Record zone = zones.get(0);
     return domains.stream()
+        .map(Labels::absolute)
         .filter(domain -> zone.getDClass() == DClass.IN && zone.getName().subdomain(domain))
         .max(Comparator.comparingInt(Name::labels))
         .orElseThrow(() -> UpdateException.refused(zone.getName() + " is not a browsing domain"));
@@ -98,5 +99,13 @@ record UpdateRequest(
   private static boolean isTypeEnumeration(Record update, Name domain) {
     return update instanceof PTRRecord
         && update.getName().equals(Labels.prependDotted("_services._dns-sd._udp", domain));
+  }
+
+  /** Whether a key may change the instances of a type. */
+  static boolean permits(UpdateKey key, ServiceType type) {
+    String service = Labels.lowerCase(type.service());
+    return key.services().stream()
+        .anyMatch(
+            s -> s.endsWith("*") ? service.startsWith(s.replace("*", "")) : service.equals(s));
   }
 }

@@ -118,7 +118,9 @@ final class UpdateTransaction {
   private Stream<UpdatedInstance> registeredAt(Name target) {
     return registered.values().stream()
         .filter(
-            own -> own.srv().getTarget().equals(target) && request.key().permits(own.id().type()));
+            own ->
+                own.srv().getTarget().equals(target)
+                    && UpdateRequest.permits(request.key(), own.id().type()));
   }
 
   private List<Record> addressesOf(Name target) {

@@ -35,10 +35,10 @@ final class ZoneAuthority {
   private final long nodeTtl;
 
   ZoneAuthority(DnsConfig config) {
-    this.domain = config.origins().domain();
+    this.domain = Labels.absolute(config.domain());
     this.node = config.node().orElse("");
-    this.negativeTtl = config.ttls().negativeSeconds();
-    this.nodeTtl = config.ttls().nodeSeconds();
+    this.negativeTtl = config.ttls().negative().toSeconds();
+    this.nodeTtl = config.ttls().node().toSeconds();
     boolean wildcard = config.bind().getAddress().isAnyLocalAddress();
     this.bound = wildcard ? null : IpAddress.parse(config.bind().getAddress().getHostAddress());
   }

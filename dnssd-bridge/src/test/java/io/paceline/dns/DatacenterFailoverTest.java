@@ -104,7 +104,7 @@ class DatacenterFailoverTest {
 
     world.put("dc2", ServiceInstance.builder("db"));
     srv("web.service");
-    assertThat(server.counters.read().cacheHits()).isEqualTo(1);
+    assertThat(server.counters.cacheHits.sum()).isEqualTo(1);
   }
 
   @ParameterizedTest

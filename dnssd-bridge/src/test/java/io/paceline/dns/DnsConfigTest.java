@@ -34,7 +34,7 @@ class DnsConfigTest {
     var selection = SelectionConfig.builder().zone("a").build();
     var recursors =
         RecursorConfig.builder()
-            .servers(List.of(address))
+            .servers(List.of("127.0.0.2"))
             .timeout(MINUTE)
             .strategy(RecursorConfig.Strategy.RANDOM)
             .build();
@@ -83,21 +83,21 @@ class DnsConfigTest {
   }
 
   @Test
-  void setters_reject_invalid_values_and_change_nothing() {
-    DnsConfig.Builder config = DnsConfig.builder();
-    rejects(() -> config.bind(InetSocketAddress.createUnresolved("x", 53)), "must be resolved");
-    rejects(() -> config.eventLoops(0), "(0) must be 1 to 256");
-    rejects(() -> config.domain("."), "must have 1 label or more");
-    rejects(() -> config.reverseZones(List.of("a..b")), "is not a domain name");
-    rejects(() -> config.datacenter("a.b"), "must be one DNS label");
-    rejects(() -> config.node(""), "must not be empty");
-    assertThat(config.build()).isEqualTo(DnsConfig.builder().build());
+  void build_rejects_invalid_values() {
+    rejects(
+        DnsConfig.builder().bind(InetSocketAddress.createUnresolved("x", 53))::build,
+        "must be resolved");
+    rejects(DnsConfig.builder().eventLoops(0)::build, "(0) must be 1 to 256");
+    rejects(DnsConfig.builder().domain(".")::build, "must have 1 label or more");
+    rejects(DnsConfig.builder().reverseZones(List.of("a..b"))::build, "is not a domain name");
+    rejects(DnsConfig.builder().datacenter("a.b")::build, "must be one DNS label");
+    rejects(DnsConfig.builder().node("")::build, "must not be empty");
 
-    rejects(() -> TtlConfig.builder().node(MINUTE.negated()), "node TTL (PT-1M)");
-    rejects(() -> ResponseConfig.builder().srvRecordLimit(0), "(0) must be positive");
-    rejects(() -> ResponseConfig.builder().udpPayloadMax(511), "(511) must be 512 to 65507");
-    rejects(() -> RecursorConfig.builder().timeout(Duration.ZERO), "must be positive");
-    rejects(() -> ClientLimits.builder().idleTimeout(Duration.ofMinutes(61)), "1 ms to 1 h");
+    rejects(TtlConfig.builder().node(MINUTE.negated())::build, "node TTL (PT-1M)");
+    rejects(ResponseConfig.builder().srvRecordLimit(0)::build, "(0) must be positive");
+    rejects(ResponseConfig.builder().udpPayloadMax(511)::build, "(511) must be 512 to 65507");
+    rejects(RecursorConfig.builder().timeout(Duration.ZERO)::build, "must be positive");
+    rejects(ClientLimits.builder().idleTimeout(Duration.ofMinutes(61))::build, "1 ms to 1 h");
   }
 
   @Test

@@ -48,7 +48,7 @@ class QueryEdgeCasesTest {
     byte[] cut = Arrays.copyOf(RawQuery.of(WEB, Type.A).build(), length);
     assertThat(server.send(cut, false)).isNull();
     assertThat(server.send(cut, true)).isNull();
-    assertThat(server.counters.read().dropped()).isEqualTo(2);
+    assertThat(server.counters.dropped.sum()).isEqualTo(2);
   }
 
   @ParameterizedTest

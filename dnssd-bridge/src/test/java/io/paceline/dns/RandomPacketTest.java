@@ -37,11 +37,11 @@ class RandomPacketTest {
               : mutilated(corpus.get(random.nextInt(corpus.size())));
       answered += check(packet, random.nextBoolean()) ? 1 : 0;
     }
-    assertThat(server.counters.read().failures()).as("SERVFAIL responses").isZero();
+    assertThat(server.counters.failures.sum()).as("SERVFAIL responses").isZero();
     // the generator is worth nothing if all it makes is dropped or all of it is fine
     assertThat(answered).isGreaterThan(PACKETS / 4);
-    assertThat(server.counters.read().malformed()).isGreaterThan(PACKETS / 20);
-    assertThat(server.counters.read().dropped()).isGreaterThan(PACKETS / 50);
+    assertThat(server.counters.malformed.sum()).isGreaterThan(PACKETS / 20);
+    assertThat(server.counters.dropped.sum()).isGreaterThan(PACKETS / 50);
   }
 
   private boolean check(byte[] packet, boolean tcp) {

@@ -54,7 +54,7 @@ class RateLimitTest {
   @Test
   void beyond_the_limit_every_third_response_is_tc_alone_and_the_others_are_dropped() {
     assertThat(resolve("192.0.2.1", query, 1)).containsExactly(10, 10, 20);
-    assertThat(server.counters.read().rateLimited()).isEqualTo(30);
+    assertThat(server.counters.rateLimited.sum()).isEqualTo(30);
     assertThat(resolve("192.0.2.1", query, 2)).as("a second later").containsExactly(10, 10, 20);
   }
 
@@ -87,7 +87,7 @@ class RateLimitTest {
     for (int i = 0; i < 20_000; i++) {
       assertThat(server.send(query, address(forwarder), false, 1)).hasSizeGreaterThan(100);
     }
-    assertThat(server.counters.read().rateLimited()).isZero();
+    assertThat(server.counters.rateLimited.sum()).isZero();
   }
 
   @ParameterizedTest
@@ -146,12 +146,12 @@ class RateLimitTest {
     for (int i = 0; i < 5_000; i++) {
       assertThat(standard.send(query, address("192.0.2.1"), false, 1)).isNotNull();
     }
-    assertThat(standard.counters.read().rateLimited()).isEqualTo(4_000);
+    assertThat(standard.counters.rateLimited.sum()).isEqualTo(4_000);
   }
 
   @Test
   void negative_limit_is_an_error_that_names_it() {
-    assertThatThrownBy(() -> ClientLimits.builder().responsesPerSecond(-1))
+    assertThatThrownBy(ClientLimits.builder().responsesPerSecond(-1)::build)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("(-1)");
   }

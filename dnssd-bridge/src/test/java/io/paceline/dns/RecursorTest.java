@@ -3,6 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -15,6 +16,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +55,7 @@ class RecursorTest {
   private static DnsServer start(InetSocketAddress... recursors) throws IOException {
     var settings =
         RecursorConfig.builder()
-            .servers(List.of(recursors))
+            .servers(Stream.of(recursors).map(NetUtil::toSocketAddressString).toList())
             .timeout(Duration.ofSeconds(10))
             .build();
     DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
@@ -152,7 +154,10 @@ class RecursorTest {
     try (DatagramSocket silent = new DatagramSocket(ANY_PORT)) {
       var settings =
           RecursorConfig.builder()
-              .servers(List.of((InetSocketAddress) silent.getLocalSocketAddress()))
+              .servers(
+                  List.of(
+                      NetUtil.toSocketAddressString(
+                          (InetSocketAddress) silent.getLocalSocketAddress())))
               .timeout(Duration.ofMillis(50))
               .build();
       DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
@@ -170,7 +175,10 @@ class RecursorTest {
     try (ServerSocket silent = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
       var settings =
           RecursorConfig.builder()
-              .servers(List.of((InetSocketAddress) silent.getLocalSocketAddress()))
+              .servers(
+                  List.of(
+                      NetUtil.toSocketAddressString(
+                          (InetSocketAddress) silent.getLocalSocketAddress())))
               .timeout(Duration.ofMillis(300))
               .build();
       ClientLimits impatient = ClientLimits.builder().idleTimeout(Duration.ofMillis(50)).build();
@@ -219,14 +227,14 @@ class RecursorTest {
 
   @Test
   void recursor_without_an_address_is_rejected() {
-    var unresolved = InetSocketAddress.createUnresolved("resolver", 53);
+
     assertThatThrownBy(
             () ->
                 RecursorConfig.builder()
-                    .servers(List.of(unresolved))
+                    .servers(List.of("resolver:53"))
                     .timeout(Duration.ofSeconds(2))
                     .build())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("must be an address and port");
+        .hasMessageContaining("must be an IP address");
   }
 }

@@ -39,7 +39,7 @@ class ResponseCacheTest {
   }
 
   private long cacheHits() {
-    return server.counters.read().cacheHits();
+    return server.counters.cacheHits.sum();
   }
 
   private List<Integer> ports(String name) {
@@ -154,7 +154,7 @@ class ResponseCacheTest {
             .isEqualTo(made);
       }
     }
-    assertThat(consul.counters.read().cacheHits()).isGreaterThan(150);
+    assertThat(consul.counters.cacheHits.sum()).isGreaterThan(150);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -41,7 +42,11 @@ class ServiceAtHostNameTest {
   }
 
   private DnsServer start(InetSocketAddress recursor, Duration timeout) throws IOException {
-    var recursors = RecursorConfig.builder().servers(List.of(recursor)).timeout(timeout).build();
+    var recursors =
+        RecursorConfig.builder()
+            .servers(List.of(NetUtil.toSocketAddressString(recursor)))
+            .timeout(timeout)
+            .build();
     return DnsServer.start(
         DnsConfig.builder().bind(ANY_PORT).recursors(recursors).build(), catalog);
   }

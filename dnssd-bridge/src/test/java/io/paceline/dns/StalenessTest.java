@@ -53,7 +53,7 @@ class StalenessTest {
     Message none = resolve(server, "nosuch.service.consul");
     assertThat(none.getRcode()).isEqualTo(Rcode.NXDOMAIN);
     assertThat(reasons(none)).containsExactly(19);
-    assertThat(server.counters.read().stale()).isEqualTo(2);
+    assertThat(server.counters.stale.sum()).isEqualTo(2);
   }
 
   @Test
@@ -69,7 +69,7 @@ class StalenessTest {
       assertThat(reasons(response)).containsExactly(22);
       assertThat(response.getSection(Section.ANSWER)).isEmpty();
     }
-    assertThat(later.counters.read().failures()).as("no bug of ours").isZero();
+    assertThat(later.counters.failures.sum()).as("no bug of ours").isZero();
   }
 
   @Test

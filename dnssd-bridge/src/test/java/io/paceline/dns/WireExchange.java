@@ -41,9 +41,7 @@ final class WireExchange {
             config,
             edns,
             counters,
-            config.clientLimits().isRateLimited()
-                ? new ResponseRateLimit(config.clientLimits(), new Random(8))
-                : null,
+            ResponseRateLimit.of(config.clientLimits(), new Random(8)),
             hosts,
             new SplittableRandom(1));
   }

@@ -26,7 +26,8 @@ public final class MdnsExample {
             .publish(List.of("web")) // services of this node to publish
             .browse(List.of("_ipp._tcp")) // service types to import into the catalog
             .build();
-    try (MdnsBridge bridge = MdnsBridge.start(config, node)) {
+    try (MdnsBridge bridge =
+        MdnsBridge.start(config, node.name(), node.catalog(), node.catalog())) {
       System.out.println(bridge.status());
       Thread.currentThread().join(); // until the process is stopped
     }

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.TextParseException;
 
 /**
  * Converts between the labels of a DNS name, which are bytes, and the names of services and nodes,
@@ -54,6 +55,19 @@ public final class Labels {
       return new Name(wire);
     } catch (IOException e) {
       throw new IllegalStateException("not the wire form of a name", e);
+    }
+  }
+
+  /**
+   * Parses a name, with or without its trailing dot.
+   *
+   * @throws IllegalArgumentException if the text is no domain name
+   */
+  public static Name absolute(String text) {
+    try {
+      return Name.fromString(text, Name.root);
+    } catch (TextParseException e) {
+      throw new IllegalArgumentException("\"" + text + "\" is not a domain name", e);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.paceline.dns.internal;
 
 import io.paceline.catalog.Transport;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 
@@ -11,6 +12,9 @@ import org.xbill.DNS.Name;
  * @param transport the second label
  */
 public record ServiceType(String service, Transport transport) {
+  /** The names of services that DNS UPDATE may register. A dot would make their ids ambiguous. */
+  public static final Pattern UPDATABLE = Pattern.compile("[A-Za-z0-9_-]+");
+
   /** Reads two labels; null if they are no service type. */
   public static @Nullable ServiceType parse(String service, String transport) {
     Transport parsed =

@@ -1,9 +1,12 @@
 package io.paceline.dns.mdns;
 
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.GossipCatalog;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,12 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.jmdns.ServiceInfo;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that registers what the {@link Browser} finds. It reads gossip's catalog, where the
- * members decide which of them imports an instance. Thread-safe.
+ * The thread that registers what the {@link Browser} finds. It reads the catalog that shows the
+ * registry, where the members decide which of them imports an instance. Thread-safe.
  */
 final class Importer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Importer.class);
@@ -37,26 +41,29 @@ final class Importer implements AutoCloseable {
       new ScheduledThreadPoolExecutor(
           1, new OwnedThreads("paceline-mdns-importer"), new ThreadPoolExecutor.DiscardPolicy());
 
-  private final GossipCatalog catalog;
+  private final ServiceCatalog catalog;
+  private final ServiceRegistry registry;
   private final Supplier<Optional<String>> ownHost;
   private final ImportCandidates imports;
-  private final Registrations registrations;
+  private final Map<String, ServiceInstance> registered = new LinkedHashMap<>();
   private final Browser browser;
   private final Subscription watch;
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile Status status = Status.NONE;
 
-  Importer(MdnsConfig config, GossipNode node, Supplier<Optional<String>> ownHost) {
-    this.catalog = node.catalog();
+  Importer(
+      MdnsConfig config,
+      String node,
+      ServiceCatalog catalog,
+      ServiceRegistry registry,
+      Supplier<Optional<String>> ownHost) {
+    this.catalog = catalog;
+    this.registry = registry;
     this.ownHost = ownHost;
-    imports = new ImportCandidates(node.name());
-    registrations = new Registrations(catalog);
+    imports = new ImportCandidates(node);
+
     browser = new Browser(config, this::onFound, this::onLost);
-    loop.execute(
-        () -> {
-          registrations.recover().forEach(imports::found);
-          imports.restart(System.nanoTime());
-        });
+    loop.execute(this::recover);
     loop.scheduleWithFixedDelay(this::tick, 0, TICK_SECONDS, TimeUnit.SECONDS);
     List<String> services =
         config.browse().stream().map(type -> type.substring(1, type.indexOf('.'))).toList();
@@ -65,6 +72,17 @@ final class Importer implements AutoCloseable {
 
   Status status() {
     return status;
+  }
+
+  /** Adopts the imports of an earlier run that were restored from the data directory. */
+  private void recover() {
+    for (ServiceInstance instance : registry.registrations()) {
+      if (ImportCandidates.isImported(instance)) {
+        registered.put(instance.id(), instance.toBuilder().node("").build());
+      }
+    }
+    registered.values().forEach(imports::found);
+    imports.restart(System.nanoTime());
   }
 
   /** What came from a catalog is not imported: the copy would outlive the original. */
@@ -114,8 +132,30 @@ final class Importer implements AutoCloseable {
   private void reconcile() {
     if (!loop.isShutdown()) {
       imports.expire(System.nanoTime());
-      registrations.reconcile(imports.wanted(catalog.snapshot()));
-      status = new Status(registrations.ids(), imports.dropped(), browser.restarts());
+      register(imports.wanted(catalog.snapshot()));
+      status = new Status(List.copyOf(registered.keySet()), imports.dropped(), browser.restarts());
+    }
+  }
+
+  /** Registers and deregisters until exactly these instances are registered. */
+  private void register(Map<String, ServiceInstance> wanted) {
+    for (String id : List.copyOf(registered.keySet())) {
+      if (!wanted.containsKey(id)) {
+        registered.remove(id);
+        var unused = registry.deregister(id);
+      }
+    }
+    for (ServiceInstance instance : wanted.values()) {
+      if (!instance.equals(registered.put(instance.id(), instance))) {
+        var unused =
+            registry.register(instance).whenComplete((done, failure) -> logFailure(failure));
+      }
+    }
+  }
+
+  private static void logFailure(@Nullable Throwable failure) {
+    if (failure != null) {
+      log.warn("could not import an instance from mDNS: {}", failure.toString());
     }
   }
 
@@ -126,7 +166,7 @@ final class Importer implements AutoCloseable {
     loop.execute(
         () -> {
           loop.shutdown(); // from within, so that no tick can follow
-          registrations.reconcile(Map.of());
+          register(Map.of());
           browser.close();
         });
     try {

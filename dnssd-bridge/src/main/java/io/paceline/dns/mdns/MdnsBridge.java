@@ -3,13 +3,10 @@ package io.paceline.dns.mdns;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.dns.internal.Labels;
-import io.paceline.dns.mdns.Publications.LocalNode;
-import io.paceline.gossip.GossipNode;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.gossip.cluster.GossipCatalog;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.xbill.DNS.Name;
 
 /**
  * Publishes selected services by multicast DNS (RFC 6762), and imports selected service types from
@@ -23,54 +20,65 @@ public final class MdnsBridge implements AutoCloseable {
   private final Publisher publisher;
   private final @Nullable Importer importer;
 
-  private MdnsBridge(MdnsConfig config, GossipNode node, ServiceCatalog catalog) {
-    Name host = requireNonNull(Labels.prepend(config.hostNameFor(node.name()), Publication.LOCAL));
-    publisher =
-        new Publisher(
-            config, () -> new LocalNode(node.name(), node.address().getAddress(), host), catalog);
+  private MdnsBridge(Publisher publisher, @Nullable Importer importer) {
+    this.publisher = publisher;
+    this.importer = importer;
+  }
+
+  /**
+   * Starts a bridge. If a link is not available yet, the bridge keeps retrying.
+   *
+   * @param node the name of the local node in the catalog
+   * @param catalog has the instances to publish, and must show the registry's services
+   * @param registry the local node's, which receives the imports
+   */
+  public static MdnsBridge start(
+      MdnsConfig config, String node, ServiceCatalog catalog, ServiceRegistry registry) {
+    return start(config, node, catalog, registry, catalog);
+  }
+
+  /**
+   * Like {@link #start(MdnsConfig, String, ServiceCatalog, ServiceRegistry)}, but publishes from
+   * another catalog, such as one that is merged with Consul's. The first catalog still decides
+   * which node imports an instance.
+   */
+  public static MdnsBridge start(
+      MdnsConfig config,
+      String node,
+      ServiceCatalog catalog,
+      ServiceRegistry registry,
+      ServiceCatalog published) {
+    requireNonNull(node, "node");
+    requireNonNull(catalog, "catalog");
+    requireNonNull(registry, "registry");
+    var publisher = new Publisher(config, node, catalog, requireNonNull(published, "published"));
     if (config.browse().isEmpty()) {
-      importer = null;
-      deregisterImports(node.catalog());
-    } else {
-      importer = new Importer(config, node, publisher::hostName);
+      deregisterImports(registry);
+      return new MdnsBridge(publisher, null);
     }
-  }
-
-  /**
-   * Starts a bridge that publishes from the node's catalog. If a link is not available yet, the
-   * bridge keeps retrying.
-   */
-  public static MdnsBridge start(MdnsConfig config, GossipNode node) {
-    return start(config, node, node.catalog());
-  }
-
-  /**
-   * Like {@link #start(MdnsConfig, GossipNode)}, but publishes from another catalog, such as one
-   * that is merged with Consul's. Imports are still registered at the node.
-   */
-  public static MdnsBridge start(MdnsConfig config, GossipNode node, ServiceCatalog catalog) {
-    return new MdnsBridge(config, node, requireNonNull(catalog, "catalog"));
+    return new MdnsBridge(
+        publisher, new Importer(config, node, catalog, registry, publisher::hostName));
   }
 
   /** Deregisters the imports of an earlier run. For a node that no longer imports. */
-  public static void deregisterImports(GossipCatalog catalog) {
-    Registrations registrations = new Registrations(catalog);
-    if (!registrations.recover().isEmpty()) {
-      registrations.reconcile(Map.of());
+  public static void deregisterImports(ServiceRegistry registry) {
+    for (ServiceInstance instance : registry.registrations()) {
+      if (ImportCandidates.isImported(instance)) {
+        var unused = registry.deregister(instance.id());
+      }
     }
   }
 
   /** The current status, at most a few seconds old. */
   public MdnsStatus status() {
     Importer.Status imports = importer == null ? Importer.Status.NONE : importer.status();
-    return new MdnsStatus(
-        new MdnsStatus.Values(
-            publisher.hostName(),
-            publisher.published(),
-            publisher.rejected(),
-            imports.imported(),
-            imports.dropped(),
-            imports.restarts()));
+    return new AutoValue_MdnsStatus(
+        publisher.hostName(),
+        publisher.published(),
+        publisher.rejected(),
+        imports.imported(),
+        imports.dropped(),
+        imports.restarts());
   }
 
   /**

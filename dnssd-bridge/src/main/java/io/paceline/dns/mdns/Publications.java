@@ -19,7 +19,6 @@ import io.paceline.dns.internal.SrvRecords;
 import io.paceline.dns.internal.TxtRecords;
 import java.net.InetAddress;
 import java.text.Normalizer;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +27,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
@@ -56,15 +56,16 @@ final class Publications {
   /**
    * The publishing member.
    *
-   * @param address its gossip address
+   * @param address its address in the catalog of its registry; null while that has none
    * @param host its host name on the link, before any conflict
    */
-  record LocalNode(String name, InetAddress address, Name host) {
+  record LocalNode(String name, @Nullable IpAddress address, Name host) {
     /** The address excludes a member of the same name in another cluster of the same Consul. */
     boolean is(NodeEntry node) {
-      byte[] nodeAddress = NetUtil.createByteArrayFromIpAddressString(node.address());
       return node.name().equals(name)
-          || (MemberNode.isOf(name, node) && Arrays.equals(nodeAddress, address.getAddress()));
+          || (MemberNode.isOf(name, node)
+              && address != null
+              && address.equals(IpAddress.parse(node.address())));
     }
   }
 
@@ -83,8 +84,21 @@ final class Publications {
     this.link = link;
     addHost(local.host(), link.stream().map(LinkAddress::ip).toList());
     // Our own instances come first, so that other members cannot use up the limit.
-    config.services().forEach(name -> addAll(catalog.service(name).entries(), this::isLocal));
+    services(config).forEach(name -> addAll(catalog.service(name).entries(), this::isLocal));
     config.proxy().forEach(name -> addAll(catalog.service(name).entries(), this::needsProxy));
+  }
+
+  /** The published and the proxied services. */
+  static List<String> services(MdnsConfig config) {
+    return Stream.concat(config.publish().stream(), config.proxy().stream()).distinct().toList();
+  }
+
+  /** The configured host name, or one derived from the node's name. */
+  static Name hostName(MdnsConfig config, String node) {
+    String legal = ("paceline-" + node).replaceAll("[^a-zA-Z0-9-]", "-");
+    String derived =
+        legal.substring(0, Math.min(Labels.BYTES_MAX, legal.length())).replaceAll("-+$", "");
+    return requireNonNull(Labels.prepend(config.hostName().orElse(derived), Publication.LOCAL));
   }
 
   List<Publication> all() {

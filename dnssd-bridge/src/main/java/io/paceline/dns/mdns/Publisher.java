@@ -5,6 +5,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.dns.internal.IpAddress;
 import io.paceline.dns.mdns.Publications.LocalNode;
 import io.paceline.ratelimit.TokenBucket;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +38,9 @@ final class Publisher implements AutoCloseable {
   private static final long CLOSE_MILLIS_MAX = 15_000;
 
   private final MdnsConfig config;
-  private final Supplier<LocalNode> local;
+  private final String node;
+  private final Name host;
+  private final ServiceCatalog members;
   private final ServiceCatalog catalog;
   private final long startNanos = System.nanoTime();
   private final Selector selector;
@@ -55,9 +57,17 @@ final class Publisher implements AutoCloseable {
   private long nextPoll;
   private long nextPublish;
 
-  Publisher(MdnsConfig config, Supplier<LocalNode> local, ServiceCatalog catalog) {
+  /**
+   * Starts the thread.
+   *
+   * @param members has the current address of the node
+   * @param catalog has the instances to publish
+   */
+  Publisher(MdnsConfig config, String node, ServiceCatalog members, ServiceCatalog catalog) {
     this.config = config;
-    this.local = local;
+    this.node = node;
+    this.host = Publications.hostName(config, node);
+    this.members = members;
     this.catalog = catalog;
     try {
       selector = Selector.open();
@@ -67,14 +77,15 @@ final class Publisher implements AutoCloseable {
     links.add(new MdnsLink(config.address(), selector, this::now));
     config.otherLinks().forEach(address -> links.add(new MdnsLink(address, selector, this::now)));
     // Consul's catalog may follow only the services that are watched by name.
-    config.services().forEach(service -> watches.add(catalog.watch(service, event -> {})));
-    watches.add(catalog.watchAll(new LocalWatch(config.services(), this::onChange)));
+    Publications.services(config)
+        .forEach(service -> watches.add(catalog.watch(service, event -> {})));
+    watches.add(catalog.watchAll(new LocalWatch(Publications.services(config), this::onChange)));
     thread.newThread(this::run).start();
   }
 
   /** This host's name on the first link that has one. */
   Optional<String> hostName() {
-    Name host = local.get().host();
+
     return links.stream()
         .flatMap(link -> Stream.ofNullable(link.established().get(host)))
         .map(Name::toString)
@@ -152,12 +163,15 @@ final class Publisher implements AutoCloseable {
 
   private void publish() {
     CatalogSnapshot snapshot = catalog.snapshot();
+    IpAddress address =
+        members.snapshot().node(node).map(own -> IpAddress.parse(own.address())).orElse(null);
+    var local = new LocalNode(node, address, host);
     Set<Bytes> hostAddresses = new HashSet<>();
     links.forEach(link -> link.addresses().forEach(own -> hostAddresses.add(own.ip().bytes())));
     Map<String, String> reasons = new LinkedHashMap<>();
     for (MdnsLink link : links) {
       if (!link.addresses().isEmpty()) {
-        Publications wanted = new Publications(config, local.get(), link.addresses(), snapshot);
+        Publications wanted = new Publications(config, local, link.addresses(), snapshot);
         link.publish(wanted.all(), hostAddresses);
         reasons.putAll(wanted.rejected());
       }

@@ -11,12 +11,6 @@ class MdnsConfigTest {
   private final MdnsConfig.Builder builder = MdnsConfig.builder(InetAddress.getLoopbackAddress());
 
   @Test
-  void host_name_is_derived_from_the_node_unless_configured() {
-    assertThat(builder.build().hostNameFor("my.host")).isEqualTo("paceline-my-host");
-    assertThat(builder.hostName("printer").build().hostNameFor("my.host")).isEqualTo("printer");
-  }
-
-  @Test
   void to_builder_keeps_the_settings() {
     MdnsConfig config =
         builder.hostName("h").publish(List.of("web")).browse(List.of("_ipp._tcp")).build();
@@ -24,8 +18,11 @@ class MdnsConfigTest {
   }
 
   @Test
-  void setters_reject_invalid_values() {
-    assertThatIllegalArgumentException().isThrownBy(() -> builder.hostName("a.b"));
-    assertThatIllegalArgumentException().isThrownBy(() -> builder.browse(List.of("ipp")));
+  void build_rejects_invalid_values() {
+    MdnsConfig valid = builder.build();
+
+    assertThatIllegalArgumentException().isThrownBy(valid.toBuilder().hostName("a.b")::build);
+    assertThatIllegalArgumentException()
+        .isThrownBy(valid.toBuilder().browse(List.of("ipp"))::build);
   }
 }

@@ -59,7 +59,13 @@ final class MdnsPeer {
 
   private Object execute(List<String> words) {
     switch (words.get(0)) {
-      case "start" -> bridge = MdnsBridge.start(config(words.subList(1, words.size())), node);
+      case "start" ->
+          bridge =
+              MdnsBridge.start(
+                  config(words.subList(1, words.size())),
+                  node.name(),
+                  node.catalog(),
+                  node.catalog());
       case "register" -> node.catalog().register(instance("web", words).build()).join();
       case "register-far" ->
           far.catalog().register(instance("db", words).address("10.77.0.9").build()).join();

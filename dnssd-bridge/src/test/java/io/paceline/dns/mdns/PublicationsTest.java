@@ -11,6 +11,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.dns.internal.IpAddress;
 import io.paceline.dns.mdns.Publications.LocalNode;
 import java.time.Instant;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ class PublicationsTest {
   }
 
   private Publications publications() {
-    LocalNode local = new LocalNode("n1", ip("10.1.0.1"), name("h.local."));
+    LocalNode local = new LocalNode("n1", IpAddress.parse("10.1.0.1"), name("h.local."));
     List<LinkAddress> link = List.of(new LinkAddress(ip("10.9.0.1"), 23));
     return new Publications(config.build(), local, link, catalog.snapshot());
   }
@@ -119,5 +120,15 @@ class PublicationsTest {
     add(OWN, web("own"));
     assertThat(targets()).hasSize(Publications.INSTANCES_MAX).contains("own h.local.");
     assertThat(publications().rejected()).hasSize(1);
+  }
+
+  @Test
+  void host_name_is_derived_from_the_node_unless_configured() {
+    MdnsConfig.Builder config = MdnsConfig.builder(ip("10.1.0.1"));
+
+    assertThat(Publications.hostName(config.build(), "my.host"))
+        .hasToString("paceline-my-host.local.");
+    assertThat(Publications.hostName(config.hostName("printer").build(), "my.host"))
+        .hasToString("printer.local.");
   }
 }

@@ -83,13 +83,14 @@ final class VirtualLink {
     private final List<LinkAddress> addresses;
 
     private Host(String hostName, List<LinkAddress> addresses) {
-      this.node = new LocalNode("n1", addresses.get(0).address(), name(hostName + ".local."));
+      this.node = new LocalNode("n1", addresses.get(0).ip(), name(hostName + ".local."));
       this.addresses = addresses;
       addresses.forEach(address -> hostAddresses.add(address.ip().bytes()));
     }
 
     void publish(ServiceInstance... instances) {
-      MdnsConfig config = MdnsConfig.builder(node.address()).proxy(List.of("web")).build();
+      MdnsConfig config =
+          MdnsConfig.builder(addresses.get(0).address()).proxy(List.of("web")).build();
       Publications wanted = new Publications(config, node, addresses, Catalogs.of(instances));
       responder.publish(now, wanted.all(), hostAddresses);
     }
@@ -107,7 +108,10 @@ final class VirtualLink {
     public void multicast(byte[] packet) {
       unicast(null, packet);
       inFlight.add(
-          new InFlight(now + 1, source(node.address().getHostAddress(), 5353), Bytes.wrap(packet)));
+          new InFlight(
+              now + 1,
+              source(addresses.get(0).address().getHostAddress(), 5353),
+              Bytes.wrap(packet)));
     }
 
     @Override

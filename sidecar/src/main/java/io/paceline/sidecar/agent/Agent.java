@@ -247,7 +247,9 @@ public final class Agent implements AutoCloseable {
 
   private void startMdns(AgentConfig config) {
     if (config.mdns().isPresent()) {
-      parts.add(MdnsBridge.start(config.mdns().get(), node, catalog()));
+      parts.add(
+          MdnsBridge.start(
+              config.mdns().get(), node.name(), node.catalog(), node.catalog(), catalog()));
     } else {
       MdnsBridge.deregisterImports(node.catalog());
     }

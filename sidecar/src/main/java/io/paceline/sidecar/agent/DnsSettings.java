@@ -74,7 +74,8 @@ public record DnsSettings(
             .clientLimits(clientLimits);
     alternativeDomain.ifPresent(config::alternativeDomain);
     if (tls.isPresent()) {
-      new TlsFiles(tls.get().certificate(), tls.get().key()).read(); // before any port is bound
+      new TlsFiles(tls.get().certificateFile(), tls.get().keyFile())
+          .read(); // before any port is bound
       config.tls(tls.get());
     }
     return config;

@@ -1,5 +1,6 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.dns.ClientLimits;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsTlsConfig;
@@ -23,7 +24,6 @@ import java.util.Optional;
 /** Parses the {@code --dns} options. */
 final class DnsArguments {
   private static final int BIND_PORT = 8600;
-  private static final int DNS_PORT = 53;
 
   private final AgentArguments arguments;
 
@@ -150,9 +150,12 @@ final class DnsArguments {
   }
 
   private RecursorConfig recursors() throws IOException {
-    List<InetSocketAddress> servers = new ArrayList<>();
+    List<String> servers = new ArrayList<>();
     for (String text : AgentRun.list(arguments, AgentOption.DNS_RECURSOR)) {
-      servers.add(AddressValue.remote(AgentOption.DNS_RECURSOR.flag(), text, DNS_PORT));
+      InetSocketAddress server =
+          AddressValue.remote(AgentOption.DNS_RECURSOR.flag(), text, RecursorConfig.DEFAULT_PORT);
+      servers.add(
+          HostAndPort.of(server.getAddress().getHostAddress(), server.getPort()).toString());
     }
     return RecursorConfig.builder().servers(servers).build();
   }

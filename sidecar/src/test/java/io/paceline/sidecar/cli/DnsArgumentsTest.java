@@ -65,8 +65,7 @@ class DnsArgumentsTest {
             entry("*", Duration.ofSeconds(5)));
     assertThat(settings.allowStale()).contains(false);
     assertThat(settings.maxStale()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.recursors().servers().stream().map(PeerAddress::of))
-        .extracting(PeerAddress::toString)
+    assertThat(settings.recursors().servers())
         .containsExactly(
             "10.0.0.1:53",
             "10.0.0.2:5353",
