@@ -20,5 +20,5 @@ module io.paceline.dns {
   requires static com.sun.jna;
 
   exports io.paceline.dns;
-  exports io.paceline.dns.mdns;
+  exports io.paceline.dns.config;
 }

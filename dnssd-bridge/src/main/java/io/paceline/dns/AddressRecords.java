@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.dns.internal.IpAddress;
+import io.paceline.dns.records.IpAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;

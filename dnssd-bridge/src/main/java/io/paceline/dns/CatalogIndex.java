@@ -6,8 +6,8 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Difference;
-import io.paceline.dns.internal.IpAddress;
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.records.IpAddress;
+import io.paceline.dns.records.Labels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

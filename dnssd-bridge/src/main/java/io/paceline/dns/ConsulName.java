@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.records.Labels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.paceline.dns;
 
 import io.netty.buffer.ByteBuf;
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.records.Labels;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.paceline.dns;
 
-import io.paceline.dns.internal.InstanceName;
-import io.paceline.dns.internal.Labels;
-import io.paceline.dns.internal.ServiceType;
+import io.paceline.dns.records.InstanceName;
+import io.paceline.dns.records.Labels;
+import io.paceline.dns.records.ServiceType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

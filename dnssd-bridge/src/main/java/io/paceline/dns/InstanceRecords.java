@@ -1,8 +1,8 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.dns.internal.SrvRecords;
-import io.paceline.dns.internal.TxtRecords;
+import io.paceline.dns.records.SrvRecords;
+import io.paceline.dns.records.TxtRecords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

@@ -1,5 +1,6 @@
 package io.paceline.dns;
 
+import io.paceline.dns.config.ResponseConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Type;

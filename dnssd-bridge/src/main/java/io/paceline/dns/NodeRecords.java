@@ -2,8 +2,8 @@ package io.paceline.dns;
 
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.dns.internal.IpAddress;
-import io.paceline.dns.internal.TxtRecords;
+import io.paceline.dns.records.IpAddress;
+import io.paceline.dns.records.TxtRecords;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;

@@ -3,6 +3,8 @@ package io.paceline.dns;
 import io.netty.buffer.ByteBuf;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.ResponseConfig;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.paceline.dns;
 
+import io.paceline.dns.config.ClientLimits;
 import io.paceline.ratelimit.TokenBucket;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,6 +1,7 @@
 package io.paceline.dns;
 
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.records.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

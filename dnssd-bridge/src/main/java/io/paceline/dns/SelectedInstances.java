@@ -1,6 +1,6 @@
 package io.paceline.dns;
 
-import static io.paceline.dns.internal.SrvRecords.configuredWeight;
+import static io.paceline.dns.records.SrvRecords.configuredWeight;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
@@ -8,6 +8,7 @@ import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.SelectionContext;
 import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.catalog.selection.Selector;
+import io.paceline.dns.config.ResponseConfig;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,8 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.dns.internal.IpAddress;
+import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.records.IpAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,7 @@
 package io.paceline.dns;
 
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.config.UpdateKey;
+import io.paceline.dns.records.Labels;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

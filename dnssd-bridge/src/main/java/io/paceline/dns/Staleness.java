@@ -1,6 +1,7 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.dns.config.DnsConfig;
 import java.time.Duration;
 import org.xbill.DNS.Rcode;
 

@@ -3,7 +3,7 @@ package io.paceline.dns;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.dns.internal.IpAddress;
+import io.paceline.dns.records.IpAddress;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 

@@ -12,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.Future;
+import io.paceline.dns.config.ClientLimits;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.Future;
+import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.ratelimit.TokenBucket;
 import io.paceline.tls.PemTls;
 import io.paceline.validation.DisplayText;

@@ -6,6 +6,8 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.UpdateKey;
 import io.paceline.ratelimit.TokenBucket;
 import io.paceline.validation.DisplayText;
 import java.io.IOException;

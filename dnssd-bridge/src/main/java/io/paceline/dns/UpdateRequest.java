@@ -2,8 +2,10 @@ package io.paceline.dns;
 
 import static io.paceline.dns.UpdateException.require;
 
-import io.paceline.dns.internal.Labels;
-import io.paceline.dns.internal.ServiceType;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.UpdateKey;
+import io.paceline.dns.records.Labels;
+import io.paceline.dns.records.ServiceType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

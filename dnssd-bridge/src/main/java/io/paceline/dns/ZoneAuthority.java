@@ -2,8 +2,9 @@ package io.paceline.dns;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
-import io.paceline.dns.internal.IpAddress;
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.records.IpAddress;
+import io.paceline.dns.records.Labels;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

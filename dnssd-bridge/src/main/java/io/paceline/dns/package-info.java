@@ -1,4 +1,7 @@
-/** Answers DNS queries, by unicast and by mDNS, from any service catalog. */
+/**
+ * Answers DNS queries from any service catalog: {@link io.paceline.dns.DnsServer} by unicast,
+ * {@link io.paceline.dns.MdnsBridge} by multicast.
+ */
 @NullMarked
 package io.paceline.dns;
 

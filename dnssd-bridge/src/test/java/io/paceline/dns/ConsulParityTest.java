@@ -3,6 +3,8 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.ResponseConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -3,7 +3,8 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.internal.InstanceName;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.records.InstanceName;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

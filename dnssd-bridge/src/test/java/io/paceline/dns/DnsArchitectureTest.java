@@ -7,17 +7,9 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The unicast server answers from any catalog (docs/ARCHITECTURE.md). */
+/** The rules inside the package of multicast DNS (ADR 46). */
 @AnalyzeClasses(packages = "io.paceline.dns", importOptions = DoNotIncludeTests.class)
 final class DnsArchitectureTest {
-  @ArchTest
-  static final ArchRule onlyMdnsUsesGossip =
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("io.paceline.dns.mdns")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("io.paceline.gossip..", "io.paceline.dns.mdns");
 
   @ArchTest
   static final ArchRule onlyBrowsingUsesJmdns =
@@ -33,7 +25,7 @@ final class DnsArchitectureTest {
       noClasses()
           .that()
           .haveNameMatching(
-              ".*\\.mdns\\.(MdnsResponder|Claims?|Queries|Responses|LinkZone|RateWindow)")
+              ".*\\.mdns\\.(MdnsResponder|Claims?|MdnsQueries|Responses|LinkZone|RateWindow)")
           .should()
           .dependOnClassesThat()
           .haveNameMatching(

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ListenException;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.testing.BothSuites;
 import io.paceline.testing.TestCa;
 import io.paceline.tls.PemTls;

@@ -11,6 +11,7 @@ import static io.paceline.dns.LoopbackDns.start;
 import static io.paceline.dns.LoopbackDns.udp;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.dns.config.ClientLimits;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;

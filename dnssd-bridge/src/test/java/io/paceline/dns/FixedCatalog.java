@@ -9,7 +9,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.Suspicion;
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.records.Labels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

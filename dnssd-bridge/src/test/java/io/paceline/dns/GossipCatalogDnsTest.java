@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.net.InetAddress;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.File;

@@ -1,6 +1,7 @@
 package io.paceline.dns;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.dns.config.DnsConfig;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -1,5 +1,7 @@
 package io.paceline.dns;
 
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.testing.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -2,6 +2,8 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.TtlConfig;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.dns.config.DnsConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,6 +3,8 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

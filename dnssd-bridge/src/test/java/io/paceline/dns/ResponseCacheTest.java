@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.ResponseConfig;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.config.TtlConfig;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

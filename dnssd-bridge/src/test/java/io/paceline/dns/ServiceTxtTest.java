@@ -10,6 +10,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.TxtAttributes.Attribute;
 import io.paceline.catalog.Weights;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.ResponseConfig;
 import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,6 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.testing.BothSuites;
 import io.paceline.testing.Suite;
 import java.io.DataInputStream;

@@ -3,6 +3,7 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.paceline.dns.config.ClientLimits;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

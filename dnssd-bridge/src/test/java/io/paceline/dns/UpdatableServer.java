@@ -3,6 +3,9 @@ package io.paceline.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.UpdateConfig;
+import io.paceline.dns.config.UpdateKey;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.io.DataInputStream;

@@ -2,6 +2,9 @@ package io.paceline.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.DnsTlsConfig;
+import io.paceline.dns.config.UpdateConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.dns.config.UpdateConfig;
 import io.paceline.gossip.GossipConfig;
 import java.io.IOException;
 import java.nio.file.Path;

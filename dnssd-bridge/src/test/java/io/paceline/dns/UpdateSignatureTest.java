@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.UpdateConfig;
+import io.paceline.dns.config.UpdateKey;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;

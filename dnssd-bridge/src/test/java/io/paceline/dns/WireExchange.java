@@ -3,6 +3,7 @@ package io.paceline.dns;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.dns.config.DnsConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.paceline.examples;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.DnsConfig;
 import io.paceline.dns.DnsServer;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 

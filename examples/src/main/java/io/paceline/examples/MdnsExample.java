@@ -1,8 +1,8 @@
 package io.paceline.examples;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.mdns.MdnsBridge;
-import io.paceline.dns.mdns.MdnsConfig;
+import io.paceline.dns.MdnsBridge;
+import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.net.InetAddress;

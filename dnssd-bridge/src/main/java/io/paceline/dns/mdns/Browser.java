@@ -1,6 +1,7 @@
 package io.paceline.dns.mdns;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.dns.config.MdnsConfig;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.net.SocketException;

@@ -3,7 +3,7 @@ package io.paceline.dns.mdns;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.snapshot.MirroredInstances;
-import io.paceline.dns.internal.TxtRecords;
+import io.paceline.dns.records.TxtRecords;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.util.Locale;

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * that no peer has registered. If several nodes see an instance, the first by rendezvous hash keeps
  * it. This class registers nothing itself. Not thread-safe.
  */
-final class ImportCandidates {
+public final class ImportCandidates {
   /** The import limit. Any host on a link can announce an unlimited number of instances. */
   static final int MAX = 1_000;
 
@@ -37,7 +37,7 @@ final class ImportCandidates {
     this.node = node;
   }
 
-  static boolean isImported(ServiceInstance instance) {
+  public static boolean isImported(ServiceInstance instance) {
     return MDNS.equals(instance.meta().get(MirroredInstances.SOURCE_KEY));
   }
 

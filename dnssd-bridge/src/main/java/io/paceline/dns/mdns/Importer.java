@@ -5,7 +5,8 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.gossip.cluster.GossipCatalog;
+import io.paceline.dns.MdnsStatus;
+import io.paceline.dns.config.MdnsConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,15 +26,15 @@ import org.slf4j.LoggerFactory;
  * The thread that registers what the {@link Browser} finds. It reads the catalog that shows the
  * registry, where the members decide which of them imports an instance. Thread-safe.
  */
-final class Importer implements AutoCloseable {
+public final class Importer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Importer.class);
 
   private static final long TICK_SECONDS = 5;
   private static final long CLOSE_SECONDS_MAX = 15;
 
   /** The importer's part of {@link MdnsStatus}. */
-  record Status(List<String> imported, long dropped, long restarts) {
-    static final Status NONE = new Status(List.of(), 0, 0);
+  public record Status(List<String> imported, long dropped, long restarts) {
+    public static final Status NONE = new Status(List.of(), 0, 0);
   }
 
   /** Discards the events that JmDNS reports while it is being closed. */
@@ -51,7 +52,7 @@ final class Importer implements AutoCloseable {
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile Status status = Status.NONE;
 
-  Importer(
+  public Importer(
       MdnsConfig config,
       String node,
       ServiceCatalog catalog,
@@ -70,7 +71,7 @@ final class Importer implements AutoCloseable {
     watch = catalog.watchAll(new LocalWatch(services, this::wake), loop);
   }
 
-  Status status() {
+  public Status status() {
     return status;
   }
 

@@ -1,7 +1,7 @@
 package io.paceline.dns.mdns;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.dns.internal.IpAddress;
+import io.paceline.dns.records.IpAddress;
 import java.net.InetAddress;
 import java.util.Arrays;
 

@@ -3,7 +3,7 @@ package io.paceline.dns.mdns;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.records.Labels;
 import java.util.List;
 import org.xbill.DNS.Name;
 

@@ -5,8 +5,9 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.dns.internal.IpAddress;
+import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.Publications.LocalNode;
+import io.paceline.dns.records.IpAddress;
 import io.paceline.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Name;
 
 /** The thread that runs the responders of all links and feeds them the catalog. Thread-safe. */
-final class Publisher implements AutoCloseable {
+public final class Publisher implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Publisher.class);
 
   /** Java has no notification of changed interfaces. */
@@ -63,7 +64,7 @@ final class Publisher implements AutoCloseable {
    * @param members has the current address of the node
    * @param catalog has the instances to publish
    */
-  Publisher(MdnsConfig config, String node, ServiceCatalog members, ServiceCatalog catalog) {
+  public Publisher(MdnsConfig config, String node, ServiceCatalog members, ServiceCatalog catalog) {
     this.config = config;
     this.node = node;
     this.host = Publications.hostName(config, node);
@@ -84,7 +85,7 @@ final class Publisher implements AutoCloseable {
   }
 
   /** This host's name on the first link that has one. */
-  Optional<String> hostName() {
+  public Optional<String> hostName() {
 
     return links.stream()
         .flatMap(link -> Stream.ofNullable(link.established().get(host)))
@@ -93,7 +94,7 @@ final class Publisher implements AutoCloseable {
   }
 
   /** The instance names on all links. */
-  List<String> published() {
+  public List<String> published() {
     return links.stream()
         .flatMap(link -> link.established().values().stream())
         .distinct()
@@ -103,7 +104,7 @@ final class Publisher implements AutoCloseable {
   }
 
   /** The IDs of the instances that cannot be published. */
-  List<String> rejected() {
+  public List<String> rejected() {
     return List.copyOf(rejected.keySet());
   }
 

@@ -1,7 +1,6 @@
 /**
- * Multicast DNS (RFC 6762): selected services are published as {@code .local}, and selected types
- * from other hosts are imported into the catalog. Start with {@link
- * io.paceline.dns.mdns.MdnsBridge}.
+ * Multicast DNS (RFC 6762). {@code Publisher} runs a responder on each link; {@code Importer}
+ * registers what JmDNS finds there.
  */
 @NullMarked
 package io.paceline.dns.mdns;

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.dns.MdnsBridge;
+import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.io.BufferedReader;

@@ -1,7 +1,7 @@
 package io.paceline.sidecar.agent;
 
 import io.paceline.consul.DeadPeerReaper;
-import io.paceline.dns.mdns.MdnsConfig;
+import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.node.GossipSecurity;

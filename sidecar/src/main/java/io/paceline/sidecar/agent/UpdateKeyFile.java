@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.dns.UpdateKey;
+import io.paceline.dns.config.UpdateKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,14 +1,14 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.catalog.HostAndPort;
-import io.paceline.dns.ClientLimits;
-import io.paceline.dns.DnsConfig;
-import io.paceline.dns.DnsTlsConfig;
-import io.paceline.dns.RecursorConfig;
-import io.paceline.dns.ResponseConfig;
-import io.paceline.dns.TtlConfig;
-import io.paceline.dns.UpdateConfig;
-import io.paceline.dns.UpdateKey;
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.DnsTlsConfig;
+import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.config.TtlConfig;
+import io.paceline.dns.config.UpdateConfig;
+import io.paceline.dns.config.UpdateKey;
 import io.paceline.sidecar.agent.DnsSettings;
 import io.paceline.sidecar.agent.UpdateKeyFile;
 import java.io.IOException;

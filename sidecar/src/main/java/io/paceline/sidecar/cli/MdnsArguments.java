@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.dns.mdns.MdnsConfig;
+import io.paceline.dns.config.MdnsConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.dns.mdns.MdnsConfig;
+import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.agent.AgentConfig;
 import io.paceline.sidecar.agent.Profile;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.paceline.dns.ClientLimits;
-import io.paceline.dns.RecursorConfig;
-import io.paceline.dns.ResponseConfig;
-import io.paceline.dns.TtlConfig;
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.config.TtlConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.agent.DnsSettings;

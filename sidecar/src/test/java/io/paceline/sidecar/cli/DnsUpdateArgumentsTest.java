@@ -3,8 +3,8 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.dns.UpdateConfig;
-import io.paceline.dns.UpdateKey;
+import io.paceline.dns.config.UpdateConfig;
+import io.paceline.dns.config.UpdateKey;
 import io.paceline.sidecar.agent.KeyFileException;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;

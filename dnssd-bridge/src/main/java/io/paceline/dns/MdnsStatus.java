@@ -1,4 +1,4 @@
-package io.paceline.dns.mdns;
+package io.paceline.dns;
 
 import com.google.auto.value.AutoValue;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.paceline.dns.internal;
+package io.paceline.dns.records;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

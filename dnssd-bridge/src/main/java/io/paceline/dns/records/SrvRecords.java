@@ -1,4 +1,4 @@
-package io.paceline.dns.internal;
+package io.paceline.dns.records;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;

@@ -1,8 +1,8 @@
-package io.paceline.dns;
+package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.dns.internal.Labels;
-import io.paceline.dns.internal.ServiceType;
+import io.paceline.dns.records.Labels;
+import io.paceline.dns.records.ServiceType;
 import io.paceline.validation.Arguments;
 import java.util.List;
 import javax.crypto.SecretKey;

@@ -1,7 +1,8 @@
-package io.paceline.dns;
+package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.DnsServer;
+import io.paceline.dns.records.Labels;
 import io.paceline.validation.Arguments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
-package io.paceline.dns;
+package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.dns.internal.Labels;
+import io.paceline.dns.records.Labels;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.Collections;

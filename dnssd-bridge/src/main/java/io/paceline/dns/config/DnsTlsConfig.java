@@ -1,4 +1,4 @@
-package io.paceline.dns;
+package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;

@@ -1,11 +1,14 @@
-package io.paceline.dns.mdns;
+package io.paceline.dns;
 
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.gossip.cluster.GossipCatalog;
+import io.paceline.dns.config.MdnsConfig;
+import io.paceline.dns.mdns.ImportCandidates;
+import io.paceline.dns.mdns.Importer;
+import io.paceline.dns.mdns.Publisher;
 import org.jspecify.annotations.Nullable;
 
 /**
