@@ -30,6 +30,7 @@
   <modules>
     <module>catalog</module>
     <module>tls</module>
+    <module>probes</module>
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
     <module>consul-agentless</module>

@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>probes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>tls</artifactId>
     </dependency>
     <dependency>

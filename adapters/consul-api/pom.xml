@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>probes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>consul-http</artifactId>
     </dependency>
     <dependency>

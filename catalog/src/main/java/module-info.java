@@ -18,7 +18,10 @@ module io.paceline.catalog {
       io.paceline.gossip;
   exports io.paceline.catalog.local to
       io.paceline.consulapi,
-      io.paceline.gossip;
+      io.paceline.gossip,
+      io.paceline.probes;
+  exports io.paceline.catalog.probe to
+      io.paceline.probes;
   exports io.paceline.catalog.snapshot to
       io.paceline.consul,
       io.paceline.dns,
@@ -37,7 +40,8 @@ module io.paceline.catalog {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.http;
+      io.paceline.http,
+      io.paceline.probes;
   exports io.paceline.files to
       io.paceline.consul,
       io.paceline.dns,

@@ -8,6 +8,7 @@ module io.paceline.gossip {
   requires static auto.value.annotations;
   requires static micrometer.core;
   requires transitive io.paceline.catalog;
+  requires io.paceline.probes;
   requires io.paceline.tls;
   requires com.google.re2j;
   requires io.netty.buffer;

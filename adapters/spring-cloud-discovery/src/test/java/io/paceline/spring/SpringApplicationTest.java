@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.util.Version;
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -203,6 +205,34 @@ class SpringApplicationTest {
 
   private static List<ServiceEntry> entries(ConfigurableApplicationContext context) {
     return context.getBean(GossipNode.class).catalog().lookup("orders").entries();
+  }
+
+  /** The probes use Netty's codecs for HTTP/1 and HTTP/2; this server speaks only the first. */
+  @Test
+  void health_checks_run_on_the_netty_of_spring_boot() {
+    ConfigurableApplicationContext shop = start("shop");
+    var catalog = shop.getBean(GossipNode.class).catalog();
+    Duration interval = Duration.ofMillis(200);
+    String url = "http://127.0.0.1:" + port(shop) + "/actuator/health";
+    catalog
+        .register(
+            io.paceline.catalog.ServiceInstance.builder("checked").build(),
+            List.of(
+                HealthCheck.http(url).interval(interval).timeout(PATIENCE).build(),
+                HealthCheck.grpc("127.0.0.1", port(shop), "")
+                    .interval(interval)
+                    .timeout(PATIENCE)
+                    .build()))
+        .join();
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(catalog.lookup("checked").entries())
+                    .flatExtracting(entry -> entry.instance().checks())
+                    .extracting(CheckReport::output)
+                    .containsExactlyInAnyOrder(
+                        "HTTP GET " + url + ": 200", "not HTTP/2, or an invalid frame"));
   }
 
   /** See docs/adr/0007: the whole of this class ran on it. */

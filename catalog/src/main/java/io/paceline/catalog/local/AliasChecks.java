@@ -7,9 +7,8 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.probe.CheckSource;
 import io.paceline.catalog.registry.CheckResult;
-import io.paceline.catalog.registry.CheckSource;
-import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,7 +53,7 @@ final class AliasChecks {
   }
 
   void onStarted(String serviceKey, RunningCheck running) {
-    if (running.check().source() instanceof CheckSource.Alias alias) {
+    if (running.source() instanceof CheckSource.Alias alias) {
       aliases.put(running, serviceKey);
       if (watch == null && !isLocal(alias)) {
         watch = catalog.get().watchAll(snapshot -> onChange(), timer::execute);
@@ -81,15 +80,15 @@ final class AliasChecks {
 
   private void evaluate() {
     due = false;
-    aliases.forEach((running, serviceKey) -> running.set(result(serviceKey, running.check())));
+    aliases.forEach((running, serviceKey) -> running.set(result(serviceKey, running)));
   }
 
-  private CheckResult result(String serviceKey, HealthCheck check) {
-    CheckSource.Alias alias = (CheckSource.Alias) check.source();
+  private CheckResult result(String serviceKey, RunningCheck running) {
+    CheckSource.Alias alias = (CheckSource.Alias) running.source();
     String node = alias.node().isEmpty() ? nodeName : alias.node();
     String id = alias.serviceId();
     Optional<Stream<CheckReport>> found =
-        isLocal(alias) ? localChecks(id, serviceKey, check.id()) : remoteChecks(node, id);
+        isLocal(alias) ? localChecks(id, serviceKey, running.check().id()) : remoteChecks(node, id);
     String missing =
         id.isEmpty()
             ? "Node " + node + " could not be found"

@@ -2,7 +2,7 @@ package io.paceline.catalog.local;
 
 /**
  * The clock and threads of health checks. Scheduled and executed tasks run serially, in order, on
- * the timer's thread. Probes run on other threads.
+ * the timer's thread. Callbacks run on other threads.
  */
 interface CheckTimer extends AutoCloseable {
   /** A scheduled task that can be cancelled. */

@@ -3,13 +3,11 @@ package io.paceline.catalog.local;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -36,24 +34,21 @@ final class HealthChecks {
   private final Listener listener;
   private final CheckTimer timer;
   private final RandomGenerator random;
-  private final Predicate<? super InetAddress> reachable;
+  private final Prober prober;
   private final AliasChecks aliases;
   private final Map<String, Map<String, RunningCheck>> byService = new HashMap<>();
 
-  /**
-   * @param reachable which addresses probes may connect to
-   */
   HealthChecks(
       Listener listener,
       AliasChecks aliases,
       CheckTimer timer,
       RandomGenerator random,
-      Predicate<? super InetAddress> reachable) {
+      Prober prober) {
     this.listener = listener;
     this.aliases = aliases;
     this.timer = timer;
     this.random = random;
-    this.reachable = reachable;
+    this.prober = prober;
   }
 
   /**
@@ -102,7 +97,7 @@ final class HealthChecks {
             listener.onCriticalForTooLong(id, critical);
           }
         };
-    RunningCheck started = new RunningCheck(check, last, timer, random, reachable, resultListener);
+    RunningCheck started = new RunningCheck(check, last, timer, random, prober, resultListener);
     started.start(atOnce);
     aliases.onStarted(id, started);
     return started;

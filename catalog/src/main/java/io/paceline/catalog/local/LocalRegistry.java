@@ -12,7 +12,6 @@ import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
-import java.net.InetAddress;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +25,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +48,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   private final RegistryOwner owner;
   private final CheckTimer timer;
+  private final Prober prober;
   private final HealthChecks running;
   private final AliasChecks aliases;
   private final RegistryWriter writer;
@@ -75,16 +74,15 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   /**
    * An empty registry.
    *
-   * @param reachable which addresses checks may connect to; all addresses of a host must be allowed
+   * @param prober runs the network checks; the registry closes it
    */
-  public static LocalRegistry of(
-      String nodeName, RegistryOwner owner, Predicate<? super InetAddress> reachable) {
+  public static LocalRegistry of(String nodeName, RegistryOwner owner, Prober prober) {
     requireNonNull(nodeName, "nodeName");
-    requireNonNull(reachable, "reachable");
+    requireNonNull(prober, "prober");
     return new LocalRegistry(
         nodeName,
         owner,
-        reachable,
+        prober,
         new ThreadedTimer("paceline-" + nodeName + "-checks"),
         new SplittableRandom(),
         System::currentTimeMillis);
@@ -93,17 +91,18 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   LocalRegistry(
       String nodeName,
       RegistryOwner owner,
-      Predicate<? super InetAddress> reachable,
+      Prober prober,
       CheckTimer timer,
       RandomGenerator random,
       LongSupplier epochMillis) {
     this.owner = owner;
     this.timer = timer;
+    this.prober = prober;
     this.writer =
         new RegistryWriter(nodeName, owner, timer, epochMillis, () -> state, this::commit);
     this.outputs = new DeferredOutputs(timer, this::publishResults);
     this.aliases = new AliasChecks(nodeName, owner::catalog, () -> state, timer);
-    this.running = new HealthChecks(new Results(), aliases, timer, random, reachable);
+    this.running = new HealthChecks(new Results(), aliases, timer, random, prober);
   }
 
   // Reading.
@@ -327,6 +326,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   public synchronized void close() {
     timer.close();
     running.stopAll();
+    prober.close();
     writer.close();
     pending.forEach(call -> call.fail(owner.closed()));
   }

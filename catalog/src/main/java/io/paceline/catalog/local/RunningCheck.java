@@ -1,23 +1,26 @@
 package io.paceline.catalog.local;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.local.CheckTimer.Pending;
+import io.paceline.catalog.probe.CheckSource;
+import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.Probe;
-import io.paceline.catalog.registry.ProbeRun;
-import java.net.InetAddress;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules one check until it is stopped, applies its results, and tracks how long it has been
- * critical. Confined to the timer's thread; only the probe runs on a worker.
+ * critical. Confined to the timer's thread; a callback runs on a worker, and a probe in the prober.
  */
 final class RunningCheck {
   /** Called on the timer's thread; must not block. */
@@ -32,9 +35,10 @@ final class RunningCheck {
   private static final String EXPIRED = "TTL expired"; // Consul's text
 
   private final HealthCheck check;
+  private final CheckSource source;
   private final CheckTimer timer;
   private final RandomGenerator random;
-  private final Predicate<? super InetAddress> reachable;
+  private final Prober prober;
   private final Listener listener;
   private final CheckState state;
 
@@ -43,9 +47,9 @@ final class RunningCheck {
   private Pending reaper = NOTHING;
 
   /** The run whose result is awaited; null if there is none. */
-  private @Nullable ProbeRun awaited;
+  private @Nullable Future<CheckResult> awaited;
 
-  /** Whether a worker is still running the probe, even after a timeout. */
+  /** Whether a run has not ended. A callback may go on after its timeout. */
   private boolean busy;
 
   /** Null until an initially failing check has an output, which peers need immediately. */
@@ -55,19 +59,19 @@ final class RunningCheck {
 
   /**
    * @param last the initial result
-   * @param reachable which addresses probes may connect to
    */
   RunningCheck(
       HealthCheck check,
       CheckReport last,
       CheckTimer timer,
       RandomGenerator random,
-      Predicate<? super InetAddress> reachable,
+      Prober prober,
       Listener listener) {
     this.check = check;
+    this.source = check.definition().map(CheckSource::read).orElseGet(CheckSource.Callback::new);
     this.timer = timer;
     this.random = random;
-    this.reachable = reachable;
+    this.prober = prober;
     this.listener = listener;
     this.state = new CheckState(check, last);
     boolean unexplained = last.status() != HealthStatus.PASSING && last.output().isEmpty();
@@ -78,13 +82,17 @@ final class RunningCheck {
     return check;
   }
 
+  CheckSource source() {
+    return source;
+  }
+
   /** A TTL begins now; a probe runs within the first interval, or at once. */
   void start(boolean atOnce) {
     long interval = check.interval().toNanos();
     if (check.isTtl()) {
       nextRun = timer.schedule(interval, this::onNoReport);
-    } else if (check.source() instanceof Probe probe) {
-      nextRun = timer.schedule(atOnce ? 0 : random.nextLong(interval), () -> run(probe));
+    } else if (!(source instanceof CheckSource.Alias)) {
+      nextRun = timer.schedule(atOnce ? 0 : random.nextLong(interval), this::run);
     }
     awaitEnd();
   }
@@ -123,23 +131,20 @@ final class RunningCheck {
     }
   }
 
-  // Probes.
+  // Probes and callbacks.
 
-  private void run(Probe probe) {
-    ProbeRun run = new ProbeRun(check.timeout(), reachable);
+  private void run() {
     long delayNanos = jittered();
     if (busy) {
       if (awaited == null) { // else it is still within a timeout that exceeds the interval
         onResult(CheckResult.critical("the previous run has not ended yet"));
       }
-    } else if (timer.block(() -> execute(probe, run))) {
-      awaited = run;
-      busy = true;
-      timeout = timer.schedule(check.timeout().toNanos(), () -> onTimeout(run));
-    } else {
+    } else if (source instanceof Probe probe) {
+      startProbe(probe);
+    } else if (!startCallback()) {
       delayNanos = random.nextLong(WORKER_RETRY_NANOS);
     }
-    nextRun = timer.schedule(delayNanos, () -> run(probe));
+    nextRun = timer.schedule(delayNanos, this::run);
   }
 
   private long jittered() {
@@ -148,16 +153,40 @@ final class RunningCheck {
     return interval - reach + random.nextLong(2 * reach + 1);
   }
 
-  /** On a worker. */
-  private void execute(Probe probe, ProbeRun run) {
-    CheckResult result;
-    try {
-      result = Objects.requireNonNull(run.execute(probe), "the callback returned null");
-    } catch (Exception | AssertionError | LinkageError e) {
-      result = CheckResult.critical(reason(e));
+  private void startProbe(Probe probe) {
+    CompletableFuture<CheckResult> run = prober.run(probe, check.timeout());
+    await(run);
+    run.whenComplete((result, failure) -> timer.execute(() -> onCameBack(run)));
+  }
+
+  /** False if all workers are busy. */
+  private boolean startCallback() {
+    FutureTask<CheckResult> run = new FutureTask<>(check.callback().orElseThrow());
+    boolean started =
+        timer.block(
+            () -> {
+              run.run();
+              timer.execute(() -> onCameBack(run));
+            });
+    if (started) {
+      await(run);
     }
-    CheckResult found = result;
-    boolean unused = timer.execute(() -> onCameBack(run, found)); // false after close
+    return started;
+  }
+
+  private void await(Future<CheckResult> run) {
+    awaited = run;
+    busy = true;
+    timeout = timer.schedule(check.timeout().toNanos(), () -> onTimeout(run));
+  }
+
+  /** The result of a run that has ended. Any failure is critical. */
+  private static CheckResult resultOf(Future<CheckResult> run) {
+    try {
+      return requireNonNullElse(run.get(), CheckResult.critical("the callback returned null"));
+    } catch (ExecutionException | InterruptedException e) {
+      return CheckResult.critical(reason(requireNonNullElse(e.getCause(), e)));
+    }
   }
 
   /** The exception's message, or its class name if it has none. */
@@ -166,16 +195,16 @@ final class RunningCheck {
     return message == null ? e.getClass().getSimpleName() : message;
   }
 
-  private void onCameBack(ProbeRun run, CheckResult result) {
+  private void onCameBack(Future<CheckResult> run) {
     busy = false;
     if (run.equals(awaited)) {
       awaited = null;
       timeout.cancel();
-      onResult(result);
+      onResult(resultOf(run));
     }
   }
 
-  private void onTimeout(ProbeRun run) {
+  private void onTimeout(Future<CheckResult> run) {
     if (run.equals(awaited)) {
       abandon();
       onResult(CheckResult.critical("no response within " + text(check.timeout())));
@@ -183,11 +212,11 @@ final class RunningCheck {
   }
 
   private void abandon() {
-    ProbeRun run = awaited;
+    Future<CheckResult> run = awaited;
     awaited = null;
     timeout.cancel();
     if (run != null) {
-      run.abort();
+      run.cancel(/* mayInterruptIfRunning= */ true);
     }
   }
 

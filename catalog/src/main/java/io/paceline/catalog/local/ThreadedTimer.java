@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One timer thread and up to {@value #WORKERS_MAX} workers for probes; all are daemons and end when
- * they are idle for a while. Safe for use by many threads.
+ * One timer thread and up to {@value #WORKERS_MAX} workers for callbacks; all are daemons and end
+ * when they are idle for a while. Safe for use by many threads.
  */
 final class ThreadedTimer implements CheckTimer {
   static final int WORKERS_MAX = 32;
@@ -31,7 +31,7 @@ final class ThreadedTimer implements CheckTimer {
     timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    // no queue: behind hanging probes, the probe of a healthy service would time out
+    // no queue: behind hanging callbacks, the callback of a healthy service would time out
     workers =
         new ThreadPoolExecutor(
             0, WORKERS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
@@ -67,7 +67,7 @@ final class ThreadedTimer implements CheckTimer {
     return offer(workers, task);
   }
 
-  /** Interrupts probes; no thread is left when it returns, unless a callback ignores that. */
+  /** Interrupts callbacks; no thread is left when it returns, unless a callback ignores that. */
   @Override
   public void close() {
     timer.shutdownNow();

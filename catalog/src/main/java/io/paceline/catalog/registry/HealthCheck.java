@@ -3,7 +3,9 @@ package io.paceline.catalog.registry;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.probe.CheckSource;
+import io.paceline.catalog.probe.HttpCheckRequest;
+import io.paceline.catalog.probe.Probe;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -60,12 +62,12 @@ public final class HealthCheck {
   public static Builder http(String url, Map<String, String> headers) {
     HttpCheckRequest request =
         new HttpCheckRequest("GET", HttpCheckRequest.parse(url), headers, "");
-    return new Builder("http", new HttpProbe(request, CheckTls.VERIFIED, false));
+    return new Builder("http", new Probe.Http(request, Probe.Tls.VERIFIED, false));
   }
 
   /** Passes if a connection is accepted. */
   public static Builder tcp(String host, int port) {
-    return new Builder("tcp", new TcpProbe(target(host, port), null));
+    return new Builder("tcp", new Probe.Tcp(Probe.target(host, port), null));
   }
 
   /**
@@ -75,21 +77,17 @@ public final class HealthCheck {
    * @param service the gRPC service to check; empty for the server as a whole
    */
   public static Builder grpc(String host, int port, String service) {
-    if (service.length() > 255) {
-      throw new IllegalArgumentException(
-          "gRPC service name has " + service.length() + " characters, at most 255 are allowed");
-    }
-    return new Builder("grpc", new GrpcProbe(target(host, port), service, null));
+    return new Builder("grpc", new Probe.Grpc(Probe.target(host, port), service, null));
   }
 
   /** Sends a datagram; critical only if the host rejects it by ICMP. */
   public static Builder udp(String host, int port) {
-    return new Builder("udp", new UdpProbe(target(host, port)));
+    return new Builder("udp", new Probe.Udp(Probe.target(host, port)));
   }
 
   /** Passes if an HTTP/2 ping is acknowledged; in the clear unless {@link Builder#tls} is set. */
   public static Builder h2ping(String host, int port) {
-    return new Builder("h2ping", new H2PingProbe(target(host, port), null));
+    return new Builder("h2ping", new Probe.H2Ping(Probe.target(host, port), null));
   }
 
   /**
@@ -111,8 +109,14 @@ public final class HealthCheck {
    * timeout, and is not called again until it returns.
    */
   public static Builder callback(Callable<CheckResult> callback) {
-    requireNonNull(callback, "callback");
-    return new Builder("callback", (Probe) run -> callback.call());
+    Builder builder = new Builder("callback", new CheckSource.Callback());
+    builder.callback = Optional.of(requireNonNull(callback, "callback"));
+    return builder;
+  }
+
+  /** The code that a callback check runs; absent for the other types. */
+  public Optional<Callable<CheckResult>> callback() {
+    return settings.callback;
   }
 
   /** A builder with these settings. */
@@ -202,16 +206,8 @@ public final class HealthCheck {
     return settings.source instanceof CheckSource.Ttl;
   }
 
-  /** Where its results come from. */
-  public CheckSource source() {
+  CheckSource source() {
     return settings.source;
-  }
-
-  private static HostAndPort target(String host, int port) {
-    if (port < 1 || port > 65_535) {
-      throw new IllegalArgumentException("port (" + port + ") must be 1 to 65535");
-    }
-    return HostAndPort.of(host, port);
   }
 
   private static Duration requireTime(String what, Duration value, Duration min) {
@@ -243,6 +239,7 @@ public final class HealthCheck {
   public static final class Builder {
     private final String type;
     private CheckSource source;
+    private Optional<Callable<CheckResult>> callback = Optional.empty();
 
     private String id;
     private String name = "";
@@ -256,7 +253,7 @@ public final class HealthCheck {
     private HealthStatus initially = HealthStatus.CRITICAL;
     private Optional<Duration> deregisterAfter = Optional.empty();
 
-    private Builder(String type, CheckSource source) {
+    Builder(String type, CheckSource source) {
       this.type = type;
       this.source = source;
       this.id = type;
@@ -264,7 +261,10 @@ public final class HealthCheck {
 
     /** The method and the body, which may be empty, of an HTTP check. */
     public Builder request(String method, String body) {
-      source = httpProbe().withRequest(method, body);
+      Probe.Http http = httpProbe();
+      HttpCheckRequest request =
+          new HttpCheckRequest(method, http.request().uri(), http.request().headers(), body);
+      source = new Probe.Http(request, http.tls(), http.followsRedirects());
       return this;
     }
 
@@ -272,13 +272,14 @@ public final class HealthCheck {
      * Whether an HTTP check follows redirects, to addresses that checks may reach; not by default.
      */
     public Builder followRedirects(boolean value) {
-      source = httpProbe().withRedirects(value);
+      Probe.Http http = httpProbe();
+      source = new Probe.Http(http.request(), http.tls(), value);
       return this;
     }
 
     /** Enables TLS for a TCP, gRPC or H2PING check, or configures it for {@code https} URLs. */
     public Builder tls(CheckTls value) {
-      source = source.withTls(requireNonNull(value, "tls"));
+      source = source.withTls(requireNonNull(value, "tls").settings());
       return this;
     }
 
@@ -367,8 +368,8 @@ public final class HealthCheck {
       return new HealthCheck(this);
     }
 
-    private HttpProbe httpProbe() {
-      if (source instanceof HttpProbe http) {
+    private Probe.Http httpProbe() {
+      if (source instanceof Probe.Http http) {
         return http;
       }
       throw new IllegalArgumentException(type + " check \"" + id + "\" is not an HTTP check");
@@ -376,6 +377,7 @@ public final class HealthCheck {
 
     private Builder copy() {
       Builder copy = new Builder(type, source);
+      copy.callback = callback;
       copy.id = id;
       copy.name = name;
       copy.notes = notes;

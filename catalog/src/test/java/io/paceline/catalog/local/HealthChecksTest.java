@@ -7,6 +7,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.WatchedCatalog;
+import io.paceline.catalog.probe.Probe;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The scheduling of checks and the handling of their results, in virtual time. */
@@ -47,7 +49,10 @@ class HealthChecksTest {
           new AliasChecks("a", WatchedCatalog::new, () -> RegistryState.EMPTY, timer),
           timer,
           new Random(seed),
-          address -> true);
+          this::probe);
+
+  /** The runs of network probes; they end when a test completes them. */
+  private final List<CompletableFuture<CheckResult>> probes = new ArrayList<>();
 
   /** The callback's next result. */
   private CheckResult answer = CheckResult.PASSING;
@@ -64,6 +69,12 @@ class HealthChecksTest {
           .interval(INTERVAL)
           .jitterPercent(0)
           .build();
+
+  private CompletableFuture<CheckResult> probe(Probe probe, Duration timeout) {
+    CompletableFuture<CheckResult> run = new CompletableFuture<>();
+    probes.add(run);
+    return run;
+  }
 
   private void run(String service, HealthCheck... wanted) {
     checks.run(service(service, wanted), false);
@@ -267,6 +278,23 @@ class HealthChecksTest {
     assertThat(notifications).endsWith("web c PASSING ");
   }
 
+  @Test
+  void a_probe_needs_no_worker_and_is_cancelled_after_its_timeout() {
+    timer.full = true;
+    checks.run(service("web", passingFirst(HealthCheck.tcp("127.0.0.1", 1).build())), true);
+    timer.pass(Duration.ofSeconds(2));
+    assertThat(probes).singleElement().matches(CompletableFuture::isCancelled);
+    assertThat(notifications).containsExactly("web tcp CRITICAL no response within 2 s");
+  }
+
+  @Test
+  void a_probe_is_cancelled_when_its_check_stops() {
+    checks.run(service("web", HealthCheck.tcp("127.0.0.1", 1).build()), true);
+    timer.pass(Duration.ZERO);
+    checks.stop("web");
+    assertThat(probes).singleElement().matches(CompletableFuture::isCancelled);
+  }
+
   // TTL.
 
   @Test
@@ -305,6 +333,8 @@ class HealthChecksTest {
     long waiting = timer.waiting();
     for (int i = 0; i < 20; i++) {
       timer.pass(INTERVAL.dividedBy(10));
+      probes.forEach(run -> run.complete(CheckResult.critical("refused")));
+      timer.pass(Duration.ZERO);
       run("web", tcp.toBuilder().id("tcp").build()); // equal, and another object
     }
     assertThat(timer.waiting()).isEqualTo(waiting);

@@ -33,7 +33,8 @@ class LocalRegistryTest {
   private LocalRegistry registry = start();
 
   private LocalRegistry start() {
-    return new LocalRegistry("a", owner, address -> true, timer, new Random(1), () -> 1L);
+    Prober failing = (probe, timeout) -> CompletableFuture.failedFuture(new IOException("refused"));
+    return new LocalRegistry("a", owner, failing, timer, new Random(1), () -> 1L);
   }
 
   /** The process is killed, and a new one finds what is on the disk. */

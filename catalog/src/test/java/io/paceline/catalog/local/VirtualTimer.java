@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * A timer with virtual time, advanced by the test. Blocking tasks, including those that use real
- * sockets, run immediately on the test's thread unless the test holds them back.
+ * A timer with virtual time, advanced by the test. Blocking tasks run immediately on the test's
+ * thread unless the test holds them back.
  */
 final class VirtualTimer implements CheckTimer {
   private static final class Task {

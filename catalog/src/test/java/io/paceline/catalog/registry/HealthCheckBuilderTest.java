@@ -2,8 +2,11 @@ package io.paceline.catalog.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A check's builder validates its settings and builds immutable checks. */
@@ -41,5 +44,41 @@ class HealthCheckBuilderTest {
     builder.id("b");
     assertThat(check.toBuilder().id("c").build().interval()).isEqualTo(INTERVAL);
     assertThat(check.id()).isEqualTo("a");
+  }
+
+  @Test
+  void neither_method_nor_headers_can_add_lines_to_a_request() {
+    assertThatThrownBy(() -> HealthCheck.http("http://a/").request("GET /\r\n", "").build())
+        .hasMessageContaining("invalid HTTP method");
+    assertThatThrownBy(() -> HealthCheck.http("http://a/", Map.of("A: b\nC", "d")).build())
+        .hasMessageContaining("invalid HTTP header name");
+    assertThatThrownBy(() -> HealthCheck.http("http://a/", Map.of("A", "b\nC: d")).build())
+        .hasMessageContaining("control characters");
+  }
+
+  @Test
+  void the_error_for_an_unescaped_password_does_not_quote_it() {
+    assertThatThrownBy(() -> HealthCheck.http("http://user:secret/1@localhost/").build())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void the_definition_keeps_what_a_probe_needs() {
+    CheckTls tls = CheckTls.UNVERIFIED.serverName("shop");
+    for (HealthCheck.Builder builder :
+        List.of(
+            HealthCheck.http("https://a/", Map.of("A", "b"))
+                .request("PUT", "c")
+                .followRedirects(true)
+                .tls(tls),
+            HealthCheck.tcp("a", 1).tls(tls),
+            HealthCheck.udp("a", 1),
+            HealthCheck.grpc("a", 1, "orders").tls(CheckTls.VERIFIED),
+            HealthCheck.h2ping("a", 1))) {
+      HealthCheck check = builder.build();
+      assertThat(HealthCheck.of(check.definition().orElseThrow()).source())
+          .isEqualTo(check.source());
+    }
   }
 }

@@ -23,6 +23,7 @@ import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.transport.NettyDriver;
+import io.paceline.probes.NettyProber;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,8 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     this.events = events;
     this.linked = LinkedCatalog.of(events.watches(), remotes);
     this.memory = memory;
-    this.registry = LocalRegistry.of(nodeName, new Owner(), checkTargets);
+    this.registry =
+        LocalRegistry.of(nodeName, new Owner(), new NettyProber(nodeName, checkTargets));
     this.roundTrips =
         new EstimatedRoundTrips(() -> driver.read(GossipEngine::coordinates), System::nanoTime);
   }

@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.paceline.catalog.Bytes;
-import io.paceline.testing.SelfSigned;
+import io.paceline.testing.TestCa;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -14,7 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** An application with a self-signed certificate, and checks that need the rarer parts of a JDK. */
+/** An application with an untrusted certificate, and checks that need the rarer parts of a JDK. */
 final class CheckedApplication implements AutoCloseable {
   private final InetSocketAddress anyPort =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -22,7 +23,9 @@ final class CheckedApplication implements AutoCloseable {
   private final DatagramSocket udp = new DatagramSocket(anyPort);
 
   CheckedApplication(Path directory) throws Exception {
-    https.setHttpsConfigurator(new HttpsConfigurator(new SelfSigned(directory).context()));
+    TestCa.Issued issued = new TestCa(directory, "shop-ca").issue("shop");
+    https.setHttpsConfigurator(
+        new HttpsConfigurator(PemTls.server(issued.certificate(), issued.key()).context()));
     https.createContext(
         "/",
         exchange -> {

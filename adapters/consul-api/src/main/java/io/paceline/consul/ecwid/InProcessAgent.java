@@ -14,6 +14,7 @@ import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.probes.NettyProber;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +44,7 @@ final class InProcessAgent implements AutoCloseable {
     servers = ConsulServers.of(config);
     proxy = ConsulProxy.to(servers);
     node = new CatalogNode(servers, nodeForService);
-    registry = LocalRegistry.of(LOCAL, node, CheckTargets.ANYWHERE::admits);
+    registry = LocalRegistry.of(LOCAL, node, new NettyProber(LOCAL, CheckTargets.ANYWHERE::admits));
     // The library reads no datacenter.
     Router.Builder routes = HttpApi.registryRoutes(registry, LOCAL, "", CheckTargets.ANYWHERE);
     HttpReply unsupported = HttpReply.text(501, "this client has no agent to administer");

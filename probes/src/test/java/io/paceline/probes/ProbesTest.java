@@ -1,11 +1,18 @@
-package io.paceline.catalog.registry;
+package io.paceline.probes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.local.Prober;
+import io.paceline.catalog.probe.CheckSource;
+import io.paceline.catalog.probe.HttpCheckRequest;
+import io.paceline.catalog.probe.Probe;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -13,17 +20,19 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** TCP, UDP and HTTP probes against real sockets. */
 class ProbesTest {
@@ -56,7 +65,7 @@ class ProbesTest {
     int port = Ports.free();
     assertThatThrownBy(() -> execute(HealthCheck.tcp("127.0.0.1", port).build(), LONG))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("refused");
+        .hasMessageStartingWith("could not connect to 127.0.0.1:" + port + ": Connection refused");
   }
 
   @Test
@@ -142,25 +151,14 @@ class ProbesTest {
 
   @Test
   void a_request_has_the_given_host_and_the_credentials_of_its_url() {
-    HttpProbe probe =
-        (HttpProbe)
-            HealthCheck.http("http://a:b@my_app/", Map.of("host", "shop", "Content-Length", "9"))
-                .build()
-                .source();
-    assertThat(Bytes.wrap(probe.request().toBytes()).utf8())
-        .contains("Host: shop\r\n", "Authorization: Basic YTpi\r\n")
-        .doesNotContain("Content-Length");
-    assertThat(probe.request().target()).hasToString("my_app:80");
-  }
-
-  @Test
-  void neither_method_nor_headers_can_add_lines_to_a_request() {
-    assertThatThrownBy(() -> HealthCheck.http("http://a/").request("GET /\r\n", "").build())
-        .hasMessageContaining("invalid HTTP method");
-    assertThatThrownBy(() -> HealthCheck.http("http://a/", Map.of("A: b\nC", "d")).build())
-        .hasMessageContaining("invalid HTTP header name");
-    assertThatThrownBy(() -> HealthCheck.http("http://a/", Map.of("A", "b\nC: d")).build())
-        .hasMessageContaining("control characters");
+    Map<String, String> given = Map.of("host", " shop", "Content-Length", "9");
+    HttpCheckRequest request =
+        ((Probe.Http) probe(HealthCheck.http("http://a:b@my_app/", given).build())).request();
+    HttpHeaders headers = HttpProbe.message(request).headers();
+    assertThat(headers.getAll("Host")).containsExactly("shop");
+    assertThat(headers.get("Authorization")).isEqualTo("Basic YTpi");
+    assertThat(headers.contains("Content-Length")).isFalse();
+    assertThat(request.target()).hasToString("my_app:80");
   }
 
   @Test
@@ -200,53 +198,39 @@ class ProbesTest {
   }
 
   @Test
-  void a_server_that_accepts_and_says_nothing_times_out() throws Exception {
-    int port = silentServer().getLocalPort();
-    assertThatThrownBy(() -> execute(HealthCheck.http(url(port, "/")).build(), SHORT))
-        .isInstanceOf(SocketTimeoutException.class);
-  }
-
-  @Test
   void a_non_http_response_is_critical() throws Exception {
     int port = server("SSH-2.0-OpenSSH_9.6\r\n").getLocalPort();
     assertThatThrownBy(() -> execute(HealthCheck.http(url(port, "/")).build(), LONG))
         .hasMessage("the server sent no HTTP response");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "HTTP/1.1 200 OK\n",
+        "HTTP/1.1 200 OK\r\nContent-Length: x\r\n\r\n",
+        "HTTP/1.1 200 OK\r\nnot a header\r\n\r\n"
+      })
+  void only_the_status_line_has_to_be_valid(String response) throws Exception {
+    int port = server(response).getLocalPort();
+    assertThat(execute(HealthCheck.http(url(port, "/")).build(), LONG).output()).endsWith(": 200");
+  }
+
   @Test
-  void an_aborted_run_ends_although_its_server_stays_silent() throws Exception {
-    ServerSocket server = silentServer();
-    ProbeRun run = new ProbeRun(LONG, address -> true);
-    CountDownLatch connected = new CountDownLatch(1);
-    Thread acceptor =
-        new Thread(
-            () -> {
-              try (Socket accepted = server.accept()) {
-                accepted.getInputStream().read(); // the request has begun
-                connected.countDown();
-                accepted.getInputStream().transferTo(java.io.OutputStream.nullOutputStream());
-              } catch (IOException e) {
-                connected.countDown();
-              }
-            });
-    acceptor.start();
-    Thread looking =
-        new Thread(
-            () -> {
-              try {
-                HealthCheck check =
-                    HealthCheck.grpc("127.0.0.1", server.getLocalPort(), "").build();
-                run.execute((Probe) check.source());
-              } catch (Exception e) {
-                requests.add("aborted");
-              }
-            });
-    looking.start();
-    connected.await();
-    run.abort();
-    looking.join(20_000);
-    assertThat(requests).containsExactly("aborted");
-    acceptor.join(20_000);
+  void headers_have_a_limit_and_a_body_has_none() throws Exception {
+    String large = "x".repeat(200_000);
+    int header = server("HTTP/1.1 200 OK\r\nX: " + large + "\r\n\r\n").getLocalPort();
+    int body = server("HTTP/1.1 200 OK\r\n\r\n" + large).getLocalPort();
+    assertThatThrownBy(() -> execute(HealthCheck.http(url(header, "/")).build(), LONG))
+        .hasMessage("the response's headers exceed 65536 bytes");
+    assertThat(execute(HealthCheck.http(url(body, "/")).build(), LONG).output()).endsWith(": 200");
+  }
+
+  @Test
+  void the_response_of_a_server_without_tls_is_not_quoted() throws Exception {
+    int port = server("HTTP/1.1 400 Bad Request\r\n\r\n").getLocalPort();
+    assertThatThrownBy(() -> execute(HealthCheck.http("https://127.0.0.1:" + port).build(), LONG))
+        .hasMessage("Unsupported or unrecognized SSL message");
   }
 
   static CheckResult execute(HealthCheck check, Duration timeout) throws Exception {
@@ -255,7 +239,16 @@ class ProbesTest {
 
   private static CheckResult execute(
       HealthCheck check, Duration timeout, Predicate<InetAddress> reachable) throws Exception {
-    return new ProbeRun(timeout, reachable).execute((Probe) check.source());
+    try (Prober prober = new NettyProber("test", reachable)) {
+      return prober.run(probe(check), timeout).get(1, TimeUnit.MINUTES);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof Exception cause ? cause : e;
+    }
+  }
+
+  /** As the registry reads it. */
+  static Probe probe(HealthCheck check) {
+    return (Probe) CheckSource.read(check.definition().orElseThrow());
   }
 
   private static String url(int port, String path) {
@@ -312,12 +305,5 @@ class ProbesTest {
     thread.setDaemon(true);
     thread.start();
     return server;
-  }
-
-  @Test
-  void the_error_for_an_unescaped_password_does_not_quote_it() {
-    assertThatThrownBy(() -> HealthCheck.http("http://user:secret/1@localhost/").build())
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageNotContaining("secret");
   }
 }

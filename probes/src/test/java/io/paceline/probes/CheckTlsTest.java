@@ -1,4 +1,4 @@
-package io.paceline.catalog.registry;
+package io.paceline.probes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +11,10 @@ import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.testing.SelfSigned;
+import io.paceline.catalog.registry.CheckTls;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.testing.TestCa;
+import io.paceline.tls.PemTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -32,17 +35,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each probe over TLS, against the JDK's HTTPS server and grpc-java's server. */
 @Isolated("changes the trust of the JVM")
 class CheckTlsTest {
+  private static final String NAME = "shop";
+
   private static SSLContext trusting;
   private static HttpsServer https;
   private static Server grpc;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    SelfSigned certificate = new SelfSigned(directory);
-    trusting = certificate.context();
+    TestCa ca = new TestCa(directory, "ca");
+    TestCa.Issued issued = ca.issue(NAME);
+    trusting = PemTls.client(ca.file()).context();
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     https = HttpsServer.create(any, 0);
-    https.setHttpsConfigurator(new HttpsConfigurator(certificate.context()));
+    https.setHttpsConfigurator(
+        new HttpsConfigurator(PemTls.server(issued.certificate(), issued.key()).context()));
     https.createContext(
         "/",
         exchange -> {
@@ -53,7 +60,7 @@ class CheckTlsTest {
         });
     https.start();
     var credentials =
-        TlsServerCredentials.newBuilder().keyManager(certificate.keys().getKeyManagers()).build();
+        TlsServerCredentials.create(issued.certificate().toFile(), issued.key().toFile());
     grpc =
         NettyServerBuilder.forAddress(any, credentials)
             .addService(new HealthStatusManager().getHealthService())
@@ -79,7 +86,7 @@ class CheckTlsTest {
   @MethodSource("checks")
   void an_unknown_certificate_passes_only_without_verification(HealthCheck check) throws Exception {
     assertThat(status(check, CheckTls.UNVERIFIED)).isEqualTo(HealthStatus.PASSING);
-    assertThatThrownBy(() -> status(check, CheckTls.VERIFIED.serverName(SelfSigned.NAME)))
+    assertThatThrownBy(() -> status(check, CheckTls.VERIFIED.serverName(NAME)))
         .isInstanceOf(SSLException.class);
   }
 
@@ -89,9 +96,12 @@ class CheckTlsTest {
     SSLContext before = SSLContext.getDefault();
     SSLContext.setDefault(trusting);
     try {
-      assertThat(status(check, CheckTls.VERIFIED.serverName(SelfSigned.NAME)))
+      assertThat(status(check, CheckTls.VERIFIED.serverName(NAME))).isEqualTo(HealthStatus.PASSING);
+      assertThat(status(check, CheckTls.VERIFIED))
+          .as("by its address")
           .isEqualTo(HealthStatus.PASSING);
-      assertThatThrownBy(() -> status(check, CheckTls.VERIFIED)).isInstanceOf(SSLException.class);
+      assertThatThrownBy(() -> status(check, CheckTls.VERIFIED.serverName("other")))
+          .isInstanceOf(SSLException.class);
     } finally {
       SSLContext.setDefault(before);
     }
@@ -103,10 +113,7 @@ class CheckTlsTest {
         .isEqualTo(HealthStatus.WARNING);
   }
 
-  /** The status of the check after it is recreated from its definition, as after a restart. */
   private static HealthStatus status(HealthCheck check, CheckTls tls) throws Exception {
-    HealthCheck restored =
-        HealthCheck.of(check.toBuilder().tls(tls).build().definition().orElseThrow());
-    return ProbesTest.execute(restored, Duration.ofSeconds(60)).status();
+    return ProbesTest.execute(check.toBuilder().tls(tls).build(), Duration.ofSeconds(60)).status();
   }
 }

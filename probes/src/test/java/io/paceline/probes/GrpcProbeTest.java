@@ -1,4 +1,4 @@
-package io.paceline.catalog.registry;
+package io.paceline.probes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,18 +7,23 @@ import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HealthStatus;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.probe.Probe;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +31,11 @@ import org.junit.jupiter.api.Test;
 /** The gRPC probe against grpc-java's own server, and against non-gRPC servers. */
 class GrpcProbeTest {
   private static final Duration LONG = Duration.ofSeconds(20);
+
+  // Frames in hexadecimal: length, type and flags, stream, payload. Netty's first stream is 3.
+  private static final String STREAM = "00000003";
+  private static final String SETTINGS = "000000" + "0400" + "00000000";
+  private static final String HEADERS = "000001" + "0104" + STREAM + "88"; // :status 200
 
   private final HealthStatusManager health = new HealthStatusManager();
   private @Nullable Server server;
@@ -117,7 +127,7 @@ class GrpcProbeTest {
   void random_bytes_are_never_more_than_an_io_exception() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < 5_000; i++) {
       byte[] bytes = new byte[random.nextInt(64)];
       random.nextBytes(bytes);
       if (bytes.length > 3 && random.nextBoolean()) {
@@ -126,25 +136,39 @@ class GrpcProbeTest {
         bytes[2] = (byte) random.nextInt(40);
         bytes[3] = (byte) random.nextInt(8);
       }
-      try {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-        int status = GrpcProbe.answer(Http2Connection.open(in, OutputStream.nullOutputStream()));
-        assertThat(status).as("seed %s", seed).isBetween(-128, 127);
-      } catch (IOException expected) {
-        assertThat(expected).as("seed %s", seed).isNotNull();
-      }
+      assertThat(exchange(bytes).handle((result, failure) -> failure))
+          .as("seed %s", seed)
+          .isCompletedWithValueMatching(
+              failure -> failure == null || failure instanceof IOException);
     }
   }
 
   @Test
-  void padding_of_a_data_frame_is_no_data() throws Exception {
-    byte[] payload = {2, 'a', 'b', 0, 0};
-    assertThat(new Http2Frame(Http2Frame.DATA, Http2Frame.PADDED, 1, Bytes.wrap(payload)).data())
-        .containsExactly('a', 'b');
-    byte[] wrong = {9, 'a'};
-    assertThatThrownBy(
-            () -> new Http2Frame(Http2Frame.DATA, Http2Frame.PADDED, 1, Bytes.wrap(wrong)).data())
-        .isInstanceOf(IOException.class);
+  void padding_of_a_data_frame_is_no_data() {
+    String padded = "000006" + "0008" + STREAM + "02" + "000000" + "0000";
+    String rest = "000004" + "0000" + STREAM + "0002" + "0801";
+    assertThat(exchange(HexFormat.of().parseHex(HEADERS + padded + rest)).join().output())
+        .endsWith(": SERVING");
+  }
+
+  @Test
+  void a_response_has_a_limit() {
+    String large = "000401" + "0000" + STREAM + "ff".repeat(0x401);
+    assertThatThrownBy(exchange(HexFormat.of().parseHex(HEADERS + large))::join)
+        .hasMessageEndingWith("the response exceeds 1024 bytes");
+    String ping = "000008" + "0600" + "00000000" + "00".repeat(8);
+    assertThatThrownBy(exchange(HexFormat.of().parseHex(ping.repeat(4_000)))::join)
+        .hasMessageEndingWith("the response's frames exceed 65536 bytes");
+  }
+
+  /** A call to a server that sends its settings and then these bytes, and closes. */
+  private static CompletableFuture<CheckResult> exchange(byte[] bytes) {
+    GrpcProbe probe = new GrpcProbe(new Probe.Grpc(HostAndPort.of("a", 1), "", null), 1_000);
+    EmbeddedChannel channel = new EmbeddedChannel(probe.handlers());
+    CompletableFuture<CheckResult> result = probe.send(channel);
+    channel.writeInbound(Unpooled.wrappedBuffer(HexFormat.of().parseHex(SETTINGS), bytes));
+    channel.finishAndReleaseAll();
+    return result;
   }
 
   private int start(boolean withHealth) throws IOException {

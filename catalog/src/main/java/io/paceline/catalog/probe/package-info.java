@@ -1,0 +1,8 @@
+/**
+ * Where the results of a check come from, and what a network check asks of its target. These are
+ * descriptions; the module {@code probes} runs them. Not API.
+ */
+@NullMarked
+package io.paceline.catalog.probe;
+
+import org.jspecify.annotations.NullMarked;

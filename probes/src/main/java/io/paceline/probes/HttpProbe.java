@@ -1,0 +1,215 @@
+package io.paceline.probes;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequestEncoder;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
+import io.paceline.catalog.probe.HttpCheckRequest;
+import io.paceline.catalog.probe.Probe;
+import io.paceline.catalog.registry.CheckResult;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Passes if the response is 2xx; 429 is a warning, as in Consul, and anything else critical. The
+ * output has neither the response's body nor the URL's query or credentials: it goes to every peer.
+ */
+final class HttpProbe {
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+  private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
+
+  private static final int REDIRECTS_MAX = 10; // as in Consul
+  private static final int DISCARD_MILLIS_MAX = 100;
+
+  private final Probe.Http probe;
+  private final ProbeRun run;
+
+  HttpProbe(Probe.Http probe, ProbeRun run) {
+    this.probe = probe;
+    this.run = run;
+  }
+
+  CompletableFuture<CheckResult> execute() {
+    return follow(probe.request(), 0);
+  }
+
+  private CompletableFuture<CheckResult> follow(HttpCheckRequest request, int redirects) {
+    if (redirects > REDIRECTS_MAX) {
+      return CompletableFuture.completedFuture(
+          CheckResult.critical(probe.request() + ": more than " + REDIRECTS_MAX + " redirects"));
+    }
+    return send(request)
+        .thenCompose(
+            response -> {
+              int status = response.status().code();
+              String location = response.headers().get("Location", "");
+              return probe.followsRedirects() && REDIRECTS.contains(status) && !location.isEmpty()
+                  ? follow(redirected(request, status, location), redirects + 1)
+                  : CompletableFuture.completedFuture(result(status));
+            });
+  }
+
+  private CheckResult result(int status) {
+    String output = probe.request() + ": " + status;
+    if (status >= 200 && status < 300) {
+      return CheckResult.passing(output);
+    }
+    return status == TOO_MANY_REQUESTS ? CheckResult.warning(output) : CheckResult.critical(output);
+  }
+
+  private CompletableFuture<HttpResponse> send(HttpCheckRequest request) {
+    HeadReader reader = new HeadReader();
+    return run.connect(
+            request.target(),
+            request.isHttps() ? probe.tls() : null,
+            "http/1.1",
+            new HttpRequestEncoder(),
+            new ResponseLimit("headers"),
+            decoder(),
+            reader)
+        .thenCompose(
+            channel -> {
+              channel.writeAndFlush(message(request));
+              return reader.head.thenCompose(head -> discardBody(channel).thenApply(ok -> head));
+            });
+  }
+
+  // The request.
+
+  static FullHttpRequest message(HttpCheckRequest request) {
+    URI uri = request.uri();
+    byte[] body = request.body().getBytes(UTF_8);
+    FullHttpRequest message =
+        new DefaultFullHttpRequest(
+            HttpVersion.HTTP_1_1,
+            HttpMethod.valueOf(request.method()),
+            path(uri) + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()),
+            Unpooled.wrappedBuffer(body));
+    HttpHeaders headers = message.headers();
+    headers.set("Host", request.hostHeader());
+    headers.set("User-Agent", "Consul Health Check"); // filters of access logs know this name
+    headers.set("Accept", "text/plain, text/*, */*");
+    int userEnd = uri.getAuthority().lastIndexOf('@');
+    if (userEnd >= 0) {
+      String user = uri.getAuthority().substring(0, userEnd);
+      byte[] credentials = (user.contains(":") ? user : user + ":").getBytes(UTF_8);
+      headers.set("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+    }
+    // as bytes, since Netty would encode a string in ISO 8859-1
+    request
+        .headers()
+        .forEach((name, value) -> headers.set(name, new AsciiString(value.trim().getBytes(UTF_8))));
+    headers.set("Connection", "close").remove("Transfer-Encoding").remove("Content-Length");
+    if (body.length > 0 || METHODS_WITH_BODY.contains(request.method())) {
+      headers.setInt("Content-Length", body.length);
+    }
+    return message;
+  }
+
+  /**
+   * The request that follows a redirect (RFC 9110 section 15.4). The check's headers go neither to
+   * another host nor from HTTPS to HTTP.
+   */
+  private static HttpCheckRequest redirected(HttpCheckRequest from, int status, String header) {
+    URI uri = from.uri();
+    String location = new String(header.getBytes(ISO_8859_1), UTF_8);
+    // URI.resolve follows RFC 2396, which drops the last segment before a bare query
+    URI reference =
+        HttpCheckRequest.parse(location.startsWith("?") ? path(uri) + location : location);
+    URI to = (uri.getRawPath().isEmpty() ? uri.resolve("/") : uri).resolve(reference);
+    HttpCheckRequest next =
+        status >= 307 || from.method().equals("HEAD")
+            ? new HttpCheckRequest(from.method(), to, Map.of(), from.body())
+            : new HttpCheckRequest("GET", to, Map.of(), "");
+    boolean trusted =
+        next.target().host().equalsIgnoreCase(from.target().host())
+            && (next.isHttps() || !from.isHttps());
+    return trusted ? new HttpCheckRequest(next.method(), to, from.headers(), next.body()) : next;
+  }
+
+  private static String path(URI uri) {
+    return uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
+  }
+
+  // The response.
+
+  /** Accepts lines that end without CR, which shell scripts send (RFC 9112 section 2.2). */
+  private static HttpResponseDecoder decoder() {
+    HttpDecoderConfig config =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(ResponseLimit.BYTES_MAX)
+            .setMaxHeaderSize(ResponseLimit.BYTES_MAX);
+    try {
+      return new HttpResponseDecoder(config.setStrictLineParsing(false));
+    } catch (NoSuchMethodError e) {
+      return new HttpResponseDecoder(config); // an older Netty, which is never strict
+    }
+  }
+
+  /** Closing with unread data resets the connection, which servers log as an error. */
+  private CompletableFuture<Void> discardBody(Channel channel) {
+    int millis = Math.min(1 + run.timeoutMillis() / 20, DISCARD_MILLIS_MAX);
+    Future<?> limit =
+        channel.eventLoop().schedule(() -> channel.close(), millis, TimeUnit.MILLISECONDS);
+    return ProbeRun.toFuture(channel.closeFuture()).thenRun(() -> limit.cancel(false));
+  }
+
+  /** Reads the head of the final response. Interim responses (1xx) and bodies are dropped. */
+  private static final class HeadReader extends SimpleChannelInboundHandler<Object> {
+    private static final String NOT_HTTP = "the server sent no HTTP response";
+
+    final CompletableFuture<HttpResponse> head = new CompletableFuture<>();
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, Object message) throws IOException {
+      if (!(message instanceof HttpResponse response)) {
+        return;
+      }
+      if (response.decoderResult().cause() instanceof TooLongFrameException) {
+        throw ResponseLimit.exceeded("headers");
+      }
+      // The decoder reports an invalid status line as a full response. Only that line has to be
+      // valid: malformed or unfinished headers do not make a service unhealthy.
+      if (response instanceof FullHttpResponse
+          || !response.protocolVersion().text().startsWith("HTTP/1.")) {
+        throw new IOException(NOT_HTTP);
+      }
+      if (response.status().code() >= 200) {
+        head.complete(response);
+      }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+      head.completeExceptionally(new IOException(NOT_HTTP));
+    }
+
+    /** After the head, only its status counts. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      head.completeExceptionally(cause);
+    }
+  }
+}

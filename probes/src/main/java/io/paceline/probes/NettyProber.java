@@ -1,0 +1,95 @@
+package io.paceline.probes;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.paceline.catalog.local.Prober;
+import io.paceline.catalog.probe.Probe;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.concurrent.OwnedThreads;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the probes of one registry on one event loop, which starts with the first probe. A probe
+ * that waits for its target holds no thread. Thread-safe.
+ */
+public final class NettyProber implements Prober {
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private final OwnedThreads loopThread;
+  private final TargetResolver resolver;
+
+  // guarded by this
+  private @Nullable EventLoopGroup group;
+  private boolean closed;
+
+  /**
+   * Starts no thread yet.
+   *
+   * @param nodeName for the names of threads
+   * @param reachable which addresses probes may connect to; all addresses of a host must be
+   *     allowed. It must not block.
+   */
+  public NettyProber(String nodeName, Predicate<? super InetAddress> reachable) {
+    this(nodeName, reachable, InetAddress::getAllByName);
+  }
+
+  NettyProber(
+      String nodeName, Predicate<? super InetAddress> reachable, TargetResolver.Lookup lookup) {
+    String name = "paceline-" + nodeName + "-probes";
+    this.loopThread = new OwnedThreads(work -> new FastThreadLocalThread(work, name));
+    this.resolver = new TargetResolver(name + "-resolver", reachable, lookup);
+  }
+
+  @Override
+  public synchronized CompletableFuture<CheckResult> run(Probe probe, Duration timeout) {
+    try {
+      return new ProbeRun(loop(), resolver, timeout).start(run -> execute(probe, run));
+    } catch (IllegalStateException e) { // closed, or no file descriptor is left for the selector
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  @SuppressWarnings("deprecation") // 4.2 prefers a group that 4.1 does not have (ADR 7)
+  private EventLoop loop() {
+    if (closed) {
+      throw new IllegalStateException("the prober is closed");
+    }
+    if (group == null) {
+      group = new NioEventLoopGroup(1, loopThread);
+    }
+    return group.next();
+  }
+
+  private static CompletableFuture<CheckResult> execute(Probe probe, ProbeRun run) {
+    if (probe instanceof Probe.Http http) {
+      return new HttpProbe(http, run).execute();
+    } else if (probe instanceof Probe.Grpc grpc) {
+      return new GrpcProbe(grpc, run.timeoutMillis()).execute(run, grpc.target(), grpc.tls());
+    } else if (probe instanceof Probe.H2Ping ping) {
+      return new H2PingProbe(ping.target()).execute(run, ping.target(), ping.tls());
+    } else if (probe instanceof Probe.Udp udp) {
+      return new UdpProbe(udp.target()).execute(run);
+    }
+    Probe.Tcp tcp = (Probe.Tcp) probe;
+    return run.connect(tcp.target(), tcp.tls(), /* protocol= */ null)
+        .thenApply(channel -> CheckResult.passing("TCP connect " + tcp.target() + ": accepted"));
+  }
+
+  /** No socket or thread is left when it returns, unless the system's resolver hangs. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (group != null) {
+      group.shutdownGracefully(0, PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+    loopThread.join(PATIENCE);
+    resolver.close(PATIENCE);
+  }
+}

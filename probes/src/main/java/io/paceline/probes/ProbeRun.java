@@ -1,0 +1,255 @@
+package io.paceline.probes;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.concurrent.Future;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.probe.Probe;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.concurrent.Futures;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a probe. It opens the probe's channels, one at a time and only to addresses that
+ * checks may reach. The last one is closed when the run has a result or is cancelled. Confined to
+ * the event loop, except for {@link #start}.
+ */
+final class ProbeRun {
+  /** A pool would keep a chunk of megabytes for a few small messages. */
+  private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
+
+  private static final long RESOLVER_RETRY_MILLIS = 50;
+
+  private final EventLoop loop;
+  private final TargetResolver resolver;
+  private final Duration timeout;
+
+  private final CompletableFuture<CheckResult> result = new CompletableFuture<>();
+  private @Nullable Channel current;
+
+  ProbeRun(EventLoop loop, TargetResolver resolver, Duration timeout) {
+    this.loop = loop;
+    this.resolver = resolver;
+    this.timeout = timeout;
+  }
+
+  /** Runs the probe on the event loop. Cancelling the returned future ends the run. */
+  CompletableFuture<CheckResult> start(Function<ProbeRun, CompletableFuture<CheckResult>> probe) {
+    result.whenCompleteAsync((found, failure) -> closeChannel(), loop);
+    CompletableFuture.completedFuture(this)
+        .thenComposeAsync(probe, loop)
+        .thenAccept(result::complete)
+        .exceptionally(
+            failure -> {
+              fail(failure);
+              return null;
+            });
+    return result;
+  }
+
+  /** For the run as a whole. The registry enforces it; probes derive shorter waits from it. */
+  int timeoutMillis() {
+    return (int) Math.min(Math.max(1, timeout.toMillis()), Integer.MAX_VALUE);
+  }
+
+  // Addresses.
+
+  /** Resolved on each run, since addresses may change. */
+  CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
+    requireRunning();
+    return resolver
+        .resolve(target)
+        .orElseGet(() -> resolveLater(target))
+        .whenCompleteAsync((addresses, failure) -> {}, loop);
+  }
+
+  private CompletableFuture<List<InetAddress>> resolveLater(HostAndPort target) {
+    return toFuture(loop.schedule(() -> target, RESOLVER_RETRY_MILLIS, TimeUnit.MILLISECONDS))
+        .thenCompose(this::resolve);
+  }
+
+  // Channels.
+
+  /** Replaces the run's channel by a new one, which is not yet connected. */
+  Channel open(Supplier<Channel> factory) {
+    closeChannel();
+    requireRunning();
+    Channel channel = factory.get();
+    channel.config().setAllocator(ALLOCATOR);
+    loop.register(channel); // immediately, since this is the loop's thread
+    current = channel;
+    return channel;
+  }
+
+  private void closeChannel() {
+    if (current != null) {
+      current.close();
+    }
+  }
+
+  /**
+   * Connects by TCP, and completes the handshake if there is TLS.
+   *
+   * @param protocol the application protocol to offer (ALPN), such as {@code h2}
+   * @param handlers an exception that they pass on fails the run
+   */
+  CompletableFuture<Channel> connect(
+      HostAndPort target,
+      Probe.@Nullable Tls tls,
+      @Nullable String protocol,
+      ChannelHandler... handlers) {
+    return resolve(target)
+        .thenCompose(addresses -> connectToAny(target, addresses))
+        .thenCompose(
+            channel -> {
+              CompletableFuture<Channel> ready =
+                  tls == null
+                      ? CompletableFuture.completedFuture(channel)
+                      : handshake(channel, engine(tls, target, protocol));
+              channel.pipeline().addLast(handlers).addLast(new FailureHandler());
+              return ready;
+            });
+  }
+
+  /** Connects to the first address that accepts: a server at localhost may have only ::1. */
+  private CompletableFuture<Channel> connectToAny(HostAndPort target, List<InetAddress> addresses) {
+    int millisEach = Math.max(1, timeoutMillis() / addresses.size());
+    CompletableFuture<Channel> first = connectTo(addresses.get(0), target.port(), millisEach);
+    CompletableFuture<Channel> any = first;
+    for (InetAddress next : addresses.subList(1, addresses.size())) {
+      any = any.exceptionallyCompose(failure -> connectTo(next, target.port(), millisEach));
+    }
+    return any.exceptionallyCompose(
+        last -> first.exceptionallyCompose(e -> notConnected(target, e)));
+  }
+
+  private CompletableFuture<Channel> connectTo(InetAddress address, int port, int millis) {
+    Channel channel = open(NioSocketChannel::new);
+    channel.config().setConnectTimeoutMillis(millis);
+    return toFuture(channel.connect(new InetSocketAddress(address, port))).thenApply(ok -> channel);
+  }
+
+  /** Netty appends the address to the system's message, which is the cause. */
+  private static CompletableFuture<Channel> notConnected(HostAndPort target, Throwable failure) {
+    Throwable cause = Futures.unwrap(failure);
+    String reason =
+        cause instanceof ConnectTimeoutException
+            ? "Connect timed out"
+            : requireNonNullElse(cause.getCause(), cause).getMessage();
+    return CompletableFuture.failedFuture(
+        new IOException("could not connect to " + target + ": " + reason, cause));
+  }
+
+  // TLS.
+
+  private static CompletableFuture<Channel> handshake(Channel channel, SSLEngine engine) {
+    SslHandler ssl = new SslHandler(engine);
+    ssl.setHandshakeTimeoutMillis(0); // the check's timeout applies
+    channel.pipeline().addLast(ssl);
+    return toFuture(ssl.handshakeFuture())
+        .exceptionallyCompose(e -> CompletableFuture.failedFuture(handshakeFailure(e)));
+  }
+
+  /** Netty's exceptions for these two have no message, or quote the server's bytes. */
+  private static Throwable handshakeFailure(Throwable cause) {
+    if (cause instanceof ClosedChannelException) {
+      return new SSLException("Remote host terminated the handshake", cause);
+    }
+    return cause instanceof NotSslRecordException
+        ? new SSLException("Unsupported or unrecognized SSL message", cause)
+        : cause;
+  }
+
+  private static SSLEngine engine(Probe.Tls tls, HostAndPort target, @Nullable String protocol) {
+    String name = tls.serverName().isEmpty() ? target.host() : tls.serverName();
+    SSLEngine engine = context(tls).createSSLEngine(name, target.port());
+    engine.setUseClientMode(true);
+    SSLParameters parameters = engine.getSSLParameters();
+    if (tls.verifies()) {
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    }
+    if (protocol != null) {
+      parameters.setApplicationProtocols(new String[] {protocol});
+    }
+    // by itself the JDK sends only names with a dot
+    Probe.Tls.sni(name).ifPresent(sni -> parameters.setServerNames(List.of(sni)));
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  private static SSLContext context(Probe.Tls tls) {
+    try {
+      if (tls.verifies()) {
+        return SSLContext.getDefault();
+      }
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  // Failures.
+
+  private void requireRunning() {
+    if (result.isDone()) {
+      throw new IllegalStateException("the run has ended");
+    }
+  }
+
+  private void fail(Throwable failure) {
+    Throwable cause = Futures.unwrap(failure);
+    result.completeExceptionally(
+        cause instanceof DecoderException ? requireNonNullElse(cause.getCause(), cause) : cause);
+  }
+
+  private final class FailureHandler extends ChannelInboundHandlerAdapter {
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      fail(cause);
+    }
+  }
+
+  static <T> CompletableFuture<T> toFuture(Future<T> future) {
+    CompletableFuture<T> converted = new CompletableFuture<>();
+    future.addListener(
+        done -> {
+          if (future.isSuccess()) {
+            converted.complete(future.getNow());
+          } else {
+            converted.completeExceptionally(future.cause());
+          }
+        });
+    return converted;
+  }
+}

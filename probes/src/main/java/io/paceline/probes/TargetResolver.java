@@ -1,0 +1,93 @@
+package io.paceline.probes;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.concurrent.OwnedThreads;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Finds the addresses of a target, and rejects hosts that checks may not reach. It asks the JVM's
+ * resolver, so that a check sees the same addresses as the application. That call blocks, so each
+ * name that is being resolved has a thread, however many probes wait for it. Called on the event
+ * loop.
+ */
+final class TargetResolver {
+  /** {@link InetAddress#getAllByName}, which does not block for an IP address. */
+  @FunctionalInterface
+  interface Lookup {
+    InetAddress[] addresses(String host) throws UnknownHostException;
+  }
+
+  static final int THREADS_MAX = 32;
+  private static final long IDLE_SECONDS = 30;
+
+  private final Predicate<? super InetAddress> reachable;
+  private final Lookup lookup;
+  private final OwnedThreads threads;
+  private final ExecutorService workers;
+  private final Map<String, CompletableFuture<List<InetAddress>>> pending =
+      new ConcurrentHashMap<>();
+
+  TargetResolver(String threadName, Predicate<? super InetAddress> reachable, Lookup lookup) {
+    this.reachable = reachable;
+    this.lookup = lookup;
+    this.threads = new OwnedThreads(threadName);
+    // no queue: it would fill with the names of runs that have timed out
+    this.workers =
+        new ThreadPoolExecutor(
+            0, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+  }
+
+  /** The addresses, completed on any thread; absent if all threads are busy with other names. */
+  Optional<CompletableFuture<List<InetAddress>>> resolve(HostAndPort target) {
+    String host = target.host();
+    CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();
+    if (target.isIpAddress()) {
+      lookUp(host, addresses);
+      return Optional.of(addresses);
+    }
+    CompletableFuture<List<InetAddress>> earlier = pending.putIfAbsent(host, addresses);
+    if (earlier != null) {
+      return Optional.of(earlier);
+    }
+    try {
+      workers.execute(() -> lookUp(host, addresses));
+      return Optional.of(addresses);
+    } catch (RejectedExecutionException e) {
+      pending.remove(host);
+      return Optional.empty();
+    }
+  }
+
+  private void lookUp(String host, CompletableFuture<List<InetAddress>> addresses) {
+    try {
+      List<InetAddress> found = List.of(lookup.addresses(host));
+      if (!found.stream().allMatch(reachable)) {
+        throw new IOException(host + " is not an address that checks may reach");
+      }
+      addresses.complete(found);
+    } catch (IOException | RuntimeException e) {
+      addresses.completeExceptionally(e);
+    } finally {
+      pending.remove(host);
+    }
+  }
+
+  void close(Duration patience) {
+    workers.shutdownNow();
+    threads.join(patience);
+  }
+}

@@ -1,0 +1,16 @@
+/** Runs the network probes of health checks, for Paceline's other modules. It has no API. */
+@SuppressWarnings("module") // Our other modules are compiled later.
+module io.paceline.probes {
+  requires io.paceline.catalog;
+  requires io.netty.buffer;
+  requires io.netty.codec;
+  requires io.netty.codec.http;
+  requires io.netty.codec.http2;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.netty.transport;
+
+  exports io.paceline.probes to
+      io.paceline.consulapi,
+      io.paceline.gossip;
+}
