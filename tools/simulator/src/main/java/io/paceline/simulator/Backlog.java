@@ -3,6 +3,7 @@ package io.paceline.simulator;
 import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Ping;
+import io.paceline.simulator.ScheduledEvent.Task;
 import java.util.ArrayDeque;
 
 /**
@@ -55,7 +56,8 @@ final class Backlog {
   void receive(Runnable input) {
     if (!holding && inputs.isEmpty()) {
       input.run();
-    } else if (inputs.size() < VirtualNode.INBOX_MAX || !(input instanceof Datagram)) {
+    } else if (inputs.size() < VirtualNode.INBOX_MAX
+        || !(input instanceof VirtualNetwork.Datagram)) {
       inputs.add(input);
     }
   }

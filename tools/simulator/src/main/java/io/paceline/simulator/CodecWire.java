@@ -9,7 +9,6 @@ import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.StreamDecoder;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
-import io.paceline.simulator.check.InvariantViolation;
 import java.util.Arrays;
 import java.util.List;
 

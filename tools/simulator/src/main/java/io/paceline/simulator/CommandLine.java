@@ -1,6 +1,6 @@
 package io.paceline.simulator;
 
-import io.paceline.simulator.scale.ScaleExperiment;
+import io.paceline.simulator.scale.ScaleReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -148,9 +148,9 @@ record CommandLine(
       lastSeed = 1;
       nodes = 10_000;
       takeOptionsOf("scale", List.of("--seed", "--nodes"), rest);
-      if (nodes < ScaleExperiment.MEMBERS_MIN) {
+      if (nodes < ScaleReport.MEMBERS_MIN) {
         throw new IllegalArgumentException(
-            "--nodes must be at least " + ScaleExperiment.MEMBERS_MIN + " for scale, got " + nodes);
+            "--nodes must be at least " + ScaleReport.MEMBERS_MIN + " for scale, got " + nodes);
       }
     }
 

@@ -16,4 +16,18 @@ abstract class ScheduledEvent {
   final boolean isScheduled() {
     return ticket != NOT_SCHEDULED;
   }
+
+  /** An event that runs some code. */
+  static final class Task extends ScheduledEvent {
+    private final Runnable code;
+
+    Task(Runnable code) {
+      this.code = code;
+    }
+
+    @Override
+    void fire() {
+      code.run();
+    }
+  }
 }

@@ -6,8 +6,7 @@ import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.simulator.check.Checker;
-import io.paceline.simulator.check.InvariantViolation;
+import io.paceline.simulator.ScheduledEvent.Task;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -362,7 +361,7 @@ public final class Simulation {
   }
 
   void catalogChanged(VirtualNode node, CatalogSnapshot before, CatalogSnapshot after) {
-    trace.log(nowNanos, node, new CatalogDifference(before, after));
+    trace.catalogChanged(nowNanos, node, before, after);
     checkers.forEach(checker -> checker.onCatalogChanged(node, before, after));
   }
 

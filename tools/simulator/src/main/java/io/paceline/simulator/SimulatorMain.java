@@ -1,7 +1,7 @@
 package io.paceline.simulator;
 
 import io.paceline.simulator.lifeguard.LifeguardReport;
-import io.paceline.simulator.scale.ScaleExperiment;
+import io.paceline.simulator.scale.ScaleReport;
 import io.paceline.simulator.swarm.SeedRange;
 import io.paceline.simulator.swarm.SeedRun;
 import io.paceline.simulator.swarm.Swarm;
@@ -58,7 +58,7 @@ public final class SimulatorMain {
   private static int runExperiment(CommandLine line, PrintStream out, PrintStream err) {
     try {
       if (line.scale()) {
-        ScaleExperiment.run(line.firstSeed(), line.nodes(), line.charts(), out);
+        ScaleReport.run(line.firstSeed(), line.nodes(), line.charts(), out);
       } else {
         LifeguardReport.of(line.reduced(), line.firstSeed(), line.lastSeed())
             .write(out, line.charts());

@@ -1,6 +1,21 @@
 package io.paceline.simulator;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.gossip.message.Ack;
+import io.paceline.gossip.message.Alive;
+import io.paceline.gossip.message.Dead;
+import io.paceline.gossip.message.ErrorMessage;
+import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Nack;
+import io.paceline.gossip.message.Ping;
+import io.paceline.gossip.message.PushPull;
+import io.paceline.gossip.message.PushPullNode;
+import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.UserMessage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -29,7 +44,7 @@ final class Trace {
     mix(atNanos);
     mix((long) from.index() << 32 | to.index());
     for (Message part : parts) {
-      mix(MessageHash.of(part));
+      mix(hash(part));
     }
     if (lines != null) {
       line(atNanos, to.name() + " <- " + from.name() + " " + how + " " + parts);
@@ -56,6 +71,21 @@ final class Trace {
     }
   }
 
+  /** The catalog that a node shows changes. Like {@link #log}, it is not hashed. */
+  void catalogChanged(
+      long atNanos, VirtualNode node, CatalogSnapshot before, CatalogSnapshot after) {
+    if (lines != null) {
+      List<String> gone = entries(before);
+      gone.removeAll(entries(after));
+      List<String> come = entries(after);
+      come.removeAll(entries(before));
+      log(
+          atNanos,
+          node,
+          "Catalog[version=" + after.version() + ", gone=" + gone + ", come=" + come + "]");
+    }
+  }
+
   /** A virtual time as seconds, for people. */
   static String seconds(long nanos) {
     return String.format(Locale.ROOT, "%.6f s", nanos / 1e9);
@@ -69,5 +99,80 @@ final class Trace {
 
   private void mix(long value) {
     hash = Long.rotateLeft(hash ^ value, 29) * PRIME;
+  }
+
+  private static List<String> entries(CatalogSnapshot snapshot) {
+    List<String> entries = new ArrayList<>();
+    for (ServiceView view : snapshot.services()) {
+      for (ServiceEntry entry : view.entries()) {
+        entries.add(
+            entry.node().name()
+                + "/"
+                + entry.instance().id()
+                + ":"
+                + entry.instance().port()
+                + (entry.suspect() ? " suspect" : ""));
+      }
+    }
+    return entries;
+  }
+
+  /**
+   * The content of a message in 64 bits, the same on every JVM: a record's own hash is not, once an
+   * enum is in it. Addresses are left out, they follow from the names.
+   */
+  private static long hash(Message message) {
+    return SeededRandom.mix(31L * message.type().code() + content(message));
+  }
+
+  private static long content(Message message) {
+    return switch (message.type()) {
+      case PING -> content((Ping) message);
+      case INDIRECT_PING -> content((IndirectPing) message);
+      case ACK -> content((Ack) message);
+      case SUSPECT -> content((Suspect) message);
+      case ALIVE -> content((Alive) message);
+      case DEAD -> content((Dead) message);
+      case PUSH_PULL -> content((PushPull) message);
+      case USER -> ((UserMessage) message).body().hashCode();
+      case NACK -> ((Nack) message).seqNo();
+      case ERROR -> ((ErrorMessage) message).error().hashCode();
+    };
+  }
+
+  private static long content(Ping ping) {
+    return fold(ping.seqNo(), ping.node().hashCode());
+  }
+
+  private static long content(IndirectPing ping) {
+    return fold(ping.seqNo(), ping.node().hashCode());
+  }
+
+  private static long content(Ack ack) {
+    return fold(ack.seqNo(), ack.payload().hashCode());
+  }
+
+  private static long content(Suspect suspect) {
+    return fold(fold(suspect.incarnation(), suspect.node().hashCode()), suspect.from().hashCode());
+  }
+
+  private static long content(Alive alive) {
+    return fold(fold(alive.incarnation(), alive.node().hashCode()), alive.meta().hashCode());
+  }
+
+  private static long content(Dead dead) {
+    return fold(fold(dead.incarnation(), dead.node().hashCode()), dead.from().hashCode());
+  }
+
+  private static long content(PushPull pushPull) {
+    long hash = pushPull.userState().hashCode();
+    for (PushPullNode node : pushPull.nodes()) {
+      hash = fold(fold(hash, node.name().hashCode()), node.incarnation() * 4 + node.state().code());
+    }
+    return hash;
+  }
+
+  private static long fold(long hash, long value) {
+    return hash * 0x100000001b3L + value;
   }
 }

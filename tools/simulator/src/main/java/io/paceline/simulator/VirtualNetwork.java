@@ -92,7 +92,7 @@ final class VirtualNetwork {
   }
 
   /** Reports "port unreachable" to the sender, as a host does after its process has exited. */
-  void refuse(VirtualNode by, VirtualNode sender) {
+  private void refuse(VirtualNode by, VirtualNode sender) {
     if (!sender.isUp()
         || !reachability.connects(by.index(), sender.index(), Transport.UDP)
         || random.happens(options.loss())) {
@@ -146,7 +146,7 @@ final class VirtualNetwork {
       arrival += random.exponential(REORDER_NANOS_MIN + REORDER_FACTOR * delayMeanNanos);
     }
     arrival = reachability.arrival(from.index(), to.index(), arrival);
-    simulation.at(arrival, new Datagram(simulation, from, to, parts));
+    simulation.at(arrival, new Datagram(from, to, parts));
   }
 
   private long delay(VirtualNode from, VirtualNode to) {
@@ -156,5 +156,34 @@ final class VirtualNetwork {
       delay += (SeededRandom.mix(linkSalt ^ link) >>> 1) % delayMinNanos;
     }
     return delay;
+  }
+
+  /** A packet in flight. */
+  final class Datagram extends ScheduledEvent implements Runnable {
+    private final VirtualNode from;
+    private final VirtualNode to;
+    private final List<Message> parts;
+
+    private Datagram(VirtualNode from, VirtualNode to, List<Message> parts) {
+      this.from = from;
+      this.to = to;
+      this.parts = parts;
+    }
+
+    @Override
+    void fire() {
+      if (to.isUp()) {
+        to.whenAwake(this);
+      } else if (to.hostAnswers()) {
+        refuse(to, from);
+      }
+    }
+
+    /** The receiver's engine reads it. */
+    @Override
+    public void run() {
+      simulation.trace().arrival(simulation.nowNanos(), from, to, "packet", parts);
+      to.process().onPacket(from.address(), parts);
+    }
   }
 }

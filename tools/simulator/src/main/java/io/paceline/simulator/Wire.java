@@ -29,9 +29,27 @@ interface Wire {
 
   static Wire of(SimulationOptions.WireMode mode, SeededRandom random) {
     return switch (mode) {
-      case RECORDS -> new RecordWire();
+      case RECORDS -> new Records();
       case BYTES -> new CodecWire(false, random);
       case ENCRYPTED_BYTES -> new CodecWire(true, random);
     };
+  }
+
+  /** Hands the records over as they are: they are immutable. */
+  final class Records implements Wire {
+    @Override
+    public List<Message> packet(List<Message> parts, boolean checksum) {
+      return parts;
+    }
+
+    @Override
+    public Message stream(Message message, boolean byOpener) {
+      return message;
+    }
+
+    @Override
+    public int overheadBytes() {
+      return 0;
+    }
   }
 }

@@ -6,7 +6,6 @@ import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.MessageType;
 import io.paceline.simulator.check.Agreement;
-import io.paceline.simulator.check.Checker;
 import io.paceline.simulator.check.NoFalseFailures;
 import java.time.Duration;
 import java.util.ArrayList;

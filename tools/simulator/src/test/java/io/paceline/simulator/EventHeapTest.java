@@ -2,6 +2,7 @@ package io.paceline.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.simulator.ScheduledEvent.Task;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

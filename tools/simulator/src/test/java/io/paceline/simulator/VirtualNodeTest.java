@@ -8,7 +8,6 @@ import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.engine.Outbox;
 import io.paceline.gossip.message.Nack;
 import io.paceline.gossip.swim.StreamId;
-import io.paceline.simulator.check.InvariantViolation;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

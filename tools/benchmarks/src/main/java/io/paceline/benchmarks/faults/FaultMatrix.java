@@ -1,7 +1,9 @@
 package io.paceline.benchmarks.faults;
 
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
@@ -92,6 +94,30 @@ public final class FaultMatrix {
         Thread.currentThread().interrupt();
         return;
       }
+    }
+  }
+
+  /** The load average of the machine during a run. */
+  private static final class LoadAverage {
+    private final List<Double> samples = new ArrayList<>();
+
+    synchronized void sample() {
+      samples.add(ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+    }
+
+    @Override
+    public synchronized String toString() {
+      List<Double> sorted = samples.stream().sorted().toList();
+      if (sorted.isEmpty()) {
+        return "load average: unknown";
+      }
+      return String.format(
+          Locale.ROOT,
+          "load average over one minute: %.1f to %.1f, median %.1f, on %d processors",
+          sorted.get(0),
+          sorted.get(sorted.size() - 1),
+          sorted.get(sorted.size() / 2),
+          Runtime.getRuntime().availableProcessors());
     }
   }
 }

@@ -2,11 +2,11 @@ package io.paceline.benchmarks.faults;
 
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
-import io.paceline.simulator.check.Checker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.MessageType;
 import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.swim.SwimMath;
+import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.EnumSet;

@@ -1,5 +1,6 @@
 package io.paceline.simulator.check;
 
+import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import java.util.List;
 

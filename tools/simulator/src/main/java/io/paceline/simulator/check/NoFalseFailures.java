@@ -1,6 +1,7 @@
 package io.paceline.simulator.check;
 
 import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 

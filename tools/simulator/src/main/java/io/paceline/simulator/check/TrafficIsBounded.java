@@ -1,6 +1,7 @@
 package io.paceline.simulator.check;
 
 import io.paceline.gossip.message.Message;
+import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.List;

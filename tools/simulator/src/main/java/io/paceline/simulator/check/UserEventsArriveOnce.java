@@ -4,6 +4,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
+import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import java.util.HashSet;

@@ -1,17 +1,51 @@
 package io.paceline.simulator.lifeguard;
 
+import static io.paceline.simulator.report.MarkdownTable.number;
+import static java.util.stream.Collectors.averagingDouble;
+import static java.util.stream.Collectors.groupingBy;
+
+import io.paceline.simulator.Anomaly;
+import io.paceline.simulator.lifeguard.Trial.Counts;
+import io.paceline.simulator.lifeguard.Trial.Detection;
+import io.paceline.simulator.report.Axis;
+import io.paceline.simulator.report.LineChart;
+import io.paceline.simulator.report.MarkdownTable;
+import io.paceline.simulator.report.Samples;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 
 /** The command {@code lifeguard}: runs all experiments, prints tables and writes charts. */
 public final class LifeguardReport {
-  private final Experiment main;
+  /** From the paper's tables IV to VI: medians in seconds, all else in % of SWIM. */
+  private record Published(
+      double falsePositives,
+      double atHealthy,
+      double first,
+      double full,
+      double messages,
+      double bytes) {}
+
+  private static final Map<Arm, Published> PAPER =
+      Map.of(
+          Arm.SWIM, new Published(100, 100, 12.44, 12.90, 100, 100),
+          Arm.WITH_PROBE, new Published(67.72, 32.88, 12.42, 12.90, 98.46, 90.03),
+          Arm.WITH_SUSPICION, new Published(3.00, 6.71, 12.42, 12.89, 111.31, 106.52),
+          Arm.WITH_BUDDY, new Published(94.08, 44.57, 12.45, 12.92, 100.07, 99.01),
+          Arm.LIFEGUARD, new Published(1.53, 1.89, 12.45, 12.91, 110.59, 97.97));
+
+  private static final List<Integer> PERCENTILES = List.of(0, 10, 25, 50, 75, 90, 95, 99);
+
+  private final Experiment experiment;
   private final Experiment reduced;
 
-  LifeguardReport(Experiment main, Experiment reduced) {
-    this.main = main;
+  LifeguardReport(Experiment experiment, Experiment reduced) {
+    this.experiment = experiment;
     this.reduced = reduced;
   }
 
@@ -33,13 +67,136 @@ public final class LifeguardReport {
    */
   public void write(PrintStream out, Path folder) throws IOException {
     Files.createDirectories(folder);
-    Tables tables = new Tables(main);
-    out.printf("Lifeguard reproduced: %s%n%n", main);
-    out.println(tables.falsePositives());
-    out.println(tables.latencyAndLoad());
-    new Charts(main, folder).write();
+    out.printf("Lifeguard reproduced: %s%n%n", experiment);
+    out.println(falsePositives());
+    out.println(latencyAndLoad());
+    writeCharts(folder);
     out.printf("Beyond Lifeguard: %s%n%n", reduced);
-    out.println(tables.comparison(Arm.ADDITIONS, reduced));
+    out.println(additions());
     out.println("The charts are in " + folder);
+  }
+
+  // Tables, beside the paper's
+
+  private MarkdownTable falsePositives() {
+    MarkdownTable table =
+        new MarkdownTable(
+            "", "false positives", "% of SWIM (paper)", "at healthy members", "% of SWIM (paper)");
+    for (Arm arm : Arm.REPRODUCTION) {
+      table.row(
+          arm.name(),
+          number(experiment.total(arm, Anomaly.BLOCKED, Counts::falsePositives), 0),
+          share(arm, Counts::falsePositives) + paper(arm, Published::falsePositives),
+          number(experiment.total(arm, Anomaly.BLOCKED, Counts::atHealthy), 0),
+          share(arm, Counts::atHealthy) + paper(arm, Published::atHealthy));
+    }
+    return table;
+  }
+
+  private MarkdownTable latencyAndLoad() {
+    MarkdownTable table =
+        new MarkdownTable(
+            "",
+            "first detection: median, s (paper)",
+            "99 %",
+            "full dissemination: median, s (paper)",
+            "99 %",
+            "messages, % of SWIM (paper)",
+            "bytes, % of SWIM (paper)");
+    for (Arm arm : Arm.REPRODUCTION) {
+      Samples first = experiment.seconds(arm, Detection::first);
+      Samples full = experiment.seconds(arm, Detection::full);
+      table.row(
+          arm.name(),
+          number(first.median(), 2) + paper(arm, Published::first),
+          number(first.quantile(0.99), 2),
+          number(full.median(), 2) + paper(arm, Published::full),
+          number(full.quantile(0.99), 2),
+          share(arm, Counts::messages) + paper(arm, Published::messages),
+          share(arm, Counts::bytes) + paper(arm, Published::bytes));
+    }
+    return table;
+  }
+
+  /**
+   * Compares arms under all anomalies. The earliest detection is the longest pause that all slow
+   * members survive. False positives and messages take long to measure, and use the reduced grid.
+   */
+  private MarkdownTable additions() {
+    MarkdownTable table =
+        new MarkdownTable(
+            "",
+            "false positives (at healthy members): blocked",
+            "delayed",
+            "paused",
+            "first detection: earliest, s",
+            "median",
+            "99 %",
+            "messages per member and second");
+    for (Arm arm : Arm.ADDITIONS) {
+      Samples first = experiment.seconds(arm, Detection::first);
+      table.row(
+          arm.name(),
+          bothCounts(arm, Anomaly.BLOCKED),
+          bothCounts(arm, Anomaly.DELAYED),
+          bothCounts(arm, Anomaly.PAUSED),
+          number(first.quantile(0), 2),
+          number(first.median(), 2),
+          number(first.quantile(0.99), 2),
+          number(reduced.mean(arm, Counts::messages), 1));
+    }
+    return table;
+  }
+
+  private String bothCounts(Arm arm, Anomaly anomaly) {
+    String atHealthy = number(reduced.total(arm, anomaly, Counts::atHealthy), 0);
+    return number(reduced.total(arm, anomaly, Counts::falsePositives), 0) + " (" + atHealthy + ")";
+  }
+
+  private String share(Arm arm, ToDoubleFunction<Counts> metric) {
+    return number(100 * experiment.mean(arm, metric) / experiment.mean(Arm.SWIM, metric), 2);
+  }
+
+  private static String paper(Arm arm, ToDoubleFunction<Published> metric) {
+    Published published = PAPER.get(arm);
+    return published == null ? "" : " (" + number(metric.applyAsDouble(published), 2) + ")";
+  }
+
+  // Charts, with one line for each arm
+
+  private void writeCharts(Path folder) throws IOException {
+    Axis rate = Axis.linear("per member and second");
+    save(
+        folder,
+        "false-positives",
+        byInterval("False positives", Axis.logarithmic("per run"), Counts::falsePositives));
+    save(folder, "messages", byInterval("Messages sent", rate, Counts::messages));
+    save(folder, "bytes", byInterval("Bytes sent", rate, Counts::bytes));
+    save(folder, "first-detection", percentiles("First detection", Detection::first));
+    save(folder, "full-dissemination", percentiles("Full dissemination", Detection::full));
+  }
+
+  private LineChart byInterval(String title, Axis y, ToDoubleFunction<Counts> metric) {
+    LineChart chart = new LineChart(title, Axis.logarithmic("time between anomalies, ms"), y);
+    for (Arm arm : Arm.REPRODUCTION) {
+      experiment.counts(arm, Anomaly.BLOCKED).stream()
+          .collect(
+              groupingBy(counts -> counts.cell().interval(), TreeMap::new, averagingDouble(metric)))
+          .forEach((interval, mean) -> chart.add(arm.name(), (double) interval.toMillis(), mean));
+    }
+    return chart;
+  }
+
+  private LineChart percentiles(String title, ToDoubleFunction<Detection> metric) {
+    LineChart chart = new LineChart(title, Axis.linear("percentile"), Axis.linear("seconds"));
+    for (Arm arm : Arm.REPRODUCTION) {
+      Samples seconds = experiment.seconds(arm, metric);
+      PERCENTILES.forEach(p -> chart.add(arm.name(), p, seconds.quantile(p / 100.0)));
+    }
+    return chart;
+  }
+
+  private static void save(Path folder, String name, LineChart chart) throws IOException {
+    Files.writeString(folder.resolve("lifeguard-" + name + ".svg"), chart.svg());
   }
 }

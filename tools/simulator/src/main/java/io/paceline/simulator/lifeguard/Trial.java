@@ -2,13 +2,13 @@ package io.paceline.simulator.lifeguard;
 
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.simulator.Anomaly;
+import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.NetworkOptions;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.Traffic;
 import io.paceline.simulator.VirtualNode;
-import io.paceline.simulator.check.Checker;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,16 +2,29 @@ package io.paceline.simulator.scale;
 
 import static io.paceline.simulator.report.MarkdownTable.number;
 
+import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.report.Axis;
 import io.paceline.simulator.report.LineChart;
 import io.paceline.simulator.report.MarkdownTable;
 import io.paceline.simulator.report.Samples;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
-/** The tables and charts of docs/scale.md. Not thread-safe. */
-final class ScaleReport {
+/**
+ * The command {@code scale}: measures clusters of several sizes, one after the other, for the
+ * tables and charts of docs/scale.md. Not thread-safe.
+ */
+public final class ScaleReport {
+  /** The smallest cluster. Churn replaces a smaller one faster than its changes converge. */
+  public static final int MEMBERS_MIN = 10;
+
+  private static final List<Integer> SIZES = List.of(MEMBERS_MIN, 100, 1_000, 5_000, 10_000);
+  private static final int WARM_UP_MEMBERS = 300;
+
   private final MarkdownTable times =
       new MarkdownTable("members", "churn", "crash, s", "join, s", "registration, s");
   private final MarkdownTable costs =
@@ -24,6 +37,32 @@ final class ScaleReport {
   private final LineChart traffic = chart("Traffic of one member", "bytes sent per second");
   private final LineChart cpu =
       chart("CPU time of one simulated member", "microseconds per second");
+
+  ScaleReport() {}
+
+  /**
+   * Runs the standard sizes below {@code membersMax}, then that size. Prints the tables at the end.
+   *
+   * @param charts the directory for the SVG files; created if it is missing
+   * @throws InvariantViolation if a cluster does not converge
+   */
+  public static void run(long seed, int membersMax, Path charts, PrintStream out)
+      throws IOException {
+    Files.createDirectories(charts);
+    new ScaleRun(seed, Math.min(WARM_UP_MEMBERS, membersMax)).run(); // for the JIT compiler
+    ScaleReport report = new ScaleReport();
+    Stream.concat(SIZES.stream().filter(size -> size < membersMax), Stream.of(membersMax))
+        .forEach(
+            members -> {
+              out.println("seed " + seed + ": " + members + " members");
+              ScaleRun run = new ScaleRun(seed, members);
+              report.add(run.run(), run.heapBytes());
+            });
+    out.println();
+    out.println(report.tables());
+    report.writeCharts(charts);
+    out.println("charts are in " + charts);
+  }
 
   private static LineChart chart(String title, String unit) {
     return new LineChart(title, Axis.logarithmic("members"), Axis.linear(unit));
@@ -43,7 +82,7 @@ final class ScaleReport {
 
   private void add(int members, String churn, ScaleRun.Phase phase) {
     String size = number(members, 0);
-    Cost cost = phase.cost();
+    ScaleRun.Cost cost = phase.cost();
     times.row(
         size, churn, text(phase.crash(), 1), text(phase.join(), 2), text(phase.registration(), 2));
     costs.row(
@@ -73,7 +112,7 @@ final class ScaleReport {
         + totals;
   }
 
-  void writeCharts(Path directory) throws IOException {
+  private void writeCharts(Path directory) throws IOException {
     Files.writeString(directory.resolve("scale-detection.svg"), detection.svg());
     Files.writeString(directory.resolve("scale-convergence.svg"), convergence.svg());
     Files.writeString(directory.resolve("scale-traffic.svg"), traffic.svg());

@@ -3,21 +3,26 @@ package io.paceline.simulator.scale;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.engine.Command;
+import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
+import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.Traffic;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
-import io.paceline.simulator.check.Checker;
-import io.paceline.simulator.check.InvariantViolation;
+import io.paceline.simulator.report.Heap;
 import io.paceline.simulator.report.Samples;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The measurement of one cluster size, from a converged start, with the LAN profile and no loss.
@@ -120,8 +125,7 @@ final class ScaleRun implements Checker {
   /** The heap of the whole process after a collection, while this cluster is in it. */
   long heapBytes() {
     try {
-      System.gc();
-      return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+      return Heap.usedBytes();
     } finally {
       Reference.reachabilityFence(simulation);
     }
@@ -172,6 +176,83 @@ final class ScaleRun implements Checker {
 
     Phase phase(Cost cost) {
       return new Phase(crash.seconds(), join.seconds(), registration.seconds(), cost);
+    }
+  }
+
+  /**
+   * What one member sends and computes in one virtual second, on average.
+   *
+   * @param bytes without compression, but with the headers of IPv4, UDP and TCP
+   * @param cpuMicros of the simulation's thread: with the virtual network, without garbage
+   *     collection
+   */
+  record Cost(double packets, double bytes, double cpuMicros) {
+    private static final int PACKET_HEADER_BYTES = 28;
+
+    /** TCP segments without payload: handshake, teardown and acknowledgements. */
+    private static final int STREAM_MESSAGE_HEADER_BYTES = 8 * 40;
+
+    /** Runs the simulation for the duration. */
+    static Cost measure(Simulation simulation, Traffic traffic, int members, Duration duration) {
+      Cost before = total(traffic);
+      simulation.run(duration);
+      Cost after = total(traffic);
+      double memberSeconds = (double) members * duration.toSeconds();
+      return new Cost(
+          (after.packets - before.packets) / memberSeconds,
+          (after.bytes - before.bytes) / memberSeconds,
+          (after.cpuMicros - before.cpuMicros) / memberSeconds);
+    }
+
+    private static Cost total(Traffic traffic) {
+      long headers =
+          traffic.packets() * PACKET_HEADER_BYTES
+              + traffic.streamMessages() * STREAM_MESSAGE_HEADER_BYTES;
+      return new Cost(
+          (double) traffic.packets(),
+          (double) (traffic.bytes() + headers),
+          ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e3);
+    }
+  }
+
+  /**
+   * Measures how long changes of one kind take to reach the last member. It waits for the members
+   * that ran when the change was made and still do.
+   */
+  private static final class Convergence {
+    private static final Duration RESOLUTION = Duration.ofMillis(10);
+
+    private final Simulation simulation;
+    private final List<Duration> times = new ArrayList<>();
+    private int begun;
+
+    Convergence(Simulation simulation) {
+      this.simulation = simulation;
+    }
+
+    /** A change was made just now. */
+    void begin(Predicate<VirtualNode> knows) {
+      begun++;
+      poll(simulation.now(), new ArrayDeque<>(simulation.nodes()), knows);
+    }
+
+    private void poll(Duration start, Deque<VirtualNode> awaited, Predicate<VirtualNode> knows) {
+      while (!awaited.isEmpty() && (!awaited.element().isUp() || knows.test(awaited.element()))) {
+        awaited.remove();
+      }
+      if (awaited.isEmpty()) {
+        times.add(simulation.now().minus(start));
+      } else {
+        simulation.schedule(RESOLUTION, () -> poll(start, awaited, knows));
+      }
+    }
+
+    boolean isComplete() {
+      return times.size() == begun;
+    }
+
+    Samples seconds() {
+      return Samples.of(times.stream().mapToDouble(time -> time.toNanos() / 1e9));
     }
   }
 }

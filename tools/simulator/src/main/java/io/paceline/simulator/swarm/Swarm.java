@@ -1,11 +1,13 @@
 package io.paceline.simulator.swarm;
 
+import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.gossip.swim.SwimMath;
+import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
 import io.paceline.simulator.check.Checkers;
-import io.paceline.simulator.check.InvariantViolation;
 import io.paceline.simulator.check.NoFalseFailures;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +24,9 @@ public final class Swarm implements SeedRun {
   private static final double SAFETY = 0.4;
 
   private static final Duration STEP = Duration.ofSeconds(1);
+
+  /** How often a node that misses members tries to reach them. */
+  private static final Duration RECONNECT = Duration.ofSeconds(30);
 
   private static final Duration START_WITHIN = Duration.ofSeconds(2);
   private static final List<String> SEEDS = List.of("n0", "n1", "n2");
@@ -113,7 +118,7 @@ public final class Swarm implements SeedRun {
   private Duration agree(Simulation simulation, SwarmPlan plan, FaultInjector faults) {
     Agreement agreement = new Agreement(simulation);
     Duration repairedAt = simulation.now();
-    Duration bound = LivenessBound.of(plan.options().swim(), nodes);
+    Duration bound = livenessBound(plan.options().swim(), nodes);
     Duration agreedAt = repairedAt;
     boolean agrees = false;
     while (simulation.now().compareTo(duration) < 0 || !agrees) {
@@ -136,5 +141,35 @@ public final class Swarm implements SeedRun {
               + " s of the repair: "
               + agreement.difference().orElse("the views converged too late"));
     }
+  }
+
+  /**
+   * The deadline for convergence after the last repair. It is the sum of the worst cases of these
+   * steps:
+   *
+   * <ol>
+   *   <li>streams that hang when the network heals time out;
+   *   <li>halves that declared each other dead reconnect: the seeds and the failed members are
+   *       tried in turn, see {@link #RECONNECT};
+   *   <li>a stopped member is probed within two rounds over all members; each probe interval is
+   *       stretched by the local health multiplier, which drops by one per successful probe;
+   *   <li>the suspicion reaches its maximum timeout;
+   *   <li>log2 n rounds of push/pull with a random member repair missed broadcasts.
+   * </ol>
+   */
+  private static Duration livenessBound(SwimConfig swim, int nodes) {
+    SwimConfig.Probe probe = swim.probe();
+    long interval = probe.interval().toNanos();
+    long health = probe.healthMultiplierMax();
+    long turns = interval * (2L * nodes + health * (health + 1) / 2);
+    long suspicion =
+        SwimMath.suspicionMinNanos(swim.suspicion().multiplier(), nodes, interval)
+            * swim.suspicion().timeoutMaxMultiplier();
+    long rounds = 64L - Long.numberOfLeadingZeros(nodes);
+    long pushPulls =
+        rounds * SwimMath.pushPullIntervalNanos(swim.pushPull().interval().toNanos(), nodes);
+    long streams = 2 * swim.pushPull().streamTimeout().toNanos();
+    return Duration.ofNanos(streams + turns + suspicion + pushPulls)
+        .plus(RECONNECT.multipliedBy(2));
   }
 }

@@ -6,6 +6,7 @@ import io.paceline.simulator.SeededRandom;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.SimulationOptions.Checks;
 import io.paceline.simulator.SimulationOptions.WireMode;
+import io.paceline.simulator.swarm.FaultInjector.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.paceline.simulator.wan;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.simulator.check.InvariantViolation;
+import io.paceline.simulator.InvariantViolation;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.paceline.simulator.wan;
 
 import io.paceline.catalog.RemoteDatacenter;
-import io.paceline.simulator.check.Checker;
+import io.paceline.simulator.Checker;
 import java.util.List;
 
 /** An invariant of linked datacenters. */

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.engine.EngineEvent;
+import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.Agreement;
-import io.paceline.simulator.check.Checker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

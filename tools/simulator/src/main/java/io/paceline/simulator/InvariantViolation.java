@@ -1,4 +1,4 @@
-package io.paceline.simulator.check;
+package io.paceline.simulator;
 
 /** An invariant of the protocol was violated. The message names it, the time and the node. */
 public final class InvariantViolation extends AssertionError {

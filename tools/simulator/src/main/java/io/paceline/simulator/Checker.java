@@ -1,4 +1,4 @@
-package io.paceline.simulator.check;
+package io.paceline.simulator;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.gossip.cluster.MembershipEvent;

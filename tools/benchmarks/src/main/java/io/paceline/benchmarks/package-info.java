@@ -1,5 +1,0 @@
-/** JMH benchmarks. */
-@NullMarked
-package io.paceline.benchmarks;
-
-import org.jspecify.annotations.NullMarked;
