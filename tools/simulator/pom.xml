@@ -37,6 +37,24 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- The command line and its charts. A test that uses the simulator needs none of these. -->
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.jfree</groupId>
+      <artifactId>jfreechart</artifactId>
+      <version>1.5.6</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.xmlgraphics</groupId>
+      <artifactId>batik-svggen</artifactId>
+      <version>1.19</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-tree</artifactId>
       <scope>test</scope>
@@ -64,7 +82,7 @@
               <outputFile>${project.build.directory}/simulator.jar</outputFile>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.paceline.simulator.SimulatorMain</mainClass>
+                  <mainClass>io.paceline.simulator.cli.SimulatorMain</mainClass>
                   <manifestEntries>
                     <Implementation-Title>${project.artifactId}</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>

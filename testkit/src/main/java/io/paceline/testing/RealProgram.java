@@ -51,6 +51,8 @@ public enum RealProgram {
   CURL("curl", "any", "CURL_BIN"),
   CHROMIUM("chromium", "any", "CHROMIUM_BIN"),
   CHROMEDRIVER("chromedriver", "any", "CHROMEDRIVER_BIN"),
+  /** The JDK finds fonts through its library, and needs one to draw a chart. */
+  FONTCONFIG("fc-list", "any", "FC_LIST_BIN"),
   UNSHARE("unshare", "any", "UNSHARE_BIN"),
   IP("ip", "any", "IP_BIN"),
   IPTABLES("iptables", "any", "IPTABLES_BIN"),

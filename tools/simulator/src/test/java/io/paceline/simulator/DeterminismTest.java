@@ -2,6 +2,7 @@ package io.paceline.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.simulator.cli.SimulatorMain;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

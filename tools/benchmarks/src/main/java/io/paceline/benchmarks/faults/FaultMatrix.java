@@ -25,27 +25,26 @@ public final class FaultMatrix {
   /** Takes {@code --name=value} options: see {@link Options}. */
   public static void main(String[] args) throws Exception {
     Options options = Options.parse(args);
-    AgentKind ours = AgentKind.paceline(options.jar(), options.archive());
-    AgentKind theirs = AgentKind.serf(options.serf());
-    if (!options.compare().isEmpty()) {
+    AgentKind ours = AgentKind.paceline(options.jar, options.archive);
+    AgentKind theirs = AgentKind.serf(options.serf);
+    if (!options.compare.isEmpty()) {
       compare(List.of(ours, theirs), options);
       return;
     }
-    Results results = new Results(options.results());
+    Results results = new Results(options.results);
     LoadAverage load = new LoadAverage();
     ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
     sampler.scheduleAtFixedRate(load::sample, 0, LOAD_SECONDS, TimeUnit.SECONDS);
     run(List.of(ours, theirs), options, results);
     sampler.shutdownNow();
-    System.out.println(
-        new MatrixTable(results, ours.label(), theirs.label()).print(options.rows()));
+    System.out.println(new MatrixTable(results, ours.label(), theirs.label()).print(options.rows));
     System.out.printf(
         "%d nodes, profile %s, %d clusters of each kind at a time; JVM flags %s%s; %s%n",
-        options.nodes(),
-        options.profile(),
-        options.lanes(),
+        options.nodes,
+        options.profile,
+        options.lanes,
         AgentKind.JVM_FLAGS,
-        options.archive().isPresent() ? " and a class data archive" : "",
+        options.archive.isPresent() ? " and a class data archive" : "",
         load);
   }
 
@@ -63,7 +62,7 @@ public final class FaultMatrix {
     List<Thread> threads = new ArrayList<>();
     for (AgentKind kind : kinds) {
       Lanes lanes = new Lanes(kind, options, results);
-      for (int i = 0; i < options.lanes(); i++) {
+      for (int i = 0; i < options.lanes; i++) {
         int lane = i;
         Thread thread = new Thread(() -> lanes.run(lane), kind.label() + " lane " + lane);
         threads.add(thread);

@@ -41,7 +41,7 @@ final class Lanes {
     this.kind = kind;
     this.options = options;
     this.results = results;
-    this.endNanos = System.nanoTime() + options.time().toNanos();
+    this.endNanos = System.nanoTime() + Duration.ofMinutes(options.minutes).toNanos();
     for (Trial trial : options.plan()) {
       boolean applies = !kind.serf() || trial.row().appliesToSerf();
       if (applies && !results.contains(kind.label(), trial.row().name(), trial.number())) {
@@ -101,7 +101,7 @@ final class Lanes {
       String prefix = "plf" + ProcessHandle.current().pid() + kind.label().charAt(0) + lane;
       AgentCluster cluster =
           new AgentCluster(
-              kind, options.profile(), new Network(prefix, options.nodes()), options.nodes(), logs);
+              kind, options.profile, new Network(prefix, options.nodes), options.nodes, logs);
       boolean formed = false;
       try {
         formed = cluster.settle();
@@ -124,7 +124,7 @@ final class Lanes {
       throws IOException, InterruptedException {
     // both kinds get the same victims
     RandomGenerator random =
-        new SplittableRandom(options.seed() + 31L * trial.row().name().hashCode() + trial.number());
+        new SplittableRandom(options.seed + 31L * trial.row().name().hashCode() + trial.number());
     // a restart is in step with the probing: begin at a random moment of the period
     TimeUnit.MILLISECONDS.sleep(SETTLED_MILLIS + random.nextInt(PHASE_MILLIS));
     Outcome outcome = trial.row().run(cluster, random);

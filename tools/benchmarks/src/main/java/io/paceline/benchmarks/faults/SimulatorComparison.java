@@ -51,7 +51,7 @@ final class SimulatorComparison {
 
   /** Returns the table. A cluster that does not converge ends its trials early. */
   String run(List<AgentKind> kinds) throws IOException, InterruptedException {
-    for (int members : options.compare()) {
+    for (int members : options.compare) {
       for (AgentKind kind : kinds) {
         measure(kind, members).forEach((outage, trials) -> addRow(kind, members, outage, trials));
       }
@@ -88,7 +88,7 @@ final class SimulatorComparison {
     SwimConfig swim = kind.serf() ? MEMBERLIST : SwimConfig.lan();
     List<Detections> simulated =
         LongStream.range(0, SIMULATIONS)
-            .mapToObj(i -> outage.simulate(swim, members, options.seed() + i))
+            .mapToObj(i -> outage.simulate(swim, members, options.seed + i))
             .toList();
     Samples measured = seconds(real);
     double lower = measured.quantile(0.25);

@@ -7,8 +7,8 @@ import static java.util.stream.Collectors.groupingBy;
 import io.paceline.simulator.Anomaly;
 import io.paceline.simulator.lifeguard.Trial.Counts;
 import io.paceline.simulator.lifeguard.Trial.Detection;
-import io.paceline.simulator.report.Axis;
 import io.paceline.simulator.report.LineChart;
+import io.paceline.simulator.report.LineChart.Axis;
 import io.paceline.simulator.report.MarkdownTable;
 import io.paceline.simulator.report.Samples;
 import java.io.IOException;
@@ -166,14 +166,15 @@ public final class LifeguardReport {
 
   private void writeCharts(Path folder) throws IOException {
     Axis rate = Axis.linear("per member and second");
-    save(
-        folder,
-        "false-positives",
-        byInterval("False positives", Axis.logarithmic("per run"), Counts::falsePositives));
-    save(folder, "messages", byInterval("Messages sent", rate, Counts::messages));
-    save(folder, "bytes", byInterval("Bytes sent", rate, Counts::bytes));
-    save(folder, "first-detection", percentiles("First detection", Detection::first));
-    save(folder, "full-dissemination", percentiles("Full dissemination", Detection::full));
+    byInterval("False positives", Axis.logarithmic("per run"), Counts::falsePositives)
+        .write(folder.resolve("lifeguard-false-positives.svg"));
+    byInterval("Messages sent", rate, Counts::messages)
+        .write(folder.resolve("lifeguard-messages.svg"));
+    byInterval("Bytes sent", rate, Counts::bytes).write(folder.resolve("lifeguard-bytes.svg"));
+    percentiles("First detection", Detection::first)
+        .write(folder.resolve("lifeguard-first-detection.svg"));
+    percentiles("Full dissemination", Detection::full)
+        .write(folder.resolve("lifeguard-full-dissemination.svg"));
   }
 
   private LineChart byInterval(String title, Axis y, ToDoubleFunction<Counts> metric) {
@@ -194,9 +195,5 @@ public final class LifeguardReport {
       PERCENTILES.forEach(p -> chart.add(arm.name(), p, seconds.quantile(p / 100.0)));
     }
     return chart;
-  }
-
-  private static void save(Path folder, String name, LineChart chart) throws IOException {
-    Files.writeString(folder.resolve("lifeguard-" + name + ".svg"), chart.svg());
   }
 }

@@ -1,46 +1,64 @@
 package io.paceline.simulator.report;
 
-import java.text.DecimalFormat;
-import java.text.DecimalFormatSymbols;
-import java.util.ArrayList;
+import java.awt.BasicStroke;
+import java.awt.Color;
+import java.awt.Dimension;
+import java.awt.Font;
+import java.awt.Rectangle;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.function.ToDoubleFunction;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.apache.batik.svggen.SVGGraphics2D;
+import org.jfree.chart.JFreeChart;
+import org.jfree.chart.axis.LogarithmicAxis;
+import org.jfree.chart.axis.NumberAxis;
+import org.jfree.chart.plot.XYPlot;
+import org.jfree.chart.renderer.xy.XYLineAndShapeRenderer;
+import org.jfree.chart.ui.RectangleEdge;
+import org.jfree.data.xy.XYSeries;
+import org.jfree.data.xy.XYSeriesCollection;
+import org.w3c.dom.Document;
 
-/**
- * A line chart in SVG. The same points give the same text on every machine, because no font is
- * measured. Not thread-safe.
- */
+/** A line chart, which JFreeChart draws and Batik writes as SVG. Not thread-safe. */
 public final class LineChart {
-  private static final int LEFT = 85;
-  private static final int RIGHT = 560;
-  private static final int TOP = 45;
-  private static final int BOTTOM = 325;
-  private static final int LEGEND = RIGHT + 25;
+  private static final Dimension SIZE = new Dimension(800, 380);
 
   /** Okabe and Ito's palette, which colour-blind readers can tell apart. */
-  private static final List<String> COLOURS =
-      List.of("#000000", "#e69f00", "#56b4e9", "#cc79a7", "#d55e00", "#009e73", "#0072b2");
+  private static final List<Integer> COLOURS =
+      List.of(0x000000, 0xe69f00, 0x56b4e9, 0xcc79a7, 0xd55e00, 0x009e73, 0x0072b2);
 
-  private static final String DOCUMENT =
-      """
-      <svg xmlns="http://www.w3.org/2000/svg" width="800" height="380" viewBox="0 0 800 380" \
-      role="img" font-family="sans-serif" font-size="13">
-      <title>%1$s</title>
-      <rect width="800" height="380" fill="white"/>
-      <text x="85" y="25" font-size="15" font-weight="bold">%1$s</text>
-      <text x="322" y="368" text-anchor="middle">%2$s</text>
-      <text transform="translate(18 185) rotate(-90)" text-anchor="middle">%3$s</text>
-      """;
+  /** An axis whose range follows the data. */
+  public record Axis(String title, boolean isLogarithmic) {
+    /** Starts at 0. */
+    public static Axis linear(String title) {
+      return new Axis(title, false);
+    }
 
-  private record Point(double x, double y) {}
+    /** Nearly linear below 10, so that it can show 0. */
+    public static Axis logarithmic(String title) {
+      return new Axis(title, true);
+    }
+
+    private NumberAxis create() {
+      if (!isLogarithmic) {
+        return new NumberAxis(title);
+      }
+      LogarithmicAxis axis = new LogarithmicAxis(title);
+      axis.setAllowNegativesFlag(true);
+      return axis;
+    }
+  }
 
   private final String title;
   private final Axis xAxis;
   private final Axis yAxis;
-  private final Map<String, List<Point>> lines = new LinkedHashMap<>();
+  private final Map<String, XYSeries> lines = new LinkedHashMap<>();
 
   /** A chart without lines. */
   public LineChart(String title, Axis xAxis, Axis yAxis) {
@@ -49,85 +67,41 @@ public final class LineChart {
     this.yAxis = yAxis;
   }
 
-  /**
-   * Appends a point to the line of that name. The legend has room for about 28 characters.
-   *
-   * @throws IllegalArgumentException if a coordinate is negative or not finite
-   */
+  /** Adds a point to the line of that name. */
   public void add(String line, double x, double y) {
-    if (x < 0 || y < 0 || !Double.isFinite(x + y)) {
-      throw new IllegalArgumentException(
-          "point (" + x + ", " + y + ") of " + line + " must be finite and not negative");
-    }
-    lines.computeIfAbsent(line, name -> new ArrayList<>()).add(new Point(x, y));
+    lines.computeIfAbsent(line, XYSeries::new).add(x, y);
   }
 
-  /** The whole document. */
-  public String svg() {
-    return new Drawing().draw();
+  /** Writes the chart. The machine needs a font, because the layout measures text. */
+  public void write(Path file) throws IOException {
+    SVGGraphics2D svg = new SVGGraphics2D(emptyDocument());
+    svg.setSVGCanvasSize(SIZE);
+    chart().draw(svg, new Rectangle(SIZE));
+    try (Writer writer = Files.newBufferedWriter(file)) {
+      svg.stream(writer);
+    }
   }
 
-  private double[] values(ToDoubleFunction<Point> coordinate) {
-    return lines.values().stream().flatMap(List::stream).mapToDouble(coordinate).toArray();
+  private static Document emptyDocument() {
+    try {
+      return DocumentBuilderFactory.newDefaultInstance().newDocumentBuilder().newDocument();
+    } catch (ParserConfigurationException e) {
+      throw new IllegalStateException("the JDK's default configuration is valid", e);
+    }
   }
 
-  private static String escape(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;");
-  }
-
-  private final class Drawing {
-    private final double[] xTicks = xAxis.ticks(values(Point::x));
-    private final double[] yTicks = yAxis.ticks(values(Point::y));
-    private final StringBuilder svg = new StringBuilder();
-
-    String draw() {
-      svg.append(DOCUMENT.formatted(escape(title), escape(xAxis.title()), escape(yAxis.title())));
-      grid();
-      int index = 0;
-      for (Map.Entry<String, List<Point>> line : lines.entrySet()) {
-        line(index++, line.getKey(), line.getValue());
-      }
-      return svg + "</svg>\n";
+  private JFreeChart chart() {
+    XYSeriesCollection data = new XYSeriesCollection();
+    lines.values().forEach(data::addSeries);
+    XYLineAndShapeRenderer renderer = new XYLineAndShapeRenderer();
+    for (int i = 0; i < lines.size(); i++) {
+      renderer.setSeriesPaint(i, new Color(COLOURS.get(i % COLOURS.size())));
+      renderer.setSeriesStroke(i, new BasicStroke(2));
     }
-
-    private void grid() {
-      DecimalFormat label =
-          new DecimalFormat("#,##0.######", new DecimalFormatSymbols(Locale.ROOT));
-      for (double tick : xTicks) {
-        svg.append("<path stroke=\"#ddd\" d=\"M" + x(tick) + " " + TOP + "V" + BOTTOM + "\"/>");
-        text(x(tick), BOTTOM + 20, "middle", label.format(tick));
-      }
-      for (double tick : yTicks) {
-        svg.append("<path stroke=\"#ddd\" d=\"M" + LEFT + " " + y(tick) + "H" + RIGHT + "\"/>");
-        text(LEFT - 8, y(tick) + 4, "end", label.format(tick));
-      }
-    }
-
-    private void line(int index, String name, List<Point> points) {
-      String colour = COLOURS.get(index % COLOURS.size());
-      int legendY = TOP + 10 + 22 * index;
-      svg.append("<g stroke=\"" + colour + "\" fill=\"" + colour + "\" stroke-width=\"2\">");
-      svg.append("<polyline fill=\"none\" points=\"");
-      points.forEach(point -> svg.append(x(point.x) + "," + y(point.y) + " "));
-      svg.append("\"/>");
-      for (Point point : points) {
-        svg.append("<circle r=\"2\" cx=\"" + x(point.x) + "\" cy=\"" + y(point.y) + "\"/>");
-      }
-      svg.append("<path d=\"M" + LEGEND + " " + legendY + "h20\"/></g>");
-      text(LEGEND + 26, legendY + 4, "start", name);
-    }
-
-    private void text(long x, long y, String anchor, String text) {
-      svg.append("<text x=\"" + x + "\" y=\"" + y + "\" text-anchor=\"" + anchor + "\">");
-      svg.append(escape(text)).append("</text>\n");
-    }
-
-    private long x(double value) {
-      return Math.round(LEFT + (RIGHT - LEFT) * xAxis.position(value, xTicks));
-    }
-
-    private long y(double value) {
-      return Math.round(BOTTOM - (BOTTOM - TOP) * yAxis.position(value, yTicks));
-    }
+    XYPlot plot = new XYPlot(data, xAxis.create(), yAxis.create(), renderer);
+    JFreeChart chart = new JFreeChart(title, new Font(Font.SANS_SERIF, Font.BOLD, 15), plot, true);
+    chart.setBackgroundPaint(Color.WHITE);
+    chart.getLegend().setPosition(RectangleEdge.RIGHT);
+    return chart;
   }
 }

@@ -3,8 +3,8 @@ package io.paceline.simulator.scale;
 import static io.paceline.simulator.report.MarkdownTable.number;
 
 import io.paceline.simulator.InvariantViolation;
-import io.paceline.simulator.report.Axis;
 import io.paceline.simulator.report.LineChart;
+import io.paceline.simulator.report.LineChart.Axis;
 import io.paceline.simulator.report.MarkdownTable;
 import io.paceline.simulator.report.Samples;
 import java.io.IOException;
@@ -113,9 +113,9 @@ public final class ScaleReport {
   }
 
   private void writeCharts(Path directory) throws IOException {
-    Files.writeString(directory.resolve("scale-detection.svg"), detection.svg());
-    Files.writeString(directory.resolve("scale-convergence.svg"), convergence.svg());
-    Files.writeString(directory.resolve("scale-traffic.svg"), traffic.svg());
-    Files.writeString(directory.resolve("scale-cpu.svg"), cpu.svg());
+    detection.write(directory.resolve("scale-detection.svg"));
+    convergence.write(directory.resolve("scale-convergence.svg"));
+    traffic.write(directory.resolve("scale-traffic.svg"));
+    cpu.write(directory.resolve("scale-cpu.svg"));
   }
 }

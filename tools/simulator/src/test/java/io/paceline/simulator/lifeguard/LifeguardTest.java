@@ -9,6 +9,7 @@ import io.paceline.simulator.lifeguard.Trial.Counts;
 import io.paceline.simulator.lifeguard.Trial.Detection;
 import io.paceline.simulator.report.Samples;
 import io.paceline.testing.Interop;
+import io.paceline.testing.RealProgram;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -71,6 +72,7 @@ class LifeguardTest {
 
   @Test
   void the_report_has_all_arms_and_five_charts(@TempDir Path folder) throws IOException {
+    RealProgram.FONTCONFIG.path();
     Experiment tiny = new Experiment(TINY, 1, 1);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new LifeguardReport(tiny, tiny).write(new PrintStream(out, true, UTF_8), folder);

@@ -3,31 +3,26 @@ package io.paceline.simulator.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.paceline.simulator.report.LineChart.Axis;
+import io.paceline.testing.Interop;
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ReportTest {
-  private final LineChart chart = new LineChart("a < b", Axis.linear("x"), Axis.logarithmic("y"));
-
   @Test
-  void ticks_are_round_and_enclose_the_values() {
-    assertThat(Axis.linear("").ticks(new double[] {3, 17})).containsExactly(0, 5, 10, 15, 20);
-    assertThat(Axis.logarithmic("").ticks(new double[] {30, 170})).containsExactly(10, 100, 1000);
-    assertThat(Axis.logarithmic("").ticks(new double[] {0, 0})).containsExactly(0, 1, 10);
-  }
-
-  @Test
-  void points_span_the_plot_and_text_is_escaped() {
+  @Interop
+  void a_chart_has_its_texts_and_can_show_zero_on_a_logarithmic_axis(@TempDir Path folder)
+      throws IOException {
+    RealProgram.FONTCONFIG.path();
+    LineChart chart = new LineChart("a < b", Axis.linear("across"), Axis.logarithmic("up"));
     chart.add("c & d", 0, 0);
-    chart.add("c & d", 2, 10);
     chart.add("c & d", 10, 100);
-    assertThat(chart.svg()).contains("85,325 180,185 560,45", "a &lt; b", "c &amp; d");
-  }
-
-  @Test
-  void a_point_that_cannot_be_drawn_is_rejected() {
-    assertThatIllegalArgumentException().isThrownBy(() -> chart.add("a", 1, Double.NaN));
-    assertThatIllegalArgumentException().isThrownBy(() -> chart.add("a", -1, 1));
+    chart.write(folder.resolve("chart.svg"));
+    assertThat(folder.resolve("chart.svg")).content().contains("a &lt; b", "c &amp; d", ">across<");
   }
 
   @Test

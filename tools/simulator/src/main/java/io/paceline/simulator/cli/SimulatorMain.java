@@ -1,0 +1,274 @@
+package io.paceline.simulator.cli;
+
+import io.paceline.simulator.lifeguard.LifeguardReport;
+import io.paceline.simulator.scale.ScaleReport;
+import io.paceline.simulator.scale.SteadyStateRun;
+import io.paceline.simulator.swarm.SeedRange;
+import io.paceline.simulator.swarm.SeedRun;
+import io.paceline.simulator.swarm.Swarm;
+import io.paceline.simulator.swarm.SwarmReport;
+import io.paceline.simulator.wan.WanScaleRun;
+import io.paceline.simulator.wan.WanSwarm;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
+
+/** The simulator's command line: runs seeds, replays one, measures. */
+@Command(
+    name = "simulator.jar",
+    description = "Runs clusters under the faults that each seed determines.",
+    sortOptions = false,
+    footer = "%nExit code: 0 all passed, 1 a run failed, 2 wrong usage.")
+public final class SimulatorMain implements Callable<Integer> {
+  private static final int FAILED = 1;
+  private static final int COUNT_MAX = 1_000_000;
+
+  @Option(
+      names = {"--seed", "--seeds"},
+      paramLabel = "N|A..B",
+      description =
+          "run one seed, or all from A to B and print which failed (default: a fresh one, which is"
+              + " printed)")
+  private Seeds seeds = Seeds.fresh();
+
+  @Option(names = "--nodes", paramLabel = "N", description = "number of nodes (default: 10)")
+  private int nodes = 10;
+
+  @Option(
+      names = "--datacenters",
+      paramLabel = "N",
+      description =
+          "link this many pools of --nodes each: up to 5, or 64 with --calm, which then measures"
+              + " what a member pays for them (default: 1)")
+  private int datacenters = 1;
+
+  @Option(
+      names = "--duration",
+      paramLabel = "D",
+      description = "virtual time, for instance 120s or 5m (default: 120s)")
+  private Duration duration = Duration.ofMinutes(2);
+
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "parallel simulations (default: all processors)")
+  private int threads = Runtime.getRuntime().availableProcessors();
+
+  @Option(
+      names = "--trace",
+      description = "print everything that happens, with virtual time and node")
+  private boolean trace;
+
+  @Option(names = "--trace-hash", description = "print the hash of everything that happens")
+  private boolean traceHash;
+
+  @Option(names = "--calm", description = "inject no faults: measure how fast a large cluster runs")
+  private boolean calm;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "print this help")
+  boolean help;
+
+  private final PrintStream out;
+  private final PrintStream err;
+  private final CommandLine parser;
+
+  SimulatorMain(PrintStream out, PrintStream err) {
+    this.out = out;
+    this.err = err;
+    this.parser =
+        new CommandLine(this)
+            .registerConverter(Seeds.class, Seeds::parse)
+            .registerConverter(int.class, SimulatorMain::parseCount)
+            .registerConverter(Duration.class, SimulatorMain::parseDuration)
+            .setOut(new PrintWriter(out, true, Charset.defaultCharset()))
+            .setErr(new PrintWriter(err, true, Charset.defaultCharset()));
+  }
+
+  public static void main(String[] arguments) {
+    System.exit(new SimulatorMain(System.out, System.err).execute(arguments));
+  }
+
+  /** Does what is asked; returns the exit code. */
+  int execute(String... arguments) {
+    return parser.execute(arguments);
+  }
+
+  @Override
+  public Integer call() {
+    require(
+        datacenters == 1 || (datacenters <= (calm ? 64 : 5) && nodes >= 4 && nodes <= 10_000),
+        "--datacenters must be at most 5, or 64 with --calm, and needs 4 to 10000 --nodes");
+    boolean passed;
+    if (calm) {
+      passed = runCalm();
+    } else if (seeds.first() == seeds.last()) {
+      passed = runSeed();
+    } else {
+      passed = runRange();
+    }
+    return passed ? ExitCode.OK : FAILED;
+  }
+
+  @Command(
+      description = "Measures false positives and detection times as the Lifeguard paper does.")
+  int lifeguard(
+      @Option(
+              names = {"--seed", "--seeds"},
+              paramLabel = "N|A..B",
+              defaultValue = "1",
+              description = "one round for each seed; nine cover the paper's grid (default: 1)")
+          Seeds rounds,
+      @Option(names = "--reduced", description = "use the small grid of CI") boolean reduced,
+      @Mixin Charts charts) {
+    return runExperiment(
+        () -> LifeguardReport.of(reduced, rounds.first(), rounds.last()).write(out, charts.folder),
+        charts);
+  }
+
+  @Command(
+      description =
+          "Measures convergence, detection and cost with 10, 100, 1,000, 5,000 and 10,000 members.")
+  int scale(
+      @Option(
+              names = "--nodes",
+              paramLabel = "N",
+              defaultValue = "10000",
+              description = "the largest cluster (default: 10000, which needs -Xmx8g)")
+          int membersMax,
+      @Option(
+              names = "--seed",
+              paramLabel = "N",
+              defaultValue = "1",
+              description = "the seed (default: 1)")
+          long seed,
+      @Mixin Charts charts) {
+    require(
+        membersMax >= ScaleReport.MEMBERS_MIN,
+        "--nodes must be at least " + ScaleReport.MEMBERS_MIN + " for scale, got " + membersMax);
+    return runExperiment(() -> ScaleReport.run(seed, membersMax, charts.folder, out), charts);
+  }
+
+  private boolean runCalm() {
+    return datacenters > 1
+        ? WanScaleRun.run(seeds.first(), datacenters, nodes, duration, out)
+        : SteadyStateRun.run(seeds.first(), nodes, duration, out);
+  }
+
+  private boolean runSeed() {
+    SeedRun swarm = swarm(seeds.first(), trace ? out::println : null);
+    out.println("seed " + seeds.first() + ": " + swarm.plan());
+    SwarmReport report = swarm.run();
+    if (traceHash) {
+      out.println("trace hash " + report.traceHashText());
+    }
+    out.println(report.text());
+    return report.passed();
+  }
+
+  private boolean runRange() {
+    SeedRange range = new SeedRange(seeds.first(), seeds.last(), seed -> swarm(seed, null).run());
+    SeedRange.Outcome outcome = range.run(threads, this::printIfFailed);
+    out.println(outcome.text());
+    return outcome.failed() == 0;
+  }
+
+  private SeedRun swarm(long seed, @Nullable Consumer<String> lines) {
+    return datacenters > 1
+        ? new WanSwarm(seed, datacenters, nodes, duration, lines)
+        : new Swarm(seed, nodes, duration, lines);
+  }
+
+  private void printIfFailed(SwarmReport report) {
+    if (!report.passed()) {
+      out.println(report.text());
+    }
+  }
+
+  private int runExperiment(ExperimentRun experiment, Charts charts) {
+    require(parser.getParseResult().matchedOptions().isEmpty(), "options must follow the command");
+    try {
+      experiment.run();
+      return ExitCode.OK;
+    } catch (IOException e) {
+      err.println("could not write charts to " + charts.folder + ": " + e);
+      return FAILED;
+    }
+  }
+
+  private void require(boolean condition, String message) {
+    if (!condition) {
+      throw new ParameterException(parser, message);
+    }
+  }
+
+  private static int parseCount(String text) {
+    long count = parseNumber(text);
+    if (count < 1 || count > COUNT_MAX) {
+      throw new TypeConversionException("must be 1 to " + COUNT_MAX + ", got " + text);
+    }
+    return (int) count;
+  }
+
+  private static Duration parseDuration(String text) {
+    long unitSeconds = text.endsWith("m") ? 60 : text.endsWith("h") ? 3600 : 1;
+    return Duration.ofSeconds(unitSeconds * parseCount(text.replaceFirst("[smh]$", "")));
+  }
+
+  private static long parseNumber(String text) {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw new TypeConversionException("requires a number, got \"" + text + "\"");
+    }
+  }
+
+  /** A range of seeds, including both ends. */
+  private record Seeds(long first, long last) {
+    static Seeds fresh() {
+      long seed = ThreadLocalRandom.current().nextLong(1_000_000_000_000L);
+      return new Seeds(seed, seed);
+    }
+
+    static Seeds parse(String text) {
+      String[] ends = text.split("\\.\\.", 2);
+      long first = parseNumber(ends[0]);
+      long last = parseNumber(ends[ends.length - 1]);
+      if (last < first) {
+        throw new TypeConversionException(last + " must not be below " + first);
+      }
+      return new Seeds(first, last);
+    }
+  }
+
+  /** The option that both experiments have. */
+  static final class Charts {
+    @Option(
+        names = "--charts",
+        paramLabel = "DIR",
+        description = "where the charts are written (default: target/charts)")
+    private Path folder = Path.of("target", "charts");
+  }
+
+  private interface ExperimentRun {
+    void run() throws IOException;
+  }
+}
