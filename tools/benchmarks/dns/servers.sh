@@ -169,11 +169,12 @@ start_baseline() {
   start_agent "$1" "${BASELINE:?must name a built checkout}" "$BASELINE/sidecar/target/paceline.jar"
 }
 
-# start_agent PORT CHECKOUT JAR OPTION…: an agent, and beside it the members that own the services and change them
+# start_agent PORT CHECKOUT JAR OPTION…: an agent, and beside it the members that own the services and change them.
+# These are from this checkout, so that each agent gets the same load.
 start_agent() {
-  local http=127.0.0.1:$(($1 + 10)) gossip=127.0.0.1:$(($1 + 20)) root=$2 jar=$3
+  local http=127.0.0.1:$(($1 + 10)) gossip=127.0.0.1:$(($1 + 20)) checkout=$2 measured=$3
   # shellcheck disable=SC2086 # java_options are words
-  "${server[@]}" "$java" "@$root/deploy/launcher/jvm.options" $java_options -jar "$jar" agent --node measured --bind $gossip --http $http \
+  "${server[@]}" "$java" "@$checkout/deploy/launcher/jvm.options" $java_options -jar "$measured" agent --node measured --bind $gossip --http $http \
     --dns "127.0.0.1:$1" "${@:4}" >"$dir/log" 2>&1 &
   started=$!
   until curl -sf "http://$http/v1/agent/members" >"$dir/members"; do

@@ -5,8 +5,6 @@ import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.message.Message;
-import io.paceline.simulator.Simulation;
-import io.paceline.simulator.VirtualNode;
 import java.util.List;
 
 /**

@@ -15,27 +15,50 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
- * Starts each system several times into a cluster of 30 members with 100 services, and reads from
- * /proc the idle resource use of the last process. Run it by {@code
- * tools/benchmarks/footprint/run}.
+ * Starts each system several times into a cluster with 100 services, and reads from /proc the idle
+ * resource use of the last process. Run it by {@code tools/benchmarks/footprint/run}.
  */
-public final class FootprintBenchmark {
-  private static final int MEMBERS = 30;
+@Command(name = "tools/benchmarks/footprint/run", sortOptions = false)
+public final class FootprintBenchmark implements Callable<Integer> {
   private static final int SERVICES = 100;
   private static final int STARTS = 7;
 
-  /** Until sixty agents that have just started leave the processors to the next. */
-  private static final int SETTLE_SECONDS = 30;
-
-  /** Until a JVM has compiled what a quiet member does over and over. */
-  private static final int REST_SECONDS = 180;
-
-  private static final int IDLE_SECONDS = 30;
+  /** Periods of rest, until a JVM has compiled what a quiet member does repeatedly. */
+  private static final int REST_PERIODS = 6;
 
   private static final String SEED = "127.71.0.1";
   private static final String CONSUL_SEED = "127.72.0.1";
+
+  @Option(names = "--launcher", required = true)
+  private String launcher = "";
+
+  @Option(names = "--baseline", description = "the launcher of another commit")
+  private Optional<String> baseline = Optional.empty();
+
+  @Option(names = "--jar", required = true)
+  private String jar = "";
+
+  @Option(names = "--consul", required = true)
+  private String consul = "";
+
+  @Option(names = "--serf", required = true)
+  private String serf = "";
+
+  @Option(names = "--members", description = "of each cluster")
+  private int members = 30;
+
+  @Option(
+      names = "--seconds",
+      description = "a period: the clusters settle for one, rest for six, and are measured for one")
+  private long periodSeconds = 30;
 
   private final Path work =
       Files.createTempDirectory(Path.of("tools/benchmarks/target"), "footprint");
@@ -43,32 +66,29 @@ public final class FootprintBenchmark {
 
   private FootprintBenchmark() throws IOException {}
 
-  /** Takes the launcher, the jar, {@code consul} and {@code serf}. */
-  public static void main(String[] programs) throws IOException, InterruptedException {
-    FootprintBenchmark benchmark = new FootprintBenchmark();
+  public static void main(String[] args) throws IOException {
+    System.exit(new CommandLine(new FootprintBenchmark()).execute(args));
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
     try {
-      benchmark.run(programs[0], programs[1], programs[2], programs[3]);
+      run();
+      return 0;
     } finally {
-      benchmark.running.forEach(Process::destroyForcibly);
+      running.forEach(Process::destroyForcibly);
     }
   }
 
-  private void run(String launcher, String jar, String consul, String serf)
-      throws IOException, InterruptedException {
-    startPaceline(launcher, serf);
-    startConsul(consul);
-    Thread.sleep(SETTLE_SECONDS * 1000L);
-    System.out.printf("%d members, %d services; load %s%n%n", MEMBERS, SERVICES, load());
+  private void run() throws IOException, InterruptedException {
+    startPaceline();
+    startConsul();
+    TimeUnit.SECONDS.sleep(periodSeconds);
+    System.out.printf("%d members, %d services; load %s%n%n", members, SERVICES, load());
     System.out.println("| | start to first answer, ms | resident MB | private MB | idle CPU % |");
     System.out.println("|---|---|---|---|---|");
     List<Process> idleProcesses = new ArrayList<>();
-    List<MeasuredProgram> systems =
-        List.of(
-            paceline("Paceline's launcher", "127.71.1.1", List.of(launcher)),
-            paceline("java -jar", "127.71.1.2", List.of("java", "-jar", jar)),
-            new MeasuredProgram(
-                "Consul client", "127.72.1.1", true, consulAgent(consul, "127.72.1.1")),
-            new MeasuredProgram("serf", "127.71.1.3", false, serfAgent(serf, "127.71.1.3")));
+    List<MeasuredProgram> systems = systems();
     List<long[]> starts = new ArrayList<>();
     for (MeasuredProgram system : systems) {
       long[] nanos = new long[STARTS];
@@ -81,12 +101,12 @@ public final class FootprintBenchmark {
       starts.add(nanos);
       idleProcesses.add(last);
     }
-    Thread.sleep(REST_SECONDS * 1000L);
+    TimeUnit.SECONDS.sleep(REST_PERIODS * periodSeconds);
     long[] before = idleProcesses.stream().mapToLong(FootprintBenchmark::processorNanos).toArray();
-    Thread.sleep(IDLE_SECONDS * 1000L);
+    TimeUnit.SECONDS.sleep(periodSeconds);
     for (int i = 0; i < systems.size(); i++) {
       Process process = idleProcesses.get(i);
-      double idle = (processorNanos(process) - before[i]) / 1e7 / IDLE_SECONDS;
+      double idle = (processorNanos(process) - before[i]) / 1e7 / periodSeconds;
       System.out.printf(
           Locale.ROOT,
           "| %s | %d (%d to %d) | %.1f | %.1f | %.2f |%n",
@@ -101,6 +121,17 @@ public final class FootprintBenchmark {
     System.out.printf("%nload at the end %s%n", load());
   }
 
+  private List<MeasuredProgram> systems() {
+    List<MeasuredProgram> systems = new ArrayList<>();
+    systems.add(paceline("Paceline's launcher", "127.71.1.1", List.of(launcher)));
+    baseline.ifPresent(other -> systems.add(paceline("baseline", "127.71.1.4", List.of(other))));
+    systems.add(paceline("java -jar", "127.71.1.2", List.of("java", "-jar", jar)));
+    systems.add(
+        new MeasuredProgram("Consul client", "127.72.1.1", true, consulAgent("127.72.1.1")));
+    systems.add(new MeasuredProgram("serf", "127.71.1.3", false, serfAgent("127.71.1.3")));
+    return systems;
+  }
+
   private Process start(MeasuredProgram system, long[] nanos, int trial)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
@@ -113,8 +144,7 @@ public final class FootprintBenchmark {
   // ---- the two clusters ----
 
   /** One Paceline with all services, and Serf agents, which cost little. */
-  private void startPaceline(String launcher, String serf)
-      throws IOException, InterruptedException {
+  private void startPaceline() throws IOException, InterruptedException {
     Path services = Files.createDirectory(work.resolve("services"));
     StringBuilder definitions = new StringBuilder("services:\n");
     for (int i = 0; i < SERVICES; i++) {
@@ -125,18 +155,18 @@ public final class FootprintBenchmark {
     List<String> command = new ArrayList<>(seed.command());
     command.addAll(List.of("--service-dir", services.toString()));
     seed.awaitAnswer(spawn(command));
-    for (int i = 2; i < MEMBERS; i++) {
-      spawn(serfAgent(serf, "127.71.0." + i));
+    for (int i = 2; i < members; i++) {
+      spawn(serfAgent("127.71.0." + i));
     }
   }
 
-  private void startConsul(String consul) throws IOException, InterruptedException {
-    List<String> server = new ArrayList<>(consulAgent(consul, CONSUL_SEED));
+  private void startConsul() throws IOException, InterruptedException {
+    List<String> server = new ArrayList<>(consulAgent(CONSUL_SEED));
     server.addAll(List.of("-server", "-bootstrap-expect=1"));
     new MeasuredProgram("server", CONSUL_SEED, true, server).awaitAnswer(spawn(server));
-    for (int i = 2; i < MEMBERS; i++) {
+    for (int i = 2; i < members; i++) {
       String ip = "127.72.0." + i;
-      List<String> client = consulAgent(consul, ip);
+      List<String> client = consulAgent(ip);
       new MeasuredProgram("client", ip, true, client).awaitAnswer(spawn(client));
     }
   }
@@ -151,12 +181,12 @@ public final class FootprintBenchmark {
     return new MeasuredProgram(name, ip, true, command);
   }
 
-  private static List<String> serfAgent(String serf, String ip) {
+  private List<String> serfAgent(String ip) {
     return List.of(
         serf, "agent", "-node=" + ip, "-bind=" + ip, "-rpc-addr=" + ip + ":7373", "-join=" + SEED);
   }
 
-  private List<String> consulAgent(String consul, String ip) {
+  private List<String> consulAgent(String ip) {
     return List.of(
         consul,
         "agent",

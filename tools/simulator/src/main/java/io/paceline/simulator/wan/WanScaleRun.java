@@ -6,7 +6,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.Member;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.WanStatus;
