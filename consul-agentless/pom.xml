@@ -19,7 +19,13 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>catalog</artifactId>
+    </dependency>
+    <dependency>
+      <!-- For io.paceline.consul.gossip only. -->
+      <groupId>io.paceline</groupId>
       <artifactId>gossip-core</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

@@ -5,7 +5,8 @@
 @SuppressWarnings("requires-automatic") // HttpClient 4 has no module descriptor.
 module io.paceline.consul {
   requires static auto.value.annotations;
-  requires transitive io.paceline.gossip;
+  requires static io.paceline.gossip; // for io.paceline.consul.gossip only
+  requires transitive io.paceline.catalog;
   requires io.paceline.tls;
   requires com.github.benmanes.caffeine;
   requires com.google.gson;

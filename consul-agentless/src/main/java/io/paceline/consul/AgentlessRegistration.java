@@ -3,6 +3,7 @@ package io.paceline.consul;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.concurrent.OwnedThreads;
 import java.time.Duration;
@@ -10,11 +11,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   /** Time for a write in progress to finish. If aborted, it could be applied after the removal. */
   private static final Duration WRITE_MAX = Duration.ofSeconds(1);
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final RegistrationConfig config;
   private final RegistrationLoop loop;
   private final Thread thread;
@@ -48,60 +47,33 @@ public final class AgentlessRegistration implements AutoCloseable {
   private final List<Waiter> waiters = new ArrayList<>();
   private boolean changed;
   private boolean closed;
-  private State state = new State(false, Optional.empty(), 0);
+  private State state = State.of(false, Optional.empty(), 0);
 
   /** The state of the registration. */
-  public static final class State {
-    private final boolean registered;
-    private final Optional<String> problem;
-    private final long incarnation;
+  @AutoValue
+  public abstract static class State {
 
-    private State(boolean registered, Optional<String> problem, long incarnation) {
-      this.registered = registered;
-      this.problem = problem;
-      this.incarnation = incarnation;
+    State() {}
+
+    static State of(boolean registered, Optional<String> problem, long incarnation) {
+      return new AutoValue_AgentlessRegistration_State(registered, problem, incarnation);
     }
 
     /** Whether all instances are in the catalog, as far as this process knows. */
-    public boolean registered() {
-      return registered;
-    }
+    public abstract boolean registered();
 
     /** The server or network error that prevents the registration, if any. */
-    public Optional<String> problem() {
-      return problem;
-    }
+    public abstract Optional<String> problem();
 
     /** How often this node has been claimed or reclaimed. */
-    public long incarnation() {
-      return incarnation;
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof State that
-          && registered == that.registered
-          && problem.equals(that.problem)
-          && incarnation == that.incarnation;
-    }
-
-    @Override
-    public int hashCode() {
-      return Objects.hash(registered, problem, incarnation);
-    }
-
-    @Override
-    public String toString() {
-      return "State[registered=%s, problem=%s, incarnation=%s]"
-          .formatted(registered, problem, incarnation);
-    }
+    public abstract long incarnation();
   }
 
   /** A caller waiting for a registration, or for a deregistration if the instance is empty. */
   private record Waiter(
       String id, Optional<ServiceInstance> instance, CompletableFuture<Boolean> done) {}
 
-  private AgentlessRegistration(ConsulServers servers, RegistrationConfig config) {
+  private AgentlessRegistration(ServerGroup servers, RegistrationConfig config) {
     this.servers = servers;
     this.config = config;
     this.loop = new RegistrationLoop(servers, config, servers.nanoTime());
@@ -110,7 +82,7 @@ public final class AgentlessRegistration implements AutoCloseable {
 
   /** Starts registering the node, even without services. The caller closes the servers. */
   public static AgentlessRegistration start(ConsulServers servers, RegistrationConfig config) {
-    AgentlessRegistration registration = new AgentlessRegistration(servers, config);
+    AgentlessRegistration registration = new AgentlessRegistration(servers.group(), config);
     registration.thread.start();
     return registration;
   }
@@ -213,7 +185,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     List<Runnable> completions = new ArrayList<>();
     synchronized (this) {
       boolean all = loop.hasNode() && wanted.values().stream().allMatch(loop::has);
-      state = new State(all, Optional.ofNullable(loop.problem()), loop.incarnation());
+      state = State.of(all, Optional.ofNullable(loop.problem()), loop.incarnation());
       waiters.removeIf(waiter -> settles(waiter, completions));
     }
     completions.forEach(Runnable::run); // callers' code, so not under our lock

@@ -14,7 +14,7 @@ final class AllServices implements CatalogPart {
   /** The dump is not buffered, so it may be this many times as long as another response. */
   private static final long LENGTH_FACTOR = 4;
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final SnapshotPublisher publisher;
   private final ConsulNames names;
 
@@ -23,7 +23,7 @@ final class AllServices implements CatalogPart {
   private boolean defaultDeny; // as of the last response
   private boolean warned;
 
-  AllServices(ConsulServers servers, SnapshotPublisher publisher, ConsulNames names) {
+  AllServices(ServerGroup servers, SnapshotPublisher publisher, ConsulNames names) {
     this.servers = servers;
     this.publisher = publisher;
     this.names = names;
@@ -42,7 +42,7 @@ final class AllServices implements CatalogPart {
       ConsulResponse response = servers.stream(server, toWire(request), cancellation, into(dump));
       defaultDeny = response.headers().defaultDeny();
       if (!response.isSuccess()) {
-        throw ConsulServers.refusal(server, request, response);
+        throw ServerGroup.refusal(server, request, response);
       }
       if (!request.query().containsKey("stale") && !response.headers().knownLeader().orElse(true)) {
         // This endpoint falls back to a stale read where the others fail.

@@ -6,6 +6,7 @@ import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ final class BlockingQuery {
   private final List<String> path;
   private final ReadConsistency consistency;
   private final Duration maxStale;
-  private final ConsulConfig.Timeouts timeouts;
+  private final ConsulConfig config;
   private final Backoff backoff;
 
   private final TokenBucket pace;
@@ -65,17 +66,17 @@ final class BlockingQuery {
       List<String> path,
       ReadConsistency consistency,
       Duration maxStale,
-      ConsulConfig.Timeouts timeouts,
+      ConsulConfig config,
       Backoff backoff,
       long nowNanos) {
     this.path = path;
     this.consistency = consistency;
     this.maxStale = maxStale;
-    this.timeouts = timeouts;
+    this.config = config;
     this.backoff = backoff;
     this.pace = new TokenBucket(1, 2);
     this.slowPace = new TokenBucket(1 / 15.0, 1);
-    this.wait = timeouts.hold();
+    this.wait = config.blockingQueryWait();
     this.answeredAt = nowNanos;
     this.idleSince = nowNanos;
   }
@@ -98,12 +99,15 @@ final class BlockingQuery {
     blocking = !doubtful && !index.isStart();
     ConsulRequest request =
         ConsulRequest.get(
-                blocking ? timeouts.blocking(wait) : timeouts.request(),
-                path.toArray(String[]::new))
+                blocking ? deadline() : config.requestTimeout(), path.toArray(String[]::new))
             .with(doubtful ? ReadConsistency.CONSISTENT : consistency);
     return !blocking
         ? request
         : request.with("index", Long.toString(index.value())).with("wait", wait.toMillis() + "ms");
+  }
+
+  private Duration deadline() {
+    return ConsulRequest.blockingDeadline(config, wait);
   }
 
   /** Whether the next request has to confirm the last response. */
@@ -166,7 +170,7 @@ final class BlockingQuery {
   }
 
   private void noticeCut(long tookNanos) {
-    boolean early = tookNanos < timeouts.blocking(wait).toNanos();
+    boolean early = tookNanos < deadline().toNanos();
     if (!blocking || !early || tookNanos < CUT_MIN_NANOS) {
       return;
     }
@@ -188,14 +192,37 @@ final class BlockingQuery {
     long age = silent + lastContactNanos;
     long tolerated = maxStale.toNanos();
     boolean lost = problem != null && age > tolerated;
-    boolean silentTooLong = silent > timeouts.blocking(wait).toNanos() + tolerated;
+    boolean silentTooLong = silent > deadline().toNanos() + tolerated;
     boolean stale = shouldMove() || lost || silentTooLong;
-    return new Freshness(
+    return Freshness.of(
         entries != null, Duration.ofNanos(age), stale, Optional.ofNullable(problem));
   }
 
   @Override
   public String toString() {
     return String.join("/", path);
+  }
+
+  /**
+   * The index for the next blocking query to one server. The rules are Consul's own ("Blocking
+   * Queries" in its API documentation): an index that went backwards starts over, and 0, which
+   * would not block, becomes 1.
+   *
+   * @param value 0 to start over: such a query returns immediately
+   */
+  record ConsulIndex(long value) {
+    static final ConsulIndex START = new ConsulIndex(0);
+
+    /** The index after a response. An unusable index resets it; the caller must then rate-limit. */
+    ConsulIndex next(OptionalLong answered) {
+      if (answered.isEmpty() || answered.getAsLong() < value) {
+        return START;
+      }
+      return new ConsulIndex(Math.max(1, answered.getAsLong()));
+    }
+
+    boolean isStart() {
+      return value == 0;
+    }
   }
 }

@@ -36,4 +36,13 @@ final class BoundedInput extends InputStream {
       throw new BodyTooLargeException(bytesMax);
     }
   }
+
+  /** A response exceeded the size limit. */
+  static final class BodyTooLargeException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    BodyTooLargeException(long bytesMax) {
+      super("the response has more than " + bytesMax + " bytes");
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import io.paceline.consul.WireRequest.Pool;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -31,18 +32,6 @@ import org.jspecify.annotations.Nullable;
  * httpclient's default connections, which log all headers at debug level, including the token.
  */
 final class ConnectionPools implements AutoCloseable {
-  /** Together they stay below Consul's default {@code http_max_conns_per_client} of 200. */
-  enum Pool {
-    CONTROL(8),
-    WATCHES(ConsulCatalog.SINGLE_QUERIES_MAX + 4),
-    FORWARDED(ConsulProxy.BLOCKING_MAX + ConsulProxy.RUNNING_MAX);
-
-    private final int perServer;
-
-    Pool(int perServer) {
-      this.perServer = perServer;
-    }
-  }
 
   private static final int TOTAL_FACTOR = 3;
 
@@ -56,7 +45,7 @@ final class ConnectionPools implements AutoCloseable {
 
   ConnectionPools(ConsulConfig config) {
     for (Pool pool : Pool.values()) {
-      clients.put(pool, HttpClients.createMinimal(pool(config, pool.perServer)));
+      clients.put(pool, HttpClients.createMinimal(pool(config, pool.connections())));
     }
   }
 

@@ -1,11 +1,11 @@
 package io.paceline.consul;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HostAndPort;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** The HTTP address of a Consul server. */
-public final class ConsulAddress {
+@AutoValue
+public abstract class ConsulAddress {
 
   /** Consul's port for plain HTTP. */
   public static final int HTTP_PORT = 8500;
@@ -16,21 +16,7 @@ public final class ConsulAddress {
   private static final String HTTP = "http://";
   private static final String HTTPS = "https://";
 
-  private final boolean tls;
-  private final String host;
-  private final int port;
-
-  private ConsulAddress(boolean tls, String host, int port) {
-    if (host.isEmpty() || host.chars().anyMatch(c -> c <= ' ' || "/?#@[]\\".indexOf(c) >= 0)) {
-      throw new IllegalArgumentException("\"" + host + "\" is not the name of a Consul server");
-    }
-    if (port < 1 || port > 65_535) {
-      throw new IllegalArgumentException("port (" + port + ") must be 1 to 65535");
-    }
-    this.tls = tls;
-    this.host = host;
-    this.port = port;
-  }
+  ConsulAddress() {}
 
   /**
    * An address from its parts.
@@ -38,23 +24,23 @@ public final class ConsulAddress {
    * @throws IllegalArgumentException if the host or the port is invalid
    */
   public static ConsulAddress of(boolean tls, String host, int port) {
-    return new ConsulAddress(tls, host, port);
+    if (host.isEmpty() || host.chars().anyMatch(c -> c <= ' ' || "/?#@[]\\".indexOf(c) >= 0)) {
+      throw new IllegalArgumentException("\"" + host + "\" is not the name of a Consul server");
+    }
+    if (port < 1 || port > 65_535) {
+      throw new IllegalArgumentException("port (" + port + ") must be 1 to 65535");
+    }
+    return new AutoValue_ConsulAddress(tls, host, port);
   }
 
   /** Whether to use HTTPS. */
-  public boolean tls() {
-    return tls;
-  }
+  public abstract boolean tls();
 
   /** A name or an IP address, without brackets. */
-  public String host() {
-    return host;
-  }
+  public abstract String host();
 
   /** The port, 1 to 65535. */
-  public int port() {
-    return port;
-  }
+  public abstract int port();
 
   /**
    * Parses {@code [http[s]://]HOST[:PORT]}. The part after the scheme may have any form of {@link
@@ -74,25 +60,12 @@ public final class ConsulAddress {
     int end = start > 0 && text.endsWith("/") ? text.length() - 1 : text.length();
     HostAndPort server =
         HostAndPort.parse(text.substring(start, Math.max(start, end)), tls ? httpsPort : httpPort);
-    return new ConsulAddress(tls, server.host(), server.port());
+    return of(tls, server.host(), server.port());
   }
 
   /** The address as a URL prefix, with an IPv6 address in brackets. */
   @Override
-  public String toString() {
-    return (tls ? HTTPS : HTTP) + HostAndPort.of(host, port);
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof ConsulAddress that
-        && tls == that.tls
-        && host.equals(that.host)
-        && port == that.port;
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(tls, host, port);
+  public final String toString() {
+    return (tls() ? HTTPS : HTTP) + HostAndPort.of(host(), port());
   }
 }

@@ -44,10 +44,12 @@ import org.slf4j.LoggerFactory;
 public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConsulCatalog.class);
 
-  /** Each takes one of the 200 connections that a server allows a client. */
-  static final int SINGLE_QUERIES_MAX = 32;
+  /**
+   * Each takes a connection. Four remain for the query for all services, and for cancelled ones.
+   */
+  private static final int SINGLE_QUERIES_MAX = WireRequest.Pool.WATCHES.connections() - 4;
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final ConsulCatalogConfig config;
   private final ConsulNames names;
   private final SnapshotPublisher publisher = new SnapshotPublisher();
@@ -70,7 +72,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   /** A follower and the number of its users. */
   private record Pinned(QueryFollower follower, int wanted) {}
 
-  private ConsulCatalog(ConsulServers servers, ConsulCatalogConfig config, ServiceNameStore store) {
+  private ConsulCatalog(ServerGroup servers, ConsulCatalogConfig config, ServiceNameStore store) {
     this.servers = servers;
     this.config = config;
     this.names = new ConsulNames(store);
@@ -99,7 +101,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
    */
   public static ConsulCatalog start(
       ConsulServers servers, ConsulCatalogConfig config, ServiceNameStore store) {
-    ConsulCatalog catalog = new ConsulCatalog(servers, config, store);
+    ConsulCatalog catalog = new ConsulCatalog(servers.group(), config, store);
     if (config.followAll()) {
       catalog.followAll();
     }
@@ -139,7 +141,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     }
     return follower != null
         ? follower.freshness()
-        : new Freshness(false, Duration.ZERO, true, Optional.of("not followed"));
+        : Freshness.of(false, Duration.ZERO, true, Optional.of("not followed"));
   }
 
   /** The staleness of the followed service that is furthest behind. */

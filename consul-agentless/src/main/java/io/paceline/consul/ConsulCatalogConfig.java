@@ -1,127 +1,92 @@
 package io.paceline.consul;
 
-import static java.util.Objects.requireNonNull;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.List;
 
-/** Which services a {@link ConsulCatalog} follows, and how fresh they have to be. Immutable. */
-public final class ConsulCatalogConfig {
+/** Which services a {@code ConsulCatalog} follows, and how fresh they have to be. Immutable. */
+@AutoValue
+public abstract class ConsulCatalogConfig {
   /** Stale reads of the services that are looked up or watched. */
   public static final ConsulCatalogConfig DEFAULT = builder().build();
 
-  private final ReadConsistency consistency;
-  private final Duration maxStale;
-  private final List<String> services;
-  private final boolean followAll;
-  private final Duration idle;
-
-  private ConsulCatalogConfig(Builder builder) {
-    consistency = builder.consistency;
-    maxStale = builder.maxStale;
-    services = builder.services;
-    followAll = builder.followAll;
-    idle = builder.idle;
-  }
+  ConsulCatalogConfig() {}
 
   /** A builder with the defaults. */
   public static Builder builder() {
-    return new Builder();
+    return new AutoValue_ConsulCatalogConfig.Builder()
+        .consistency(ReadConsistency.STALE)
+        .maxStale(Duration.ofSeconds(30))
+        .services()
+        .followAll(false)
+        .idle(Duration.ofMinutes(10));
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder();
-    builder.consistency = consistency;
-    builder.maxStale = maxStale;
-    builder.services = services;
-    builder.followAll = followAll;
-    builder.idle = idle;
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /** See {@link Builder#consistency}. */
-  public ReadConsistency consistency() {
-    return consistency;
-  }
+  public abstract ReadConsistency consistency();
 
   /** See {@link Builder#maxStale}. */
-  public Duration maxStale() {
-    return maxStale;
-  }
+  public abstract Duration maxStale();
 
   /** See {@link Builder#services}. */
-  public List<String> services() {
-    return services;
-  }
+  public abstract List<String> services();
 
   /** See {@link Builder#followAll}. */
-  public boolean followAll() {
-    return followAll;
-  }
+  public abstract boolean followAll();
 
   /** See {@link Builder#idle}. */
-  public Duration idle() {
-    return idle;
-  }
+  public abstract Duration idle();
 
-  /**
-   * Collects the settings. A setter throws {@link IllegalArgumentException} if its value is
-   * invalid. Not thread-safe.
-   */
-  public static final class Builder {
-    private ReadConsistency consistency = ReadConsistency.STALE;
-    private Duration maxStale = Duration.ofSeconds(30);
-    private List<String> services = List.of();
-    private boolean followAll = false;
-    private Duration idle = Duration.ofMinutes(10);
+  /** Collects the settings. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
 
-    private Builder() {}
+    Builder() {}
 
     /**
      * The consistency of reads. The default, {@code STALE} (Consul: {@code allow_stale}), works
      * without a leader. The other modes fail then, and the last known state is served.
      */
-    public Builder consistency(ReadConsistency value) {
-      consistency = requireNonNull(value, "consistency");
-      return this;
-    }
+    public abstract Builder consistency(ReadConsistency value);
 
     /**
      * The age at which a view counts as stale. It is still served; see {@link Freshness}. Default:
      * 30 s.
      */
-    public Builder maxStale(Duration value) {
-      if (value.isNegative()) {
-        throw new IllegalArgumentException("maxStale (" + value + ") must be >= 0");
-      }
-      maxStale = value;
-      return this;
-    }
+    public abstract Builder maxStale(Duration value);
 
     /** The services that are followed from the start until the catalog is closed. Default: none. */
     public Builder services(String... value) {
-      services = List.of(value);
-      return this;
+      return services(List.of(value));
     }
+
+    abstract Builder services(List<String> value);
 
     /** Whether to follow every service of the datacenter, as a DNS server has to. Default: no. */
-    public Builder followAll(boolean value) {
-      followAll = value;
-      return this;
-    }
+    public abstract Builder followAll(boolean value);
 
     /** How long a service without a watch is followed after its last lookup. Default: 10 min. */
-    public Builder idle(Duration value) {
-      Arguments.positive("idle", value);
-      idle = value;
-      return this;
-    }
+    public abstract Builder idle(Duration value);
 
-    /** The configuration. */
+    abstract ConsulCatalogConfig autoBuild();
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the setting that is invalid
+     */
     public ConsulCatalogConfig build() {
-      return new ConsulCatalogConfig(this);
+      ConsulCatalogConfig config = autoBuild();
+      if (config.maxStale().isNegative()) {
+        throw new IllegalArgumentException("maxStale (" + config.maxStale() + ") must be >= 0");
+      }
+      Arguments.positive("idle", config.idle());
+      return config;
     }
   }
 }

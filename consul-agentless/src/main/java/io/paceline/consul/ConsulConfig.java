@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
-import static java.util.Objects.requireNonNull;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.List;
@@ -9,24 +9,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
-/** Which Consul servers to connect to, and how. Immutable. */
-public final class ConsulConfig {
+/** Which Consul servers to connect to, and how. Immutable; its text omits the token's secret. */
+@AutoValue
+public abstract class ConsulConfig {
 
-  private final List<ConsulAddress> servers;
-  private final ConsulToken token;
-  private final Optional<SSLContext> tls;
-  private final Optional<String> tlsServerName;
-  private final Timeouts timeouts;
-  private final int bodyBytesMax;
-
-  private ConsulConfig(Builder builder) {
-    servers = builder.servers;
-    token = builder.token;
-    tls = builder.tls;
-    tlsServerName = builder.tlsServerName;
-    timeouts = builder.timeouts;
-    bodyBytesMax = builder.bodyBytesMax;
-  }
+  ConsulConfig() {}
 
   /** The defaults; see {@link #builder}. */
   public static ConsulConfig of(String... servers) {
@@ -39,173 +26,111 @@ public final class ConsulConfig {
    * @throws IllegalArgumentException if {@link ConsulAddress#parse} rejects an address
    */
   public static Builder builder(String... servers) {
-    return new Builder(Stream.of(servers).map(ConsulAddress::parse).distinct().toList());
+    return new AutoValue_ConsulConfig.Builder()
+        .servers(Stream.of(servers).map(ConsulAddress::parse).distinct().toList())
+        .token(ConsulToken.NONE)
+        .connectTimeout(Duration.ofSeconds(2))
+        .requestTimeout(Duration.ofSeconds(10))
+        .blockingQueryWait(Duration.ofSeconds(55))
+        .bodyBytesMax(32 << 20);
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder(servers);
-    builder.token = token;
-    builder.tls = tls;
-    builder.tlsServerName = tlsServerName;
-    builder.timeouts = timeouts;
-    builder.bodyBytesMax = bodyBytesMax;
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /** The configured servers. Server discovery never removes them. */
-  public List<ConsulAddress> servers() {
-    return servers;
-  }
+  public abstract List<ConsulAddress> servers();
 
   /** See {@link Builder#token}. */
-  public ConsulToken token() {
-    return token;
-  }
+  public abstract ConsulToken token();
 
   /** See {@link Builder#tls}. */
-  public Optional<SSLContext> tls() {
-    return tls;
-  }
+  public abstract Optional<SSLContext> tls();
 
   /** See {@link Builder#tlsServerName}. */
-  public Optional<String> tlsServerName() {
-    return tlsServerName;
-  }
+  public abstract Optional<String> tlsServerName();
 
   /** See {@link Builder#connectTimeout}. */
-  public Duration connectTimeout() {
-    return timeouts.connect();
-  }
+  public abstract Duration connectTimeout();
 
   /** See {@link Builder#requestTimeout}. */
-  public Duration requestTimeout() {
-    return timeouts.request();
-  }
+  public abstract Duration requestTimeout();
 
   /** See {@link Builder#blockingQueryWait}. */
-  public Duration blockingQueryWait() {
-    return timeouts.hold();
-  }
-
-  Timeouts timeouts() {
-    return timeouts;
-  }
+  public abstract Duration blockingQueryWait();
 
   /** See {@link Builder#bodyBytesMax}. */
-  public int bodyBytesMax() {
-    return bodyBytesMax;
-  }
+  public abstract int bodyBytesMax();
 
-  /** Without the secret of the token. */
-  @Override
-  public String toString() {
-    return "ConsulConfig[" + servers + ", " + token + "]";
-  }
+  /** Collects the settings. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
 
-  /** The timeouts of requests; see the builder. */
-  record Timeouts(Duration connect, Duration request, Duration hold) {
-    static final Timeouts DEFAULT =
-        new Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(10), Duration.ofSeconds(55));
+    Builder() {}
 
-    Timeouts {
-      Arguments.positive("connectTimeout", connect);
-      Arguments.positive("requestTimeout", request);
-      Arguments.positive("blockingQueryWait", hold);
-      if (hold.compareTo(Duration.ofMinutes(10)) > 0) {
-        throw new IllegalArgumentException(
-            "blockingQueryWait (" + hold + ") must be <= 10 min, Consul's limit");
-      }
-    }
-
-    /** The server adds up to a sixteenth of the wait as jitter. */
-    Duration blocking(Duration waited) {
-      return waited.plus(waited.dividedBy(16)).plus(request);
-    }
-  }
-
-  /**
-   * Collects the settings. A setter throws {@link IllegalArgumentException} if its value is
-   * invalid. Not thread-safe.
-   */
-  public static final class Builder {
-    private final List<ConsulAddress> servers;
-    private ConsulToken token = ConsulToken.NONE;
-    private Optional<SSLContext> tls = Optional.empty();
-    private Optional<String> tlsServerName = Optional.empty();
-    private Timeouts timeouts = Timeouts.DEFAULT;
-    private int bodyBytesMax = 32 << 20;
-
-    private Builder(List<ConsulAddress> servers) {
-      if (servers.isEmpty()) {
-        throw new IllegalArgumentException("at least one Consul server is needed");
-      }
-      this.servers = servers;
-    }
+    abstract Builder servers(List<ConsulAddress> value);
 
     /** The ACL token of this process's own requests. It is sent in a header. Default: none. */
-    public Builder token(ConsulToken value) {
-      token = requireNonNull(value, "token");
-      return this;
-    }
+    public abstract Builder token(ConsulToken value);
 
     /**
      * Trust and client certificate for {@code https} addresses. Host names are always verified.
      * Default: the JVM's context.
      */
-    public Builder tls(SSLContext value) {
-      tls = Optional.of(value);
-      return this;
-    }
+    public abstract Builder tls(SSLContext value);
 
     /**
      * The name that the servers' certificates must have, such as {@code server.dc1.consul} from
      * {@code consul tls cert create}. Default: the host of each address.
      */
-    public Builder tlsServerName(String value) {
-      tlsServerName = Optional.of(value);
-      return this;
-    }
+    public abstract Builder tlsServerName(String value);
 
     /** The timeout for opening a connection or leasing one from the pool. Default: 2 s. */
-    public Builder connectTimeout(Duration value) {
-      timeouts = new Timeouts(value, timeouts.request(), timeouts.hold());
-      return this;
-    }
+    public abstract Builder connectTimeout(Duration value);
 
     /**
      * The timeout of a complete non-blocking request. A server holds a write for up to 7 s while it
      * waits for a leader, so a shorter timeout can abort writes that would succeed. Default: 10 s.
      */
-    public Builder requestTimeout(Duration value) {
-      timeouts = new Timeouts(timeouts.connect(), value, timeouts.hold());
-      return this;
-    }
+    public abstract Builder requestTimeout(Duration value);
 
     /**
      * How long a server holds a blocking query (Consul: {@code wait}), at most 10 min. Proxies
      * often time out at 60 s. Default: 55 s.
      */
-    public Builder blockingQueryWait(Duration value) {
-      timeouts = new Timeouts(timeouts.connect(), timeouts.request(), value);
-      return this;
-    }
+    public abstract Builder blockingQueryWait(Duration value);
 
     /**
      * The longest response that is buffered, at least 1,024 bytes; 1,000 instances take about 2 MB.
      * Default: 32 MiB.
      */
-    public Builder bodyBytesMax(int value) {
-      if (value < 1024) {
-        throw new IllegalArgumentException("bodyBytesMax (" + value + ") must be >= 1024");
-      }
-      bodyBytesMax = value;
-      return this;
-    }
+    public abstract Builder bodyBytesMax(int value);
 
-    /** The configuration. */
+    abstract ConsulConfig autoBuild();
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the setting that is invalid
+     */
     public ConsulConfig build() {
-      return new ConsulConfig(this);
+      ConsulConfig config = autoBuild();
+      if (config.servers().isEmpty()) {
+        throw new IllegalArgumentException("at least one Consul server is needed");
+      }
+      Arguments.positive("connectTimeout", config.connectTimeout());
+      Arguments.positive("requestTimeout", config.requestTimeout());
+      Duration wait = config.blockingQueryWait();
+      Arguments.positive("blockingQueryWait", wait);
+      if (wait.compareTo(Duration.ofMinutes(10)) > 0) {
+        throw new IllegalArgumentException(
+            "blockingQueryWait (" + wait + ") must be <= 10 min, Consul's limit");
+      }
+      if (config.bodyBytesMax() < 1024) {
+        throw new IllegalArgumentException(
+            "bodyBytesMax (" + config.bodyBytesMax() + ") must be >= 1024");
+      }
+      return config;
     }
   }
 }

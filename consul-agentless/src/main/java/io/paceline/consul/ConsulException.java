@@ -33,41 +33,19 @@ public final class ConsulException extends Exception {
     /** 400, 405 or 413: the request is invalid, so retrying does not help. */
     REJECTED,
     /** Cancelled or closed locally. */
-    CANCELLED;
-
-    boolean mayWorkElsewhere() {
-      return switch (this) {
-        case UNREACHABLE, BAD_RESPONSE, SERVER_ERROR, RATE_LIMITED -> true;
-        case OVERLOADED, DENIED, NOT_FOUND, CONFLICT, REJECTED, CANCELLED -> false;
-      };
-    }
-
-    /** Whether the server itself, not the cluster behind it or the request, is at fault. */
-    boolean isServersFault() {
-      return this == UNREACHABLE || this == BAD_RESPONSE || this == RATE_LIMITED;
-    }
-
-    static Kind ofStatus(int status) {
-      return switch (status) {
-        case 403 -> DENIED;
-        case 404 -> NOT_FOUND;
-        case 409 -> CONFLICT;
-        case 429 -> RATE_LIMITED;
-        case 503 -> OVERLOADED;
-        case 400, 405, 413 -> REJECTED;
-        default -> status >= 500 ? SERVER_ERROR : BAD_RESPONSE;
-      };
-    }
+    CANCELLED
   }
 
   private final Kind kind;
 
-  ConsulException(Kind kind, String message) {
+  /** A failure without a cause. */
+  public ConsulException(Kind kind, String message) {
     super(message);
     this.kind = kind;
   }
 
-  ConsulException(Kind kind, String message, Throwable cause) {
+  /** A failure with its cause. */
+  public ConsulException(Kind kind, String message, Throwable cause) {
     super(message, cause);
     this.kind = kind;
   }

@@ -27,15 +27,15 @@ public final class ConsulProxy implements AutoCloseable {
   static final int BLOCKING_MAX = 128;
 
   /** Other requests at one time; more wait in a queue. */
-  static final int RUNNING_MAX = 24;
+  static final int RUNNING_MAX = WireRequest.Pool.FORWARDED.connections() - BLOCKING_MAX;
 
   static final int QUEUED_MAX = 1_024;
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final ThreadPoolExecutor blocking;
   private final ThreadPoolExecutor others;
 
-  private ConsulProxy(ConsulServers servers) {
+  ConsulProxy(ServerGroup servers) {
     this.servers = servers;
     ThreadFactory threads = new OwnedThreads("paceline-consul-proxy");
     blocking =
@@ -54,7 +54,7 @@ public final class ConsulProxy implements AutoCloseable {
 
   /** A proxy to these servers. The caller closes them, after the proxy. */
   public static ConsulProxy to(ConsulServers servers) {
-    return new ConsulProxy(servers);
+    return new ConsulProxy(servers.unwrap(ServerGroup.class));
   }
 
   /**
@@ -111,7 +111,7 @@ public final class ConsulProxy implements AutoCloseable {
     }
 
     private T failOver(Cancellation cancellation) throws ConsulException {
-      WireRequest wire = request.toWire(servers.config().timeouts());
+      WireRequest wire = request.toWire(servers.config());
       Iterator<ConsulAddress> remaining = servers.order(null).iterator();
       ResponseReader<T> relay =
           (status, headers, body) -> {
@@ -136,7 +136,7 @@ public final class ConsulProxy implements AutoCloseable {
     private boolean mayRetry(ConsulException e) {
       boolean notExecuted =
           e.getCause() instanceof DeclinedException || HttpTransport.wasNotSent(e);
-      return !relayed && e.kind().mayWorkElsewhere() && (notExecuted || request.isRepeatable());
+      return !relayed && ServerGroup.mayWorkElsewhere(e) && (notExecuted || request.isRepeatable());
     }
   }
 

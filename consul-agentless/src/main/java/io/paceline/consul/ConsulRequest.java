@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.consul.ConnectionPools.Pool;
+import io.paceline.consul.WireRequest.Pool;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,6 +51,11 @@ record ConsulRequest(
     return new ConsulRequest(Method.PUT, List.of(segments), Map.of(), body, deadline);
   }
 
+  /** The deadline of a blocking query. The server adds up to a sixteenth of the wait as jitter. */
+  static Duration blockingDeadline(ConsulConfig config, Duration wait) {
+    return wait.plus(wait.dividedBy(16)).plus(config.requestTimeout());
+  }
+
   ConsulRequest with(String parameter, String value) {
     Map<String, String> more = new LinkedHashMap<>(query);
     more.put(parameter, value);
@@ -58,7 +63,11 @@ record ConsulRequest(
   }
 
   ConsulRequest with(ReadConsistency consistency) {
-    return consistency == ReadConsistency.DEFAULT ? this : with(consistency.parameter(), "");
+    return switch (consistency) {
+      case DEFAULT -> this;
+      case STALE -> with("stale", "");
+      case CONSISTENT -> with("consistent", "");
+    };
   }
 
   /** Whether the server may hold the answer back until something changes. */

@@ -6,8 +6,10 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonParseException;
+import io.paceline.consul.ConsulException.Kind;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +48,7 @@ record ConsulResponse(int status, String body, Headers headers) {
             false,
             OptionalLong.empty());
 
-    static Headers parse(java.util.function.Function<String, @Nullable String> header) {
+    static Headers parse(Function<String, @Nullable String> header) {
       return new Headers(
           number(header.apply("X-Consul-Index")),
           Optional.ofNullable(header.apply("X-Consul-KnownLeader")).map("true"::equals),
@@ -84,7 +86,7 @@ record ConsulResponse(int status, String body, Headers headers) {
       JsonElement json = GSON.fromJson(body, JsonElement.class);
       return json == null ? JsonNull.INSTANCE : json;
     } catch (JsonParseException e) {
-      throw new ConsulException(ConsulException.Kind.BAD_RESPONSE, "the response is not JSON", e);
+      throw new ConsulException(Kind.BAD_RESPONSE, "the response is not JSON", e);
     }
   }
 
@@ -92,5 +94,18 @@ record ConsulResponse(int status, String body, Headers headers) {
   String reason() {
     String line = body.strip().replaceAll("[\\p{Cntrl}]+", " ");
     return line.length() <= 300 ? line : line.substring(0, 300) + "…";
+  }
+
+  /** The meaning of a status other than 200. */
+  Kind failure() {
+    return switch (status) {
+      case 403 -> Kind.DENIED;
+      case 404 -> Kind.NOT_FOUND;
+      case 409 -> Kind.CONFLICT;
+      case 429 -> Kind.RATE_LIMITED;
+      case 503 -> Kind.OVERLOADED;
+      case 400, 405, 413 -> Kind.REJECTED;
+      default -> status >= 500 ? Kind.SERVER_ERROR : Kind.BAD_RESPONSE;
+    };
   }
 }

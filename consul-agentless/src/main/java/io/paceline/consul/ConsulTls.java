@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
-import static java.util.Objects.requireNonNull;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,30 +13,26 @@ import javax.net.ssl.SSLContext;
  * ConsulConfig.Builder#tls}. Host names are always verified. New connections use replaced files
  * within a second; while these are incomplete or invalid, the previous ones stay in use.
  */
-public final class ConsulTls {
-  /** A certificate, optionally with its chain, and its private key. */
-  private record ClientCertificate(Path certificates, Path key) {}
-
-  private final Optional<Path> ca;
-  private final Optional<ClientCertificate> client;
-
-  private ConsulTls(Builder builder) {
-    ca = builder.ca;
-    client = builder.client;
-  }
+@AutoValue
+public abstract class ConsulTls {
+  ConsulTls() {}
 
   /** A builder with the JVM's authorities and no client certificate. */
   public static Builder builder() {
-    return new Builder();
+    return new AutoValue_ConsulTls.Builder();
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder();
-    builder.ca = ca;
-    builder.client = client;
-    return builder;
-  }
+  public abstract Builder toBuilder();
+
+  /** See {@link Builder#caFile}. */
+  public abstract Optional<Path> caFile();
+
+  /** See {@link Builder#certificateFile}. */
+  public abstract Optional<Path> certificateFile();
+
+  /** See {@link Builder#keyFile}. */
+  public abstract Optional<Path> keyFile();
 
   /**
    * Reads the files.
@@ -44,45 +40,47 @@ public final class ConsulTls {
    * @throws IOException naming the file that is unreadable or invalid
    */
   public SSLContext context() throws IOException {
-    Path trusted = ca.orElse(null);
+    Path trusted = caFile().orElse(null);
     PemTls files =
-        client.isEmpty()
+        certificateFile().isEmpty()
             ? PemTls.client(trusted)
-            : PemTls.mutual(trusted, client.get().certificates(), client.get().key());
+            : PemTls.mutual(trusted, certificateFile().orElseThrow(), keyFile().orElseThrow());
     return files.context();
   }
 
   /** Collects the files. Not thread-safe. */
-  public static final class Builder {
-    private Optional<Path> ca = Optional.empty();
-    private Optional<ClientCertificate> client = Optional.empty();
-
-    private Builder() {}
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /**
      * The authorities to trust, one or more certificates (Consul: {@code ca_file}). Default: the
      * JVM's.
      */
-    public Builder ca(Path file) {
-      ca = Optional.of(file);
-      return this;
-    }
+    public abstract Builder caFile(Path value);
 
     /**
-     * The certificate, optionally with its chain, and its private key, for servers with {@code
-     * verify_incoming}. Default: none.
+     * The client's certificate, optionally with its chain, for servers with {@code verify_incoming}
+     * (Consul: {@code cert_file}). Default: none.
      */
-    public Builder clientCertificate(Path certificates, Path key) {
-      client =
-          Optional.of(
-              new ClientCertificate(
-                  requireNonNull(certificates, "certificates"), requireNonNull(key, "key")));
-      return this;
-    }
+    public abstract Builder certificateFile(Path value);
 
-    /** The settings. No file is read before {@link ConsulTls#context}. */
+    /** The private key of the client's certificate (Consul: {@code key_file}). Default: none. */
+    public abstract Builder keyFile(Path value);
+
+    abstract ConsulTls autoBuild();
+
+    /**
+     * The settings. No file is read before {@link ConsulTls#context}.
+     *
+     * @throws IllegalArgumentException if only one of certificate and key is set
+     */
     public ConsulTls build() {
-      return new ConsulTls(this);
+      ConsulTls tls = autoBuild();
+      if (tls.certificateFile().isPresent() != tls.keyFile().isPresent()) {
+        throw new IllegalArgumentException("certificateFile and keyFile must be given together");
+      }
+      return tls;
     }
   }
 }

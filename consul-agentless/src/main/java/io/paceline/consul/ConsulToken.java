@@ -6,7 +6,7 @@ package io.paceline.consul;
  */
 public final class ConsulToken {
   /** Consul's anonymous token. Without any token, a server would apply its own default token. */
-  static final ConsulToken ANONYMOUS = new ConsulToken("anonymous");
+  public static final ConsulToken ANONYMOUS = new ConsulToken("anonymous");
 
   /** No token. */
   public static final ConsulToken NONE = new ConsulToken("");
@@ -30,12 +30,13 @@ public final class ConsulToken {
     return new ConsulToken(secret);
   }
 
-  boolean isPresent() {
+  /** Whether this is a token, unlike {@link #NONE}. */
+  public boolean isPresent() {
     return !secret.isEmpty();
   }
 
-  /** For the header only. */
-  String secret() {
+  /** The secret ID, for the header only; empty for {@link #NONE}. */
+  public String secret() {
     return secret;
   }
 

@@ -1,14 +1,12 @@
 package io.paceline.consul;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.consul.Cluster.Member;
 import java.util.ArrayDeque;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,63 +19,40 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe; a dedicated thread does the work.
  */
 public final class DeadPeerReaper implements AutoCloseable {
-  /** The tag that names the Consul datacenter a member can write to. */
-  public static final String ACCESS_TAG = "pl_c";
 
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
 
   /** Further events are dropped; the sessions of these members still expire. */
   private static final int EVENTS_MAX = 100_000;
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final ReaperLoop loop;
   private final Subscription membership;
   private final Thread thread = OwnedThreads.daemon("paceline-consul-reaper", this::run);
 
   // guarded by this
-  private final Queue<Member> events = new ArrayDeque<>();
+  private final Queue<ClusterMember> events = new ArrayDeque<>();
   private boolean closed;
-  private Counts counts = new Counts(0, 0);
+  private Counts counts = Counts.of(0, 0);
 
   /** The counters of a reaper. */
-  public static final class Counts {
-    private final int markedCritical;
-    private final int removed;
+  @AutoValue
+  public abstract static class Counts {
 
-    private Counts(int markedCritical, int removed) {
-      this.markedCritical = markedCritical;
-      this.removed = removed;
+    Counts() {}
+
+    static Counts of(int markedCritical, int removed) {
+      return new AutoValue_DeadPeerReaper_Counts(markedCritical, removed);
     }
 
     /** The number of dead members whose services this reaper marked critical. */
-    public int markedCritical() {
-      return markedCritical;
-    }
+    public abstract int markedCritical();
 
     /** The number of dead members whose nodes this reaper removed. */
-    public int removed() {
-      return removed;
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Counts that
-          && markedCritical == that.markedCritical
-          && removed == that.removed;
-    }
-
-    @Override
-    public int hashCode() {
-      return Objects.hash(markedCritical, removed);
-    }
-
-    @Override
-    public String toString() {
-      return "Counts[markedCritical=%s, removed=%s]".formatted(markedCritical, removed);
-    }
+    public abstract int removed();
   }
 
-  private DeadPeerReaper(ConsulServers servers, ReaperConfig config, Cluster cluster) {
+  private DeadPeerReaper(ServerGroup servers, ReaperConfig config, Cluster cluster) {
     this.servers = servers;
     this.loop = new ReaperLoop(servers, config, cluster.localName(), cluster.members());
     this.membership = cluster.listen(this::onMembership, SharedThreads.EXECUTOR);
@@ -85,12 +60,12 @@ public final class DeadPeerReaper implements AutoCloseable {
 
   /** Starts to follow the cluster's members. The caller closes the servers, after the reaper. */
   public static DeadPeerReaper start(ConsulServers servers, ReaperConfig config, Cluster cluster) {
-    DeadPeerReaper reaper = new DeadPeerReaper(servers, config, cluster);
+    DeadPeerReaper reaper = new DeadPeerReaper(servers.group(), config, cluster);
     reaper.thread.start();
     return reaper;
   }
 
-  private synchronized void onMembership(Member event) {
+  private synchronized void onMembership(ClusterMember event) {
     if (!closed && events.size() < EVENTS_MAX) {
       events.add(event);
       notifyAll();
@@ -116,7 +91,7 @@ public final class DeadPeerReaper implements AutoCloseable {
 
   /** Waits for events or the next deadline; returns whether to continue. */
   private synchronized boolean takeEvents(long until) {
-    counts = new Counts(loop.marked(), loop.removed());
+    counts = Counts.of(loop.marked(), loop.removed());
     try {
       while (events.isEmpty() && !closed && until - servers.nanoTime() > 0) {
         TimeUnit.NANOSECONDS.timedWait(this, until - servers.nanoTime() + 1_000_000);

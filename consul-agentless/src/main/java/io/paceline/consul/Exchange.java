@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import io.paceline.consul.BoundedInput.BodyTooLargeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -38,13 +39,13 @@ final class Exchange {
 
   Exchange(ConsulAddress server, WireRequest wanted, ConsulConfig config) {
     lengthMax =
-        wanted.pool() == ConnectionPools.Pool.FORWARDED ? Long.MAX_VALUE : config.bodyBytesMax();
+        wanted.pool() == WireRequest.Pool.FORWARDED ? Long.MAX_VALUE : config.bodyBytesMax();
     RequestBuilder builder =
         RequestBuilder.create(wanted.method())
             .setUri(server + wanted.target())
             .setHeader(HttpHeaders.USER_AGENT, "paceline")
-            .setConfig(timeouts(config.timeouts().connect(), wanted.deadline()));
-    if (wanted.pool() != ConnectionPools.Pool.FORWARDED) {
+            .setConfig(timeouts(config.connectTimeout(), wanted.deadline()));
+    if (wanted.pool() != WireRequest.Pool.FORWARDED) {
       // Consul compresses even the few bytes of a typical forwarded response, which only delays it.
       builder.setHeader(HttpHeaders.ACCEPT_ENCODING, GZIP);
     }

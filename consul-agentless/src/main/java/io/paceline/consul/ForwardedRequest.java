@@ -1,39 +1,23 @@
 package io.paceline.consul;
 
-import static java.util.Objects.requireNonNull;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** A client's request to Consul's HTTP API, for {@link ConsulProxy}. Immutable. */
-public final class ForwardedRequest {
+@AutoValue
+public abstract class ForwardedRequest {
   private static final List<String> HEADERS =
       List.of("Cache-Control", "X-Consul-Namespace", "X-Consul-Partition");
 
-  private final String method;
-  private final String path;
-  private final String query;
-  private final Map<String, String> headers;
-  private final ConsulToken token;
-  private final Bytes body;
-  private final Duration wait;
-
-  private ForwardedRequest(Builder builder) {
-    method = builder.method;
-    path = builder.path;
-    query = builder.query.toString();
-    headers = Map.copyOf(builder.headers);
-    token = builder.token.isPresent() ? builder.token : ConsulToken.ANONYMOUS;
-    body = builder.body;
-    wait = builder.wait;
-  }
+  ForwardedRequest() {}
 
   /**
    * A builder for an anonymous request without parameters and body.
@@ -43,7 +27,14 @@ public final class ForwardedRequest {
    * @throws IllegalArgumentException if the path is not below {@code /v1/} or has a dot segment
    */
   public static Builder builder(String method, String path) {
-    return new Builder(requireNonNull(method, "method"), escapePath(path));
+    return new AutoValue_ForwardedRequest.Builder()
+        .method(method)
+        .path(escapePath(path))
+        .query("")
+        .headers(Map.of())
+        .token(ConsulToken.NONE)
+        .body(Bytes.EMPTY)
+        .blockingFor(Duration.ZERO);
   }
 
   private static String escapePath(String path) {
@@ -56,84 +47,98 @@ public final class ForwardedRequest {
     return segments.stream().map(ConsulRequest::escape).collect(Collectors.joining("/"));
   }
 
+  abstract String method();
+
+  /** Escaped. */
+  abstract String path();
+
+  /** Escaped; empty, or with its question mark. */
+  abstract String query();
+
+  abstract Map<String, String> headers();
+
+  abstract ConsulToken token();
+
+  abstract Bytes body();
+
+  abstract Duration blockingFor();
+
   boolean isBlocking() {
-    return wait.compareTo(Duration.ZERO) > 0;
+    return blockingFor().compareTo(Duration.ZERO) > 0;
   }
 
   /** Whether it is safe to send again although a server may have executed it. */
   boolean isRepeatable() {
-    return method.equals("GET") || path.startsWith("/v1/session/renew/");
+    return method().equals("GET") || path().startsWith("/v1/session/renew/");
   }
 
-  WireRequest toWire(ConsulConfig.Timeouts timeouts) {
-    Duration deadline = isBlocking() ? timeouts.blocking(wait) : timeouts.request();
+  WireRequest toWire(ConsulConfig config) {
     return new WireRequest(
-        method,
-        path + query,
-        headers,
-        Optional.of(token),
-        body,
-        deadline,
-        ConnectionPools.Pool.FORWARDED);
+        method(),
+        path() + query(),
+        headers(),
+        Optional.of(token().isPresent() ? token() : ConsulToken.ANONYMOUS),
+        body(),
+        isBlocking()
+            ? ConsulRequest.blockingDeadline(config, blockingFor())
+            : config.requestTimeout(),
+        WireRequest.Pool.FORWARDED);
+  }
+
+  /** Without the body, which may hold secrets. */
+  @Override
+  public final String toString() {
+    return method() + " " + path() + query();
   }
 
   /** Collects the parts of a request. Not thread-safe. */
-  public static final class Builder {
-    private final String method;
-    private final String path;
-    private final StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
-    private final Map<String, String> headers = new HashMap<>();
-    private ConsulToken token = ConsulToken.NONE;
-    private Bytes body = Bytes.EMPTY;
-    private Duration wait = Duration.ZERO;
+  @AutoValue.Builder
+  public abstract static class Builder {
 
-    private Builder(String method, String path) {
-      this.method = method;
-      this.path = path;
-    }
+    Builder() {}
+
+    abstract Builder method(String value);
+
+    abstract Builder path(String value);
+
+    abstract String query();
+
+    abstract Builder query(String value);
+
+    abstract Builder headers(Map<String, String> value);
 
     /** Adds a query parameter, not escaped. {@code token} is dropped, because URLs are logged. */
     public Builder parameter(String name, String value) {
-      if (!name.equals("token")) {
-        query.add(ConsulRequest.escape(name) + "=" + ConsulRequest.escape(value));
-      }
-      return this;
+      String parameter = ConsulRequest.escape(name) + "=" + ConsulRequest.escape(value);
+      return name.equals("token")
+          ? this
+          : query(query() + (query().isEmpty() ? "?" : "&") + parameter);
     }
 
     /**
      * Takes those of the client's headers that affect the result: caching, namespace, partition.
      */
     public Builder headers(Function<String, Optional<String>> header) {
-      HEADERS.forEach(name -> header.apply(name).ifPresent(value -> headers.put(name, value)));
-      return this;
+      Map<String, String> taken = new HashMap<>();
+      HEADERS.forEach(name -> header.apply(name).ifPresent(value -> taken.put(name, value)));
+      return headers(Map.copyOf(taken));
     }
 
     /**
      * The ACL token. Without one the request is anonymous: {@link ConsulConfig#token()} is never
      * used.
      */
-    public Builder token(ConsulToken value) {
-      token = requireNonNull(value, "token");
-      return this;
-    }
+    public abstract Builder token(ConsulToken value);
 
     /** The body, which is sent unchanged. */
-    public Builder body(Bytes value) {
-      body = requireNonNull(value, "body");
-      return this;
-    }
+    public abstract Builder body(Bytes value);
 
     /**
      * For a blocking query: how long its parameters let the server hold it. Extends the timeout.
      */
-    public Builder blockingFor(Duration value) {
-      wait = requireNonNull(value, "blockingFor");
-      return this;
-    }
+    public abstract Builder blockingFor(Duration value);
 
     /** The request. */
-    public ForwardedRequest build() {
-      return new ForwardedRequest(this);
-    }
+    public abstract ForwardedRequest build();
   }
 }

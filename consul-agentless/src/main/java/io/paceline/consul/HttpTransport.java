@@ -1,6 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.consul.BoundedInput.BodyTooLargeException;
 import io.paceline.consul.ConsulException.Kind;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -57,7 +58,7 @@ final class HttpTransport implements ConsulTransport {
       return exchange.run(
           pools.client(request.pool()),
           (status, headers, body) -> {
-            if (request.pool() == ConnectionPools.Pool.FORWARDED) {
+            if (request.pool() == WireRequest.Pool.FORWARDED) {
               deadline.cancel(false); // from here on the client sets the pace
             }
             return reader.read(status, headers, body);

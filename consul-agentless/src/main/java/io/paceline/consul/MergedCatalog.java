@@ -12,7 +12,7 @@ import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.consul.Cluster.Status;
+import io.paceline.consul.ClusterMember.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,19 +1,12 @@
 package io.paceline.consul;
 
-import static java.util.Objects.requireNonNull;
+import com.google.auto.value.AutoValue;
 
-/** What a {@link CatalogMirror} registers in addition to the local member's services. Immutable. */
-public final class MirrorConfig {
+/** What a {@code CatalogMirror} registers in addition to the local member's services. Immutable. */
+@AutoValue
+public abstract class MirrorConfig {
 
-  private final String datacenter;
-  private final String cluster;
-  private final SharedServices shared;
-
-  private MirrorConfig(Builder builder) {
-    datacenter = builder.datacenter;
-    cluster = builder.cluster;
-    shared = builder.shared;
-  }
+  MirrorConfig() {}
 
   /** The defaults; see {@link #builder}. */
   public static MirrorConfig of(String datacenter) {
@@ -22,66 +15,54 @@ public final class MirrorConfig {
 
   /** A builder with the defaults. */
   public static Builder builder(String datacenter) {
-    return new Builder(datacenter);
+    return new AutoValue_MirrorConfig.Builder()
+        .datacenter(datacenter)
+        .cluster("")
+        .shared(SharedServices.NONE);
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder(datacenter);
-    builder.cluster = cluster;
-    builder.shared = shared;
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
-  /** Consul's datacenter, as in the members' tag {@value DeadPeerReaper#ACCESS_TAG}. */
-  public String datacenter() {
-    return datacenter;
-  }
+  /** Consul's datacenter, as in the members' tag {@value ClusterMember#ACCESS_TAG}. */
+  public abstract String datacenter();
 
   /** See {@link Builder#cluster}. */
-  public String cluster() {
-    return cluster;
-  }
+  public abstract String cluster();
 
   /** See {@link Builder#shared}. */
-  public SharedServices shared() {
-    return shared;
-  }
+  public abstract SharedServices shared();
 
-  /**
-   * Collects the settings. A setter throws {@link IllegalArgumentException} if its value is
-   * invalid. Not thread-safe.
-   */
-  public static final class Builder {
-    private final String datacenter;
-    private String cluster = "";
-    private SharedServices shared = SharedServices.NONE;
+  /** Collects the settings. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
 
-    private Builder(String datacenter) {
-      if (datacenter.isEmpty()) {
-        throw new IllegalArgumentException("a mirror needs the name of Consul's datacenter");
-      }
-      this.datacenter = datacenter;
-    }
+    Builder() {}
+
+    abstract Builder datacenter(String value);
 
     /** The members' {@link RegistrationConfig#cluster()}. Default: empty. */
-    public Builder cluster(String value) {
-      cluster = requireNonNull(value, "cluster");
-      return this;
-    }
+    public abstract Builder cluster(String value);
 
     /**
      * The services that are mirrored both ways: instances of members without access to Consul, and
      * instances that only Consul has. Default: none.
      */
-    public Builder shared(SharedServices value) {
-      shared = requireNonNull(value, "shared");
-      return this;
-    }
+    public abstract Builder shared(SharedServices value);
 
-    /** The configuration. */
+    abstract MirrorConfig autoBuild();
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the setting that is invalid
+     */
     public MirrorConfig build() {
-      return new MirrorConfig(this);
+      MirrorConfig config = autoBuild();
+      if (config.datacenter().isEmpty()) {
+        throw new IllegalArgumentException("a mirror needs the name of Consul's datacenter");
+      }
+      return config;
     }
   }
 }

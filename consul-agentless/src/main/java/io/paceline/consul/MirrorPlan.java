@@ -5,8 +5,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.MirroredInstances;
-import io.paceline.consul.Cluster.Member;
-import io.paceline.consul.Cluster.Status;
+import io.paceline.consul.ClusterMember.Status;
 import io.paceline.hash.RendezvousRank;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,22 +24,18 @@ final class MirrorPlan {
 
   private final MirrorConfig config;
   private final String self;
-  private final Map<String, Member> members = new LinkedHashMap<>();
+  private final Map<String, ClusterMember> members = new LinkedHashMap<>();
   private final List<String> withAccess = new ArrayList<>();
 
-  MirrorPlan(MirrorConfig config, String self, List<Member> members) {
+  MirrorPlan(MirrorConfig config, String self, List<ClusterMember> members) {
     this.config = config;
     this.self = self;
-    for (Member member : members) {
+    for (ClusterMember member : members) {
       this.members.put(member.name(), member);
-      if (member.status() == Status.ALIVE && hasAccess(member)) {
+      if (member.status() == Status.ALIVE && member.hasAccessTo(config.datacenter())) {
         withAccess.add(member.name());
       }
     }
-  }
-
-  private boolean hasAccess(Member member) {
-    return config.datacenter().equals(member.tags().get(DeadPeerReaper.ACCESS_TAG));
   }
 
   private boolean carries(String subject) {
@@ -77,10 +72,10 @@ final class MirrorPlan {
   }
 
   private boolean isCarriedToConsul(ServiceEntry entry) {
-    Member owner = members.get(entry.node().name());
+    ClusterMember owner = members.get(entry.node().name());
     return owner != null
         && owner.status() == Status.ALIVE
-        && !hasAccess(owner)
+        && !owner.hasAccessTo(config.datacenter())
         && !Origin.isFromConsul(entry.instance())
         && carries(owner.name());
   }
@@ -105,7 +100,7 @@ final class MirrorPlan {
   }
 
   private boolean isInPool(String node) {
-    Member member = members.get(node);
+    ClusterMember member = members.get(node);
     return member != null && Origin.isOfPool(member);
   }
 }

@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Map;
 import java.util.UUID;
 
 /**
@@ -17,6 +18,11 @@ import java.util.UUID;
  * @param id a UUID, of version 5 (RFC 9562) of the name unless it is given
  */
 record NodeIdentity(String name, String id) {
+  static final String DEFAULT_PREFIX = "paceline";
+
+  /** The check that servers keep for a member of their LAN pool. */
+  static final String SERF_HEALTH = "serfHealth";
+
   private static final UUID NAMESPACE = UUID.fromString("8c0b9f62-3f0e-5d0b-9a35-6f1d2a54c7de");
   private static final int LABEL_MAX = 63;
   private static final int HASH_DIGITS = 8;
@@ -39,6 +45,17 @@ record NodeIdentity(String name, String id) {
       throw new IllegalArgumentException(
           "a node prefix is 1 to 21 lower-case letters, digits and '-', not \"" + prefix + "\"");
     }
+  }
+
+  /** The ID of the node check that turns critical when the member fails. */
+  static String livenessId(String member) {
+    return member + ":liveness";
+  }
+
+  /** The incarnation in a node's meta; 0 if it has none. */
+  static long incarnation(Map<String, String> nodeMeta) {
+    String text = nodeMeta.getOrDefault("incarnation", "");
+    return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
   }
 
   private static UUID uuid(String name) {

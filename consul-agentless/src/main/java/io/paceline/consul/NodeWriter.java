@@ -19,7 +19,7 @@ final class NodeWriter {
   /** Consul takes 128 operations; older servers 64. */
   private static final int OPERATIONS_MAX = 64;
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final OwnNode node;
   private final Duration deadline;
   private final Cancellation cancellation;
@@ -27,7 +27,7 @@ final class NodeWriter {
   /**
    * @param deadline of each request at each server
    */
-  NodeWriter(ConsulServers servers, OwnNode node, Duration deadline, Cancellation cancellation) {
+  NodeWriter(ServerGroup servers, OwnNode node, Duration deadline, Cancellation cancellation) {
     this.servers = servers;
     this.node = node;
     this.deadline = deadline;

@@ -3,7 +3,7 @@ package io.paceline.consul;
 import java.util.List;
 
 /** The instances of one service, from {@code /v1/health/service/:name}. */
-record OneService(String name, ConsulServers servers, SnapshotPublisher publisher)
+record OneService(String name, ServerGroup servers, SnapshotPublisher publisher)
     implements CatalogPart {
   @Override
   public List<String> path() {

@@ -5,7 +5,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
-import io.paceline.consul.Cluster.Member;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +65,7 @@ record Origin(Optional<String> member, String identity) {
   }
 
   /** Whether this member says that it is an agent of Consul's LAN pool, or acts as one. */
-  static boolean isOfPool(Member member) {
+  static boolean isOfPool(ClusterMember member) {
     String role = member.tags().getOrDefault("role", "");
     return role.equals("node") || role.equals("consul");
   }

@@ -19,9 +19,6 @@ final class OwnNode {
   /** What may be left out for a server that is older than the field. */
   static final Set<String> DROPPABLE = Set.of("SessionName", "Weights", "TaggedAddresses");
 
-  /** The check that servers keep for a member of their LAN pool. */
-  static final String SERF_HEALTH = "serfHealth";
-
   private final RegistrationConfig config;
   private final NodeIdentity identity;
   private final Predicate<String> knowsField;
@@ -32,7 +29,7 @@ final class OwnNode {
    */
   OwnNode(RegistrationConfig config, Predicate<String> knowsField) {
     this.config = config;
-    this.identity = config.identity();
+    this.identity = new NodeIdentity(config.node(), config.nodeId());
     this.knowsField = knowsField;
   }
 
@@ -55,10 +52,6 @@ final class OwnNode {
 
   String livenessId() {
     return config.livenessCheck();
-  }
-
-  static String livenessId(String member) {
-    return member + ":liveness";
   }
 
   String sessionName() {
@@ -237,11 +230,5 @@ final class OwnNode {
     JsonObject operation = new JsonObject();
     operation.add(what, verb);
     return operation;
-  }
-
-  /** The incarnation in a node's meta; 0 if it has none. */
-  static long incarnation(Map<String, String> nodeMeta) {
-    String text = nodeMeta.getOrDefault("incarnation", "");
-    return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
   }
 }

@@ -31,7 +31,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
 
   /** The record, or null if there is none that peers of this cluster may touch. */
   static @Nullable PeerRecord read(
-      ConsulServers servers, ReaperConfig config, String member, ReadConsistency consistency)
+      ServerGroup servers, ReaperConfig config, String member, ReadConsistency consistency)
       throws ConsulException {
     String name = NodeIdentity.of(config.prefix(), member).name();
     JsonObject node =
@@ -45,7 +45,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
   }
 
   private static JsonElement get(
-      ConsulServers servers, ReadConsistency consistency, String what, String name)
+      ServerGroup servers, ReadConsistency consistency, String what, String name)
       throws ConsulException {
     ConsulRequest request = ConsulRequest.get(DEADLINE, what, "node", name);
     return servers.call(request.with(consistency)).json();
@@ -54,7 +54,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
   private static Optional<JsonObject> liveness(String member, JsonElement checks) {
     for (JsonElement element : LenientJson.array(checks)) {
       JsonObject check = LenientJson.object(element);
-      if (LenientJson.text(check, "CheckID").equals(OwnNode.livenessId(member))) {
+      if (LenientJson.text(check, "CheckID").equals(NodeIdentity.livenessId(member))) {
         return Optional.of(check);
       }
     }
@@ -62,7 +62,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
   }
 
   long incarnation() {
-    return OwnNode.incarnation(LenientJson.texts(node, "Meta"));
+    return NodeIdentity.incarnation(LenientJson.texts(node, "Meta"));
   }
 
   boolean isCritical() {
@@ -70,7 +70,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
   }
 
   /** Turns the liveness critical unless it was written since it was read. */
-  void turnCritical(ConsulServers servers) throws ConsulException {
+  void turnCritical(ServerGroup servers) throws ConsulException {
     JsonObject read = liveness.orElseThrow();
     JsonObject check = new JsonObject();
     for (String field : CHECK_FIELDS) {
@@ -82,7 +82,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
   }
 
   /** Removes the node with all that is on it, unless it was written since it was read. */
-  void remove(ConsulServers servers) throws ConsulException {
+  void remove(ServerGroup servers) throws ConsulException {
     JsonObject reference = new JsonObject();
     for (String key : new String[] {"ID", "Node", "ModifyIndex"}) {
       reference.add(key, node.get(key));
@@ -90,7 +90,7 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
     transact(servers, "Node", "delete-cas", reference);
   }
 
-  private static void transact(ConsulServers servers, String what, String verb, JsonObject content)
+  private static void transact(ServerGroup servers, String what, String verb, JsonObject content)
       throws ConsulException {
     JsonObject inner = new JsonObject();
     inner.addProperty("Verb", verb);

@@ -18,7 +18,7 @@ final class QueryFollower implements Runnable {
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final BlockingQuery state;
   private final CatalogPart part;
   private final ReconnectJitter jitter;
@@ -31,7 +31,7 @@ final class QueryFollower implements Runnable {
   private long movedAt;
 
   QueryFollower(
-      ConsulServers servers, ConsulCatalogConfig config, CatalogPart part, ReconnectJitter jitter) {
+      ServerGroup servers, ConsulCatalogConfig config, CatalogPart part, ReconnectJitter jitter) {
     this.servers = servers;
     this.part = part;
     this.jitter = jitter;
@@ -40,7 +40,7 @@ final class QueryFollower implements Runnable {
             part.path(),
             config.consistency(),
             config.maxStale(),
-            servers.config().timeouts(),
+            servers.config(),
             new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random()),
             servers.nanoTime());
   }

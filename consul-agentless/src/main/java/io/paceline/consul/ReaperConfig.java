@@ -1,21 +1,13 @@
 package io.paceline.consul;
 
+import com.google.auto.value.AutoValue;
 import java.time.Duration;
 
-/** Which nodes a {@link DeadPeerReaper} may change, and when it removes them. Immutable. */
-public final class ReaperConfig {
+/** Which nodes a {@code DeadPeerReaper} may change, and when it removes them. Immutable. */
+@AutoValue
+public abstract class ReaperConfig {
 
-  private final String datacenter;
-  private final String prefix;
-  private final String cluster;
-  private final Duration reapAfter;
-
-  private ReaperConfig(Builder builder) {
-    datacenter = builder.datacenter;
-    prefix = builder.prefix;
-    cluster = builder.cluster;
-    reapAfter = builder.reapAfter;
-  }
+  ReaperConfig() {}
 
   /** The defaults; see {@link #builder}. */
   public static ReaperConfig of(String datacenter) {
@@ -24,80 +16,71 @@ public final class ReaperConfig {
 
   /** A builder with the defaults. */
   public static Builder builder(String datacenter) {
-    return new Builder(datacenter);
+    return new AutoValue_ReaperConfig.Builder()
+        .datacenter(datacenter)
+        .prefix(NodeIdentity.DEFAULT_PREFIX)
+        .cluster("")
+        .reapAfter(Duration.ofMinutes(10));
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder(datacenter);
-    builder.prefix = prefix;
-    builder.cluster = cluster;
-    builder.reapAfter = reapAfter;
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
-  /** Consul's datacenter, as in the members' tag {@value DeadPeerReaper#ACCESS_TAG}. */
-  public String datacenter() {
-    return datacenter;
-  }
+  /** Consul's datacenter, as in the members' tag {@value ClusterMember#ACCESS_TAG}. */
+  public abstract String datacenter();
 
   /** See {@link Builder#peersOf}. */
-  public String prefix() {
-    return prefix;
-  }
+  public abstract String prefix();
 
   /** See {@link Builder#peersOf}. */
-  public String cluster() {
-    return cluster;
-  }
+  public abstract String cluster();
 
   /** See {@link Builder#reapAfter}. */
-  public Duration reapAfter() {
-    return reapAfter;
-  }
+  public abstract Duration reapAfter();
 
-  /**
-   * Collects the settings. A setter throws {@link IllegalArgumentException} if its value is
-   * invalid. Not thread-safe.
-   */
-  public static final class Builder {
-    private final String datacenter;
-    private String prefix = RegistrationConfig.DEFAULT_PREFIX;
-    private String cluster = "";
-    private Duration reapAfter = Duration.ofMinutes(10);
+  /** Collects the settings. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
 
-    private Builder(String datacenter) {
-      if (datacenter.isEmpty()) {
-        throw new IllegalArgumentException("a reaper needs the name of Consul's datacenter");
-      }
-      this.datacenter = datacenter;
-    }
+    Builder() {}
+
+    abstract Builder datacenter(String value);
+
+    abstract Builder prefix(String value);
+
+    abstract Builder cluster(String value);
 
     /**
      * The registration of any member, usually the local one. The reaper changes only nodes with the
      * same prefix and cluster. Default: those of {@link RegistrationConfig#of}.
      */
     public Builder peersOf(RegistrationConfig member) {
-      prefix = member.prefix();
-      cluster = member.cluster();
-      return this;
+      return prefix(member.prefix()).cluster(member.cluster());
     }
 
     /**
      * How long a dead member's node stays in the catalog as critical, at least 1 min. Default: 10
      * min.
      */
-    public Builder reapAfter(Duration value) {
-      if (value.compareTo(Duration.ofMinutes(1)) < 0) {
-        throw new IllegalArgumentException("reapAfter (" + value + ") must be >= 1 min");
-      }
-      reapAfter = value;
-      return this;
-    }
+    public abstract Builder reapAfter(Duration value);
 
-    /** The configuration. */
+    abstract ReaperConfig autoBuild();
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the setting that is invalid
+     */
     public ReaperConfig build() {
-      return new ReaperConfig(this);
+      ReaperConfig config = autoBuild();
+      if (config.datacenter().isEmpty()) {
+        throw new IllegalArgumentException("a reaper needs the name of Consul's datacenter");
+      }
+      if (config.reapAfter().compareTo(Duration.ofMinutes(1)) < 0) {
+        throw new IllegalArgumentException(
+            "reapAfter (" + config.reapAfter() + ") must be >= 1 min");
+      }
+      return config;
     }
   }
 }

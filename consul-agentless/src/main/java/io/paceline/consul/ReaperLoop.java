@@ -1,11 +1,11 @@
 package io.paceline.consul;
 
-import io.paceline.consul.Cluster.Member;
-import io.paceline.consul.Cluster.Status;
+import io.paceline.consul.ClusterMember.Status;
 import io.paceline.consul.ConsulException.Kind;
 import io.paceline.hash.RendezvousRank;
 import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,20 +68,20 @@ final class ReaperLoop {
   /** How often a member that was declared dead came back. */
   private record Returns(int count, long since) {}
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final ReaperConfig config;
   private final String self;
   private final MassFailureGuard guard = new MassFailureGuard();
   private final TokenBucket marks;
   private final TokenBucket removals;
 
-  private final Map<String, Member> members = new TreeMap<>();
+  private final Map<String, ClusterMember> members = new TreeMap<>();
   private final Map<String, Case> cases = new TreeMap<>();
   private final Map<String, Returns> returns = new TreeMap<>();
   private int marked;
   private int removed;
 
-  ReaperLoop(ConsulServers servers, ReaperConfig config, String self, List<Member> members) {
+  ReaperLoop(ServerGroup servers, ReaperConfig config, String self, List<ClusterMember> members) {
     this.servers = servers;
     this.config = config;
     this.self = self;
@@ -98,8 +98,8 @@ final class ReaperLoop {
     return removed;
   }
 
-  void onEvent(long now, Member member) {
-    Member before = members.put(member.name(), member);
+  void onEvent(long now, ClusterMember member) {
+    ClusterMember before = members.put(member.name(), member);
     boolean wasFailed = before != null && before.status() == Status.FAILED;
     switch (member.status()) {
       case ALIVE -> {
@@ -147,8 +147,8 @@ final class ReaperLoop {
   /** The alive members whose tag says that they may write to Consul. */
   private List<String> candidates(String dead) {
     List<String> candidates = new ArrayList<>();
-    for (Member member : members.values()) {
-      boolean access = config.datacenter().equals(member.tags().get(DeadPeerReaper.ACCESS_TAG));
+    for (ClusterMember member : members.values()) {
+      boolean access = member.hasAccessTo(config.datacenter());
       if (member.status() == Status.ALIVE && access && !member.name().equals(dead)) {
         candidates.add(member.name());
       }
@@ -252,6 +252,40 @@ final class ReaperLoop {
           throw e;
         }
       }
+    }
+  }
+
+  /**
+   * Suspends reaping when many members fail at once (Eureka: self-preservation). It is then more
+   * likely that this member is partitioned than that its peers are dead. Not thread-safe.
+   */
+  private static final class MassFailureGuard {
+    private static final long WINDOW_NANOS = Duration.ofSeconds(60).toNanos();
+    private static final int DEATHS_MIN = 2;
+    private static final int DEATHS_PERCENT = 30;
+    private static final int REMEMBERED_MAX = 10_000;
+
+    private final ArrayDeque<Long> deaths = new ArrayDeque<>();
+
+    void onDeath(long nowNanos) {
+      deaths.addLast(nowNanos);
+      if (deaths.size() > REMEMBERED_MAX) {
+        deaths.removeFirst();
+      }
+    }
+
+    /**
+     * Whether reaping is suspended.
+     *
+     * @param alive the number of alive members; failures older than a minute do not count
+     */
+    boolean isTripped(long nowNanos, int alive) {
+      while (!deaths.isEmpty() && nowNanos - deaths.getFirst() > WINDOW_NANOS) {
+        deaths.removeFirst();
+      }
+      int known = alive + deaths.size();
+      int tolerated = Math.max(DEATHS_MIN, known * DEATHS_PERCENT / 100);
+      return deaths.size() > tolerated || alive * 2 < known;
     }
   }
 }

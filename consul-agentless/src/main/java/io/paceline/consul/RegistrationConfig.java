@@ -1,7 +1,7 @@
 package io.paceline.consul;
 
-import static java.util.Objects.requireNonNull;
 
+import com.google.auto.value.AutoValue;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -9,31 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The node that represents this process in Consul's catalog. Immutable. */
-public final class RegistrationConfig {
-  static final String DEFAULT_PREFIX = "paceline";
+@AutoValue
+public abstract class RegistrationConfig {
+
   private static final int NODE_META_MAX = 56;
 
-  private final String member;
-  private final String address;
-  private final String prefix;
-  private final String cluster;
-  private final Map<String, String> nodeMeta;
-  private final Duration sessionTtl;
-  private final int expectedProcesses;
-  private final boolean skipLeaveOnInterrupt;
-  private final Optional<String> lanPoolNode;
-
-  private RegistrationConfig(Builder builder) {
-    member = builder.member;
-    address = builder.address;
-    prefix = builder.prefix;
-    cluster = builder.cluster;
-    nodeMeta = builder.nodeMeta;
-    sessionTtl = builder.sessionTtl;
-    expectedProcesses = builder.expectedProcesses;
-    skipLeaveOnInterrupt = builder.skipLeaveOnInterrupt;
-    lanPoolNode = builder.lanPoolNode;
-  }
+  RegistrationConfig() {}
 
   /** The defaults; see {@link #builder}. */
   public static RegistrationConfig of(String member, String address) {
@@ -42,78 +23,63 @@ public final class RegistrationConfig {
 
   /** A builder for this {@link #member()} at this {@link #address()}. */
   public static Builder builder(String member, String address) {
-    return new Builder(member, address);
+    return new AutoValue_RegistrationConfig.Builder()
+        .member(member)
+        .address(address)
+        .prefix(NodeIdentity.DEFAULT_PREFIX)
+        .cluster("")
+        .nodeMeta(Map.of())
+        .sessionTtl(Duration.ofSeconds(30))
+        .expectedProcesses(100)
+        .skipLeaveOnInterrupt(false);
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder(member, address);
-    builder.prefix = prefix;
-    builder.cluster = cluster;
-    builder.nodeMeta = nodeMeta;
-    builder.sessionTtl = sessionTtl;
-    builder.expectedProcesses = expectedProcesses;
-    builder.skipLeaveOnInterrupt = skipLeaveOnInterrupt;
-    builder.lanPoolNode = lanPoolNode;
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /**
    * The name of this process: unique in the datacenter, and the same after a restart. With gossip,
    * the member's name.
    */
-  public String member() {
-    return member;
-  }
+  public abstract String member();
 
   /** The IP address or host name of the node. */
-  public String address() {
-    return address;
-  }
+  public abstract String address();
 
   /** See {@link Builder#prefix}. */
-  public String prefix() {
-    return prefix;
-  }
+  public abstract String prefix();
 
   /** See {@link Builder#cluster}. */
-  public String cluster() {
-    return cluster;
-  }
+  public abstract String cluster();
 
   /** See {@link Builder#nodeMeta}. */
-  public Map<String, String> nodeMeta() {
-    return nodeMeta;
-  }
+  public abstract Map<String, String> nodeMeta();
 
   /** See {@link Builder#sessionTtl}. */
-  public Duration sessionTtl() {
-    return sessionTtl;
-  }
+  public abstract Duration sessionTtl();
 
   /** See {@link Builder#expectedProcesses}. */
-  public int expectedProcesses() {
-    return expectedProcesses;
-  }
+  public abstract int expectedProcesses();
 
   /** See {@link Builder#skipLeaveOnInterrupt}. */
-  public boolean skipLeaveOnInterrupt() {
-    return skipLeaveOnInterrupt;
-  }
+  public abstract boolean skipLeaveOnInterrupt();
 
   /** See {@link Builder#lanPoolNode}. */
-  public Optional<String> lanPoolNode() {
-    return lanPoolNode;
-  }
+  public abstract Optional<String> lanPoolNode();
 
   /** The name of the node in Consul's catalog. */
   public String node() {
-    return identity().name();
+    return lanPoolNode().isPresent() ? member() : NodeIdentity.of(prefix(), member()).name();
+  }
+
+  /** The ID of the node in Consul's catalog. */
+  public String nodeId() {
+    return lanPoolNode().orElseGet(() -> NodeIdentity.of(prefix(), member()).id());
   }
 
   /** The ID of the node check that turns critical when this process fails. */
   public String livenessCheck() {
-    return lanPoolNode().isPresent() ? OwnNode.SERF_HEALTH : OwnNode.livenessId(member());
+    return lanPoolNode().isPresent() ? NodeIdentity.SERF_HEALTH : NodeIdentity.livenessId(member());
   }
 
   /** The name of the session that keeps the node alive outside the LAN pool. */
@@ -121,110 +87,86 @@ public final class RegistrationConfig {
     return member() + ":session";
   }
 
-  NodeIdentity identity() {
-    return lanPoolNode
-        .map(id -> new NodeIdentity(member, id))
-        .orElseGet(() -> NodeIdentity.of(prefix, member));
-  }
+  /** Collects the settings. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
 
-  /**
-   * Collects the settings. A setter throws {@link IllegalArgumentException} if its value is
-   * invalid. Not thread-safe.
-   */
-  public static final class Builder {
-    private final String member;
-    private final String address;
-    private String prefix = DEFAULT_PREFIX;
-    private String cluster = "";
-    private Map<String, String> nodeMeta = Map.of();
-    private Duration sessionTtl = Duration.ofSeconds(30);
-    private int expectedProcesses = 100;
-    private boolean skipLeaveOnInterrupt = false;
-    private Optional<String> lanPoolNode = Optional.empty();
+    Builder() {}
 
-    private Builder(String member, String address) {
-      if (member.isEmpty() || address.isEmpty()) {
-        throw new IllegalArgumentException("a registration needs a member name and an address");
-      }
-      if (address.equals("0.0.0.0") || address.equals("::")) {
-        throw new IllegalArgumentException("address (" + address + ") must not be a wildcard");
-      }
-      this.member = member;
-      this.address = address;
-    }
+    abstract Builder member(String value);
+
+    abstract Builder address(String value);
 
     /**
      * The prefix of the node's name, the same for all members of a cluster. Default: {@code
      * paceline}.
      */
-    public Builder prefix(String value) {
-      NodeIdentity.requireValidPrefix(value);
-      prefix = value;
-      return this;
-    }
+    public abstract Builder prefix(String value);
 
-    /** The gossip cluster whose {@link DeadPeerReaper}s may change this node. Default: empty. */
-    public Builder cluster(String value) {
-      cluster = requireNonNull(value, "cluster");
-      return this;
-    }
+    /** The gossip cluster whose {@code DeadPeerReaper}s may change this node. Default: empty. */
+    public abstract Builder cluster(String value);
 
-    /** Node meta, at most 56 pairs. The map is copied. */
-    public Builder nodeMeta(Map<String, String> value) {
-      if (value.size() > NODE_META_MAX) {
-        throw new IllegalArgumentException(
-            "node meta has " + value.size() + " pairs, at most " + NODE_META_MAX);
-      }
-      nodeMeta = Collections.unmodifiableMap(new LinkedHashMap<>(value));
-      return this;
-    }
+    /** Node meta, at most 56 pairs. {@link #build} copies the map. */
+    public abstract Builder nodeMeta(Map<String, String> value);
 
     /**
      * How long this process may be silent. Servers require 10 s or more by default, and act after
      * up to twice the TTL. Default: 30 s.
      */
-    public Builder sessionTtl(Duration value) {
-      if (value.compareTo(Duration.ofSeconds(1)) < 0 || value.compareTo(Duration.ofHours(24)) > 0) {
-        throw new IllegalArgumentException("sessionTtl (" + value + ") must be 1 s to 24 h");
-      }
-      sessionTtl = value;
-      return this;
-    }
+    public abstract Builder sessionTtl(Duration value);
 
     /**
      * How many processes may register at the same time. Writes are spread over 10 ms for each.
      * Default: 100.
      */
-    public Builder expectedProcesses(int value) {
-      if (value < 1) {
-        throw new IllegalArgumentException("expectedProcesses (" + value + ") must be >= 1");
-      }
-      expectedProcesses = value;
-      return this;
-    }
+    public abstract Builder expectedProcesses(int value);
 
     /**
-     * Whether {@link AgentlessRegistration#onInterrupt} keeps the node in the catalog, for a quick
+     * Whether {@code AgentlessRegistration.onInterrupt} keeps the node in the catalog, for a quick
      * restart. Default: no.
      */
-    public Builder skipLeaveOnInterrupt(boolean value) {
-      skipLeaveOnInterrupt = value;
-      return this;
-    }
+    public abstract Builder skipLeaveOnInterrupt(boolean value);
 
     /**
      * For a member of Consul's LAN pool: the ID of its node, from its tag {@code id}. The servers
      * keep that node and its {@code serfHealth}; prefix, cluster, node meta and session TTL are
      * ignored.
      */
-    public Builder lanPoolNode(String value) {
-      lanPoolNode = Optional.of(value);
-      return this;
-    }
+    public abstract Builder lanPoolNode(String value);
 
-    /** The configuration. */
+    abstract Map<String, String> nodeMeta();
+
+    abstract RegistrationConfig autoBuild();
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the setting that is invalid
+     */
     public RegistrationConfig build() {
-      return new RegistrationConfig(this);
+      RegistrationConfig config =
+          nodeMeta(Collections.unmodifiableMap(new LinkedHashMap<>(nodeMeta()))).autoBuild();
+      String address = config.address();
+      if (config.member().isEmpty() || address.isEmpty()) {
+        throw new IllegalArgumentException("a registration needs a member name and an address");
+      }
+      if (address.equals("0.0.0.0") || address.equals("::")) {
+        throw new IllegalArgumentException("address (" + address + ") must not be a wildcard");
+      }
+      NodeIdentity.requireValidPrefix(config.prefix());
+      if (config.nodeMeta().size() > NODE_META_MAX) {
+        throw new IllegalArgumentException(
+            "node meta has " + config.nodeMeta().size() + " pairs, at most " + NODE_META_MAX);
+      }
+      Duration ttl = config.sessionTtl();
+      if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofHours(24)) > 0) {
+        throw new IllegalArgumentException("sessionTtl (" + ttl + ") must be 1 s to 24 h");
+      }
+      if (config.expectedProcesses() < 1) {
+        throw new IllegalArgumentException(
+            "expectedProcesses (" + config.expectedProcesses() + ") must be >= 1");
+      }
+      return config;
     }
   }
 }

@@ -36,7 +36,7 @@ final class RegistrationLoop {
   private static final long SPREAD_MAX_NANOS = Duration.ofSeconds(30).toNanos();
   private static final long START_SPREAD_MAX_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final RegistrationConfig config;
   private final OwnNode node;
   private final NodeWriter writer;
@@ -61,7 +61,7 @@ final class RegistrationLoop {
   /** A rejected instance and the server's error. */
   record Refused(ServiceInstance instance, ConsulException reason) {}
 
-  RegistrationLoop(ConsulServers servers, RegistrationConfig config, long nowNanos) {
+  RegistrationLoop(ServerGroup servers, RegistrationConfig config, long nowNanos) {
     this.servers = servers;
     this.config = config;
     this.node = new OwnNode(config, servers::knowsField);
@@ -227,7 +227,7 @@ final class RegistrationLoop {
           Kind.DENIED, "node " + node.name() + " belongs to another process; not changing it");
     }
     node.onClaimed(found.size() > 0 && !node.isServers() && isLivenessPassing(reader));
-    incarnation = Math.max(incarnation, OwnNode.incarnation(meta)) + 1;
+    incarnation = Math.max(incarnation, NodeIdentity.incarnation(meta)) + 1;
     claimed = true;
   }
 

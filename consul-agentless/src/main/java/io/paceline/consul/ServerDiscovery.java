@@ -27,17 +27,17 @@ public final class ServerDiscovery implements AutoCloseable {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
   private static final int ADDRESSES_MAX = 64;
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final Cancellation cancellation = new Cancellation();
   private final Pause pause = new Pause();
 
-  ServerDiscovery(ConsulServers servers) {
+  ServerDiscovery(ServerGroup servers) {
     this.servers = servers;
   }
 
   /** Starts discovery. The caller closes the servers, after the discovery. */
   public static ServerDiscovery start(ConsulServers servers) {
-    ServerDiscovery discovery = new ServerDiscovery(servers);
+    ServerDiscovery discovery = new ServerDiscovery(servers.group());
     OwnedThreads.daemon("paceline-consul-discovery", discovery::run).start();
     return discovery;
   }

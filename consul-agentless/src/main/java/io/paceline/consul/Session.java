@@ -17,7 +17,7 @@ final class Session {
   private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
   private static final Duration RETRY_LONGEST = Duration.ofSeconds(4);
 
-  private final ConsulServers servers;
+  private final ServerGroup servers;
   private final OwnNode node;
   private final long ttlNanos;
   private final Cancellation cancellation;
@@ -27,7 +27,7 @@ final class Session {
   private long renewAt;
   private int failures;
 
-  Session(ConsulServers servers, OwnNode node, Duration ttl, Cancellation cancellation) {
+  Session(ServerGroup servers, OwnNode node, Duration ttl, Cancellation cancellation) {
     this.servers = servers;
     this.node = node;
     this.ttlNanos = ttl.toNanos();

@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /**
  * The names of the services that gossip and Consul share. Their instances are merged into one view,
- * and {@link CatalogMirror} may register them in the other catalog. Every other name that Consul
+ * and {@code CatalogMirror} may register them in the other catalog. Every other name that Consul
  * knows is Consul's alone: its ACLs decide which instances there are, and no member of the gossip
  * cluster can add, change or hide one.
  *

@@ -1,7 +1,6 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.consul.ConnectionPools.Pool;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +21,27 @@ record WireRequest(
     Bytes body,
     Duration deadline,
     Pool pool) {
+  /**
+   * Each kind of request has its own connections, so that no kind starves another. Together they
+   * stay below Consul's default {@code http_max_conns_per_client} of 200.
+   */
+  enum Pool {
+    CONTROL(8),
+    WATCHES(36),
+    FORWARDED(152);
+
+    private final int connections;
+
+    Pool(int connections) {
+      this.connections = connections;
+    }
+
+    /** The limit for each server. */
+    int connections() {
+      return connections;
+    }
+  }
+
   WireRequest withToken(ConsulToken other) {
     return new WireRequest(method, target, headers, Optional.of(other), body, deadline, pool);
   }

@@ -23,7 +23,11 @@ final class AgentlessRegistrationTest {
   private final AtomicInteger hung = new AtomicInteger();
   private final ConsulServers servers =
       new ConsulServers(
-          ConsulConfig.of("a", "b", "c"), new Hanging(), System::nanoTime, new SplittableRandom(1));
+          new ServerGroup(
+              ConsulConfig.of("a", "b", "c"),
+              new Hanging(),
+              System::nanoTime,
+              new SplittableRandom(1)));
   private final AgentlessRegistration registration =
       AgentlessRegistration.start(
           servers, RegistrationConfig.builder("web-1", "10.0.0.1").expectedProcesses(1).build());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.BlockingQuery.ConsulIndex;
 import io.paceline.consul.ConsulException.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,7 @@ final class BlockingQueryTest {
         List.of("health", "service", "web"),
         consistency,
         Duration.ofSeconds(30),
-        ConsulConfig.Timeouts.DEFAULT,
+        ConsulConfig.of("a"),
         new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30), new SplittableRandom(1)),
         clock.getAsLong());
   }
@@ -243,11 +244,22 @@ final class BlockingQueryTest {
     web.onFailure(0, broken());
     clock.advance(Duration.ofSeconds(20));
     assertThat(web.freshness(clock.getAsLong()))
-        .isEqualTo(new Freshness(true, Duration.ofSeconds(20), false, Optional.of("EOF")));
+        .isEqualTo(Freshness.of(true, Duration.ofSeconds(20), false, Optional.of("EOF")));
     clock.advance(Duration.ofSeconds(20));
     assertThat(web.freshness(clock.getAsLong()).stale()).isTrue();
     answer(index(2), ONE);
     assertThat(web.freshness(clock.getAsLong()))
-        .isEqualTo(new Freshness(true, Duration.ZERO, false, Optional.empty()));
+        .isEqualTo(Freshness.of(true, Duration.ZERO, false, Optional.empty()));
+  }
+
+  @Test
+  void index_that_goes_backwards_or_is_missing_starts_over_and_zero_becomes_one() {
+    ConsulIndex at = new ConsulIndex(40);
+    assertThat(at.next(OptionalLong.of(41))).isEqualTo(new ConsulIndex(41));
+    assertThat(at.next(OptionalLong.of(40))).isEqualTo(new ConsulIndex(40));
+    assertThat(at.next(OptionalLong.of(39))).isEqualTo(ConsulIndex.START);
+    assertThat(at.next(OptionalLong.of(0))).isEqualTo(ConsulIndex.START);
+    assertThat(at.next(OptionalLong.empty())).isEqualTo(ConsulIndex.START);
+    assertThat(ConsulIndex.START.next(OptionalLong.of(0))).isEqualTo(new ConsulIndex(1));
   }
 }

@@ -3,26 +3,28 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 final class ConfigBuildersTest {
   @Test
-  void wrong_argument_throws_before_build_and_names_the_setting() {
-    RegistrationConfig.Builder registration = RegistrationConfig.builder("a", "10.0.0.1");
-    rejects("wildcard", () -> RegistrationConfig.builder("a", "::"));
-    rejects("prefix", () -> registration.prefix("A"));
-    rejects("sessionTtl (PT0S)", () -> registration.sessionTtl(Duration.ZERO));
-    rejects("expectedProcesses (0)", () -> registration.expectedProcesses(0));
-    rejects("server", ConsulConfig::builder);
-    rejects("bodyBytesMax (1)", () -> ConsulConfig.builder("a").bodyBytesMax(1));
+  void wrong_setting_is_rejected_by_name() {
+    RegistrationConfig registration = RegistrationConfig.of("a", "10.0.0.1");
+    rejects("wildcard", () -> RegistrationConfig.of("a", "::"));
+    rejects("prefix", registration.toBuilder().prefix("A")::build);
+    rejects("sessionTtl (PT0S)", registration.toBuilder().sessionTtl(Duration.ZERO)::build);
+    rejects("expectedProcesses (0)", registration.toBuilder().expectedProcesses(0)::build);
+    rejects("server", ConsulConfig::of);
+    rejects("bodyBytesMax (1)", ConsulConfig.builder("a").bodyBytesMax(1)::build);
     rejects(
         "blockingQueryWait (PT1H)",
-        () -> ConsulConfig.builder("a").blockingQueryWait(Duration.ofHours(1)));
-    rejects("idle (PT0S)", () -> ConsulCatalogConfig.builder().idle(Duration.ZERO));
-    rejects("reapAfter (PT0S)", () -> ReaperConfig.builder("dc1").reapAfter(Duration.ZERO));
-    rejects("datacenter", () -> MirrorConfig.builder(""));
+        ConsulConfig.builder("a").blockingQueryWait(Duration.ofHours(1))::build);
+    rejects("idle (PT0S)", ConsulCatalogConfig.builder().idle(Duration.ZERO)::build);
+    rejects("reapAfter (PT0S)", ReaperConfig.builder("dc1").reapAfter(Duration.ZERO)::build);
+    rejects("datacenter", () -> MirrorConfig.of(""));
+    rejects("keyFile", ConsulTls.builder().certificateFile(Path.of("client.pem"))::build);
     rejects("/v1/", () -> ForwardedRequest.builder("GET", "/ui"));
   }
 

@@ -7,7 +7,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -128,21 +127,20 @@ final class ConsulAclInteropTest {
     try (ConsulServers strangers = servers("stranger");
         ConsulServers peers = servers("peer")) {
       assertThat(denied(strangers)).isEqualTo(ConsulException.Kind.DENIED);
-      record(peers).turnCritical(peers);
+      record(peers).turnCritical();
       assertThat(consul.get("/v1/health/service/shop-dead?passing")).doesNotContain("d1");
-      record(peers).remove(peers);
+      record(peers).remove();
     }
     assertThat(consul.get("/v1/catalog/node/paceline-dead")).isEqualToIgnoringWhitespace("null");
   }
 
-  private static PeerRecord record(ConsulServers servers) throws ConsulException {
-    return Objects.requireNonNull(
-        PeerRecord.read(servers, ReaperConfig.of("dc1"), "dead", ReadConsistency.CONSISTENT));
+  private static FencedWrites record(ConsulServers servers) throws ConsulException {
+    return new FencedWrites(servers.group(), "dead");
   }
 
   private static ConsulException.Kind denied(ConsulServers servers) throws ConsulException {
     try {
-      record(servers).turnCritical(servers);
+      record(servers).turnCritical();
       throw new AssertionError("a token without write access turned a peer critical");
     } catch (ConsulException e) {
       return e.kind();

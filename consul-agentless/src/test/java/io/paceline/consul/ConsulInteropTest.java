@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
@@ -87,7 +86,7 @@ class ConsulInteropTest {
   }
 
   private String liveness() {
-    return OwnNode.livenessId(member);
+    return NodeIdentity.livenessId(member);
   }
 
   private ServiceInstance service(String id) {
@@ -178,23 +177,21 @@ class ConsulInteropTest {
     }
   }
 
-  private PeerRecord peerRecord() throws ConsulException {
-    PeerRecord record =
-        PeerRecord.read(servers, ReaperConfig.of("dc1"), member, ReadConsistency.CONSISTENT);
-    return Objects.requireNonNull(record);
+  private FencedWrites peerRecord() throws ConsulException {
+    return new FencedWrites(servers.group(), member);
   }
 
   @Test
   void member_that_a_peer_turned_critical_comes_back_by_itself() throws Exception {
     try (AgentlessRegistration registration = AgentlessRegistration.start(servers, config())) {
       get(registration.register(service("a")));
-      PeerRecord alive = peerRecord();
-      alive.turnCritical(servers);
+      FencedWrites alive = peerRecord();
+      alive.turnCritical();
       await().atMost(PATIENCE).until(() -> registration.state().incarnation() == 2);
       awaitStatus("passing");
 
       ConsulException late =
-          catchThrowableOfType(ConsulException.class, () -> alive.turnCritical(servers));
+          catchThrowableOfType(ConsulException.class, () -> alive.turnCritical());
       assertThat(late.kind()).as("a write that comes late").isEqualTo(Kind.CONFLICT);
       assertThat(consul.status(node(), liveness())).isEqualTo("passing");
     }
@@ -206,17 +203,17 @@ class ConsulInteropTest {
       get(registration.register(service("a")));
       registration.shutdown();
     }
-    PeerRecord first = peerRecord();
-    first.turnCritical(servers);
+    FencedWrites first = peerRecord();
+    first.turnCritical();
     assertThat(consul.status(node(), liveness())).isEqualTo("critical");
 
     try (AgentlessRegistration back = AgentlessRegistration.start(servers, config())) {
       get(back.register(service("a")));
       back.shutdown();
     }
-    ConsulException late = catchThrowableOfType(ConsulException.class, () -> first.remove(servers));
+    ConsulException late = catchThrowableOfType(ConsulException.class, () -> first.remove());
     assertThat(late.kind()).isEqualTo(Kind.CONFLICT);
-    peerRecord().remove(servers);
+    peerRecord().remove();
     assertThat(consul.get("catalog", "node", node()).isJsonNull()).isTrue();
   }
 
@@ -336,7 +333,7 @@ class ConsulInteropTest {
   }
 
   private Kind kind(ConsulRequest request) {
-    return catchThrowableOfType(ConsulException.class, () -> servers.call(request)).kind();
+    return catchThrowableOfType(ConsulException.class, () -> servers.group().call(request)).kind();
   }
 
   @Test

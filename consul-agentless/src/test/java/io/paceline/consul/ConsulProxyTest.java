@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 final class ConsulProxyTest {
   private ScriptedServer first;
   private ScriptedServer second;
-  private ConsulServers servers;
+  private ServerGroup servers;
   private ConsulProxy proxy;
 
   @BeforeEach
@@ -32,8 +32,8 @@ final class ConsulProxyTest {
             .token(ConsulToken.of("own"))
             .build();
     RandomGenerator keepsOrder = () -> -1L;
-    servers = new ConsulServers(config, new HttpTransport(config), System::nanoTime, keepsOrder);
-    proxy = ConsulProxy.to(servers);
+    servers = new ServerGroup(config, new HttpTransport(config), System::nanoTime, keepsOrder);
+    proxy = new ConsulProxy(servers);
   }
 
   @AfterEach

@@ -67,9 +67,7 @@ final class ConsulServer implements AutoCloseable {
   ConsulResponse send(ConsulRequest request) throws ConsulException {
     ConsulResponse response = transport.execute(address, request, new Cancellation());
     if (!response.isSuccess()) {
-      throw new ConsulException(
-          ConsulException.Kind.ofStatus(response.status()),
-          response.status() + " " + response.reason());
+      throw new ConsulException(response.failure(), response.status() + " " + response.reason());
     }
     return response;
   }

@@ -64,15 +64,14 @@ final class ConsulTlsInteropTest {
   }
 
   private static ConsulTls withoutCertificate(String ca) {
-    return ConsulTls.builder().ca(directory.resolve(ca)).build();
+    return ConsulTls.builder().caFile(directory.resolve(ca)).build();
   }
 
   private static ConsulTls withCertificate() {
     return ConsulTls.builder()
-        .ca(directory.resolve("consul-agent-ca.pem"))
-        .clientCertificate(
-            directory.resolve("dc1-client-consul-0.pem"),
-            directory.resolve("dc1-client-consul-0-key.pem"))
+        .caFile(directory.resolve("consul-agent-ca.pem"))
+        .certificateFile(directory.resolve("dc1-client-consul-0.pem"))
+        .keyFile(directory.resolve("dc1-client-consul-0-key.pem"))
         .build();
   }
 
@@ -83,7 +82,7 @@ final class ConsulTlsInteropTest {
 
   private static ConsulException failure(String host, ConsulTls tls) throws IOException {
     try (ConsulServers servers = servers(host, tls)) {
-      return catchThrowableOfType(ConsulException.class, () -> servers.call(READ));
+      return catchThrowableOfType(ConsulException.class, () -> servers.group().call(READ));
     }
   }
 
@@ -91,7 +90,7 @@ final class ConsulTlsInteropTest {
   void client_certificate_opens_a_server_that_asks_for_one() throws Exception {
     for (String host : List.of("127.0.0.1", "localhost")) {
       try (ConsulServers servers = servers(host, withCertificate())) {
-        assertThat(servers.call(READ).body()).contains("srv1");
+        assertThat(servers.group().call(READ).body()).contains("srv1");
       }
     }
   }
@@ -115,8 +114,8 @@ final class ConsulTlsInteropTest {
         ConsulConfig.builder("https://127.0.0.2:" + port).tls(withCertificate().context()).build();
     try (ConsulServers servers =
         ConsulServers.of(config.toBuilder().tlsServerName("server.dc1.consul").build())) {
-      assertThat(servers.call(READ).body()).contains("srv1");
-      new ServerDiscovery(servers).refresh();
+      assertThat(servers.group().call(READ).body()).contains("srv1");
+      new ServerDiscovery(servers.group()).refresh();
       assertThat(servers.addresses())
           .as("what the catalog names is learnt")
           .contains(ConsulAddress.parse("https://127.0.0.1:" + port));
@@ -124,7 +123,7 @@ final class ConsulTlsInteropTest {
     try (ConsulServers servers =
         ConsulServers.of(config.toBuilder().tlsServerName("server.dc2.consul").build())) {
       ConsulException refused =
-          catchThrowableOfType(ConsulException.class, () -> servers.call(READ));
+          catchThrowableOfType(ConsulException.class, () -> servers.group().call(READ));
       assertThat(refused).hasMessageContaining("server.dc2.consul");
     }
   }
@@ -140,13 +139,14 @@ final class ConsulTlsInteropTest {
   void replaced_ca_file_is_used_without_a_restart() throws Exception {
     Path ca = Files.copy(directory.resolve("stranger-agent-ca.pem"), directory.resolve("ca.pem"));
     try (ConsulServers servers =
-        servers("localhost", withCertificate().toBuilder().ca(ca).build())) {
-      assertThatThrownBy(() -> servers.call(READ)).hasMessageContaining("certification path");
+        servers("localhost", withCertificate().toBuilder().caFile(ca).build())) {
+      assertThatThrownBy(() -> servers.group().call(READ))
+          .hasMessageContaining("certification path");
       Files.write(ca, Files.readAllBytes(directory.resolve("consul-agent-ca.pem")));
       await()
           .atMost(Duration.ofSeconds(60))
           .ignoreException(ConsulException.class)
-          .until(() -> servers.call(READ).body().contains("srv1"));
+          .until(() -> servers.group().call(READ).body().contains("srv1"));
     }
   }
 
@@ -168,12 +168,13 @@ final class ConsulTlsInteropTest {
   @Test
   void files_that_are_not_what_they_should_be_are_named() throws IOException {
     Path nonsense = Files.writeString(directory.resolve("nonsense.pem"), "hello");
-    assertThatThrownBy(() -> ConsulTls.builder().ca(nonsense).build().context())
+    assertThatThrownBy(() -> ConsulTls.builder().caFile(nonsense).build().context())
         .isInstanceOf(IOException.class)
         .hasMessageContaining("nonsense.pem");
     ConsulTls keyless =
         ConsulTls.builder()
-            .clientCertificate(directory.resolve("dc1-client-consul-0.pem"), nonsense)
+            .certificateFile(directory.resolve("dc1-client-consul-0.pem"))
+            .keyFile(nonsense)
             .build();
     assertThatThrownBy(keyless::context)
         .isInstanceOf(IOException.class)

@@ -39,7 +39,8 @@ final class FailoverInteropTest {
         ConsulConfig.of(cluster.stream().map(ConsulProcess::http).toArray(String[]::new));
     servers =
         new ConsulServers(
-            config, new HttpTransport(config), System::nanoTime, new SplittableRandom(1));
+            new ServerGroup(
+                config, new HttpTransport(config), System::nanoTime, new SplittableRandom(1)));
   }
 
   @AfterEach

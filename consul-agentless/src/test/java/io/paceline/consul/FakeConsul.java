@@ -50,8 +50,8 @@ final class FakeConsul implements BufferedTransport {
     this.clock = clock;
   }
 
-  ConsulServers servers(long seed) {
-    return new ConsulServers(ConsulConfig.of("fake"), this, clock, new SplittableRandom(seed));
+  ServerGroup servers(long seed) {
+    return new ServerGroup(ConsulConfig.of("fake"), this, clock, new SplittableRandom(seed));
   }
 
   @Override

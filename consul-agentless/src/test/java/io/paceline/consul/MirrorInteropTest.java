@@ -46,7 +46,7 @@ final class MirrorInteropTest {
     final DeadPeerReaper reaper;
 
     Member(String name) throws IOException {
-      node = member(GossipConfig.local(name).tag(DeadPeerReaper.ACCESS_TAG, "dc1"));
+      node = member(GossipConfig.local(name).tag(ClusterMember.ACCESS_TAG, "dc1"));
       RegistrationConfig own =
           RegistrationConfig.builder(name, "127.0.0.1")
               .cluster("blue")
@@ -153,7 +153,7 @@ final class MirrorInteropTest {
     assertThat(in(merged, "legacy")).containsExactly("10.9.9.9:70");
     assertThat(c.catalog().snapshot().service("legacy").entries().get(0).instance().meta())
         .containsEntry("k", "v")
-        .containsEntry(MirroredInstances.SOURCE_KEY, Origin.CONSUL);
+        .containsEntry(MirroredInstances.SOURCE_KEY, "consul");
 
     // no loop: nothing more is written, and nothing is shown twice
     long settled = consul.raftWrites();

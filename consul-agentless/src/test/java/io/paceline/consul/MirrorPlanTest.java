@@ -8,8 +8,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
-import io.paceline.consul.Cluster.Member;
-import io.paceline.consul.Cluster.Status;
+import io.paceline.consul.ClusterMember.Status;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,7 @@ final class MirrorPlanTest {
   private static final NodeEntry B = NodeEntry.builder("b", "10.0.0.2", "dc1").build();
   private static final NodeEntry EXT = NodeEntry.builder("ext", "10.9.9.9", "dc1").build();
 
-  private static Member member(String name, Map<String, String> tags) {
+  private static ClusterMember member(String name, Map<String, String> tags) {
     return new FakeMember(name, tags, Status.ALIVE);
   }
 
@@ -27,7 +26,7 @@ final class MirrorPlanTest {
     return new MirrorPlan(
         MirrorConfig.builder("dc1").shared(SharedServices.of(List.of(shared))).build(),
         "a",
-        List.of(member("a", Map.of(DeadPeerReaper.ACCESS_TAG, "dc1")), member("b", Map.of())));
+        List.of(member("a", Map.of(ClusterMember.ACCESS_TAG, "dc1")), member("b", Map.of())));
   }
 
   private static CatalogSnapshot catalog(NodeEntry node, String... services) {

@@ -18,7 +18,7 @@ final class OwnInstancesTest {
   private final OwnNode node = new OwnNode(RegistrationConfig.of("a", "10.0.0.1"), field -> true);
 
   private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul) {
-    NodeEntry at = NodeEntry.builder(node.name(), node.address(), "dc1").id(node.id()).build();
+    NodeEntry at = NodeEntry.builder("paceline-a", "10.0.0.1", "dc1").id(node.id()).build();
     return new OwnInstances(node, Map.of(local.id(), local))
         .update(ServiceEntry.of(inConsul, at))
         .orElseThrow()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -56,28 +55,5 @@ final class PacingTest {
       breaker.onFailure(T0 + i);
     }
     assertThat(breaker.remaining(T0)).isEqualTo(5 * SECOND);
-  }
-
-  @Test
-  void index_that_goes_backwards_or_is_missing_starts_over_and_zero_becomes_one() {
-    ConsulIndex at = new ConsulIndex(40);
-    assertThat(at.next(OptionalLong.of(41))).isEqualTo(new ConsulIndex(41));
-    assertThat(at.next(OptionalLong.of(40))).isEqualTo(new ConsulIndex(40));
-    assertThat(at.next(OptionalLong.of(39))).isEqualTo(ConsulIndex.START);
-    assertThat(at.next(OptionalLong.of(0))).isEqualTo(ConsulIndex.START);
-    assertThat(at.next(OptionalLong.empty())).isEqualTo(ConsulIndex.START);
-    assertThat(ConsulIndex.START.next(OptionalLong.of(0))).isEqualTo(new ConsulIndex(1));
-  }
-
-  @Test
-  void many_watches_that_break_within_a_second_come_back_over_5_s() {
-    ReconnectJitter together = new ReconnectJitter(new SplittableRandom(2));
-    List<Long> waits = new ArrayList<>();
-    for (int i = 0; i < 50; i++) {
-      waits.add(together.onBroken(T0 + i));
-    }
-    assertThat(waits.subList(0, 10)).containsOnly(0L);
-    assertThat(waits.subList(10, 50)).allMatch(wait -> wait > 0 && wait < 5 * SECOND);
-    assertThat(together.onBroken(T0 + 2 * SECOND)).isZero();
   }
 }

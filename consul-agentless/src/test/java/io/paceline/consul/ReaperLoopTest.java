@@ -3,8 +3,7 @@ package io.paceline.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.Cluster.Member;
-import io.paceline.consul.Cluster.Status;
+import io.paceline.consul.ClusterMember.Status;
 import io.paceline.hash.RendezvousRank;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,11 +25,11 @@ final class ReaperLoopTest {
   private final List<String> silent = new ArrayList<>();
 
   ReaperLoopTest() {
-    List<Member> members = new ArrayList<>();
+    List<ClusterMember> members = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
       members.add(member("m" + i, Status.ALIVE));
     }
-    for (Member member : members) {
+    for (ClusterMember member : members) {
       String name = member.name();
       RegistrationLoop registration =
           new RegistrationLoop(
@@ -44,8 +43,8 @@ final class ReaperLoopTest {
     run(Duration.ofSeconds(2));
   }
 
-  private static Member member(String name, Status status) {
-    return new FakeMember(name, Map.of(DeadPeerReaper.ACCESS_TAG, "dc1"), status);
+  private static ClusterMember member(String name, Status status) {
+    return new FakeMember(name, Map.of(ClusterMember.ACCESS_TAG, "dc1"), status);
   }
 
   /** Every living process ticks five times a second. */
@@ -63,7 +62,7 @@ final class ReaperLoopTest {
     }
   }
 
-  private void emit(Member event) {
+  private void emit(ClusterMember event) {
     reapers.forEach(
         (name, reaper) -> {
           if (!silent.contains(name) && !name.equals(event.name())) {
@@ -86,7 +85,7 @@ final class ReaperLoopTest {
   }
 
   private String liveness(String name) {
-    return consul.status("paceline-" + name, OwnNode.livenessId(name));
+    return consul.status("paceline-" + name, NodeIdentity.livenessId(name));
   }
 
   private long transactions() {

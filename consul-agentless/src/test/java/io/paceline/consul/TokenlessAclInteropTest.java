@@ -26,7 +26,7 @@ final class TokenlessAclInteropTest {
   @ValueSource(strings = {"allow", "deny"})
   void a_hidden_name_is_not_left_to_gossip(String defaultPolicy) throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev(ACLS.formatted(defaultPolicy));
-        ConsulServers servers = ConsulServers.of(ConsulConfig.of(consul.http()))) {
+        ServerGroup servers = ServerGroup.of(ConsulConfig.of(consul.http()))) {
       ConsulAddress server = ConsulAddress.parse(consul.http());
       consul.put(
           "/v1/catalog/register",
@@ -44,7 +44,7 @@ final class TokenlessAclInteropTest {
     }
   }
 
-  private static ConsulNames readNames(ConsulServers servers, ConsulAddress server)
+  private static ConsulNames readNames(ServerGroup servers, ConsulAddress server)
       throws ConsulException {
     ConsulNames names = new ConsulNames(ServiceNameStore.NONE);
     AllServices all = new AllServices(servers, new SnapshotPublisher(), names);

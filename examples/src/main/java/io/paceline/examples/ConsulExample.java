@@ -2,6 +2,7 @@ package io.paceline.examples;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.ClusterMember;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulCatalogConfig;
 import io.paceline.consul.ConsulConfig;
@@ -35,7 +36,7 @@ public final class ConsulExample {
   private static void reapDeadPeers(ConsulServers servers) throws Exception {
     // region reaper
     GossipNode node =
-        GossipNode.start(GossipConfig.lan("web-1").tag(DeadPeerReaper.ACCESS_TAG, "dc1").build());
+        GossipNode.start(GossipConfig.lan("web-1").tag(ClusterMember.ACCESS_TAG, "dc1").build());
 
     DeadPeerReaper.start(servers, ReaperConfig.of("dc1"), GossipCluster.of(node));
     // endregion

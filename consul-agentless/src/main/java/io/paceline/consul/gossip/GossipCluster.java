@@ -4,6 +4,8 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.consul.Cluster;
+import io.paceline.consul.ClusterMember;
+import io.paceline.consul.ClusterMember.Status;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MembershipEvent;
@@ -15,7 +17,8 @@ import java.util.function.Consumer;
 
 /** A {@link GossipNode}'s view of its cluster. Thread-safe. */
 public final class GossipCluster implements Cluster {
-  private record Snapshot(String name, Map<String, String> tags, Status status) implements Member {}
+  private record Snapshot(String name, Map<String, String> tags, Status status)
+      implements ClusterMember {}
 
   private final GossipNode node;
 
@@ -24,6 +27,7 @@ public final class GossipCluster implements Cluster {
   }
 
   /** The cluster of a node that the caller closes. */
+  @SuppressWarnings("exports") // a caller that has a node reads the module of gossip itself
   public static Cluster of(GossipNode node) {
     return new GossipCluster(node);
   }
@@ -34,17 +38,17 @@ public final class GossipCluster implements Cluster {
   }
 
   @Override
-  public List<Member> members() {
+  public List<ClusterMember> members() {
     return node.members().stream().map(GossipCluster::snapshot).toList();
   }
 
   @Override
-  public Optional<Member> member(String name) {
+  public Optional<ClusterMember> member(String name) {
     return node.member(name).map(GossipCluster::snapshot);
   }
 
   @Override
-  public Subscription listen(Consumer<Member> listener, Executor executor) {
+  public Subscription listen(Consumer<ClusterMember> listener, Executor executor) {
     return node.listen(event -> listener.accept(after(event)), executor);
   }
 
@@ -58,13 +62,13 @@ public final class GossipCluster implements Cluster {
     return node.catalog();
   }
 
-  private static Member after(MembershipEvent event) {
+  private static ClusterMember after(MembershipEvent event) {
     return event instanceof MembershipEvent.Reaped
         ? new Snapshot(event.member().name(), event.member().tags(), Status.REAPED)
         : snapshot(event.member());
   }
 
-  private static Member snapshot(io.paceline.gossip.cluster.Member member) {
+  private static ClusterMember snapshot(Member member) {
     Status status =
         switch (member.status()) {
           case ALIVE, LEAVING -> Status.ALIVE;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.consul.DeadPeerReaper;
+import io.paceline.consul.ClusterMember;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.host.Cidr;
@@ -74,7 +74,7 @@ public record AgentConfig(
           "tag dc=" + tagged + " contradicts the datacenter (" + datacenter + ")");
     }
     if (consul.map(ConsulSettings::register).orElse(false)) {
-      withDatacenter.put(DeadPeerReaper.ACCESS_TAG, datacenter);
+      withDatacenter.put(ClusterMember.ACCESS_TAG, datacenter);
     }
     tags = Collections.unmodifiableMap(withDatacenter);
   }

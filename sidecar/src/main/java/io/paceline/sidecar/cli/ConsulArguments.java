@@ -120,8 +120,9 @@ final class ConsulArguments {
       return Optional.empty();
     }
     ConsulTls.Builder files = ConsulTls.builder();
-    ca.ifPresent(files::ca);
-    certificate.ifPresent(file -> files.clientCertificate(file, key.orElseThrow()));
+    ca.ifPresent(files::caFile);
+    certificate.ifPresent(files::certificateFile);
+    key.ifPresent(files::keyFile);
     return Optional.of(files.build());
   }
 

@@ -2,6 +2,7 @@ package io.paceline.benchmarks.consul;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.ClusterMember;
 import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
@@ -63,7 +64,7 @@ public final class ConsulMembers {
   private GossipNode member(String name, boolean access, List<String> seed) throws IOException {
     GossipConfig.Builder config = GossipConfig.lan(name).bind("127.0.0.1", 0);
     if (access) {
-      config.tag(DeadPeerReaper.ACCESS_TAG, "dc1");
+      config.tag(ClusterMember.ACCESS_TAG, "dc1");
     }
     GossipNode node = GossipNode.start(config.seeds(seed.toArray(String[]::new)).build());
     if (access) {

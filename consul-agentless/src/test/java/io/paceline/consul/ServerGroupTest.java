@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Which server is asked, and which next. */
-final class ConsulServersTest {
+final class ServerGroupTest {
   private static final ConsulRequest READ =
       ConsulRequest.get(Duration.ofSeconds(1), "status", "leader");
 
@@ -42,10 +42,10 @@ final class ConsulServersTest {
         public void close() {}
       };
 
-  private final ConsulServers servers = servers(1);
+  private final ServerGroup servers = servers(1);
 
-  private ConsulServers servers(long seed) {
-    return new ConsulServers(
+  private ServerGroup servers(long seed) {
+    return new ServerGroup(
         ConsulConfig.of("a", "b", "c"), transport, clock, new SplittableRandom(seed));
   }
 
@@ -140,7 +140,7 @@ final class ConsulServersTest {
             Kind.REJECTED, "Request decode failed: json: unknown field \"Weights\"");
     assertThat(servers.dropsUnknownField(e, Set.of("SessionName"))).isFalse();
     assertThat(servers.knowsField("Weights")).isTrue();
-    assertThat(servers.dropsUnknownField(e, OwnNode.DROPPABLE)).isTrue();
+    assertThat(servers.dropsUnknownField(e, Set.of("Weights"))).isTrue();
     assertThat(servers.knowsField("Weights")).isFalse();
   }
 }
