@@ -2,7 +2,8 @@
  * Reads and writes Consul's catalog without a Consul agent. Start with {@link
  * io.paceline.consul.ConsulServers}.
  */
-@SuppressWarnings("requires-automatic") // HttpClient 4 has no module descriptor.
+// The HTTP API is compiled later. AutoValue and HttpClient have no module descriptors.
+@SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.consul {
   requires static auto.value.annotations;
   requires static io.paceline.gossip; // for io.paceline.consul.gossip only
@@ -22,5 +23,13 @@ module io.paceline.consul {
   requires org.apache.commons.logging;
 
   exports io.paceline.consul;
+  exports io.paceline.consul.config;
   exports io.paceline.consul.gossip;
+  exports io.paceline.consul.status;
+
+  // Not API.
+  exports io.paceline.consul.client to
+      io.paceline.http;
+  exports io.paceline.consul.proxy to
+      io.paceline.http;
 }

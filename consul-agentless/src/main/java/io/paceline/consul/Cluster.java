@@ -3,6 +3,7 @@ package io.paceline.consul;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.consul.status.ClusterMember;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;

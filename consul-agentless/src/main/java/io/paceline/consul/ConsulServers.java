@@ -1,5 +1,9 @@
 package io.paceline.consul;
 
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.status.ConsulException;
 import java.util.List;
 
 /**

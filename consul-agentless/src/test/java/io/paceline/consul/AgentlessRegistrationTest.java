@@ -4,7 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.client.BufferedTransport;
+import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.Pause;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.Set;
 import java.util.SplittableRandom;

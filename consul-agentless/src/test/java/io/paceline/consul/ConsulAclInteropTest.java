@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.reap.FencedWrites;
+import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import java.time.Duration;

@@ -20,7 +20,7 @@ final class ConsulArchitectureTest {
             resideInAPackage("io.paceline..")
                 .and(
                     resideOutsideOfPackages(
-                        "io.paceline.consul",
+                        "io.paceline.consul..",
                         "io.paceline.catalog..",
                         "io.paceline.collect",
                         "io.paceline.concurrent",

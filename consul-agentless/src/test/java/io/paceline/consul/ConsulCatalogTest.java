@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceView;
+import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;

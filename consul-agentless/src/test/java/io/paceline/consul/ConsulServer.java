@@ -1,6 +1,14 @@
 package io.paceline.consul;
 
 import com.google.gson.JsonElement;
+import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.HttpTransport;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.client.HttpTransport;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import java.time.Duration;

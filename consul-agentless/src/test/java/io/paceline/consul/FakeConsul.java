@@ -5,7 +5,16 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import io.paceline.consul.ConsulException.Kind;
+import io.paceline.consul.client.BufferedTransport;
+import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * services, checks, sessions of twice their TTL, session-backed checks, compare-and-set. The same
  * calls are made to a real server in {@code ConsulInteropTest}.
  */
-final class FakeConsul implements BufferedTransport {
+public final class FakeConsul implements BufferedTransport {
   /** A session, and when the server last heard of it. */
   private record Held(JsonObject session, long ttlNanos, long heardAt) {}
 
@@ -36,21 +45,21 @@ final class FakeConsul implements BufferedTransport {
   private final Map<String, Map<String, JsonObject>> checks = new TreeMap<>();
   private final Map<String, Held> sessions = new LinkedHashMap<>();
 
-  final List<String> requests = new ArrayList<>();
-  final List<Long> putTimes = new ArrayList<>();
-  int raftEntries;
-  boolean down;
-  boolean knowsSessionChecks = true;
-  UnaryOperator<ConsulResponse> answer = response -> response;
+  public final List<String> requests = new ArrayList<>();
+  public final List<Long> putTimes = new ArrayList<>();
+  public int raftEntries;
+  public boolean down;
+  public boolean knowsSessionChecks = true;
+  public UnaryOperator<ConsulResponse> answer = response -> response;
   private long index = 10;
   private int sessionsMade;
   private long expiredAt = ManualClock.START;
 
-  FakeConsul(LongSupplier clock) {
+  public FakeConsul(LongSupplier clock) {
     this.clock = clock;
   }
 
-  ServerGroup servers(long seed) {
+  public ServerGroup servers(long seed) {
     return new ServerGroup(ConsulConfig.of("fake"), this, clock, new SplittableRandom(seed));
   }
 
@@ -264,12 +273,12 @@ final class FakeConsul implements BufferedTransport {
   }
 
   /** The leader's timers start again, as after an election. */
-  void restartTimers() {
+  public void restartTimers() {
     sessions.replaceAll((id, held) -> new Held(held.session(), held.ttlNanos(), clock.getAsLong()));
   }
 
   /** All of it is gone, as with new servers. */
-  void loseEverything() {
+  public void loseEverything() {
     List.copyOf(nodes.keySet()).forEach(this::removeNode);
   }
 
@@ -325,29 +334,29 @@ final class FakeConsul implements BufferedTransport {
     }
   }
 
-  String status(String node, String check) {
+  public String status(String node, String check) {
     JsonObject found = checks.getOrDefault(node, Map.of()).get(check);
     return found == null ? "none" : LenientJson.text(found, "Status");
   }
 
-  List<String> services(String node) {
+  public List<String> services(String node) {
     return List.copyOf(services.getOrDefault(node, Map.of()).keySet());
   }
 
-  boolean hasNode(String node) {
+  public boolean hasNode(String node) {
     return nodes.containsKey(node);
   }
 
-  int sessions() {
+  public int sessions() {
     return sessions.size();
   }
 
-  Map<String, String> meta(String node) {
+  public Map<String, String> meta(String node) {
     return LenientJson.texts(nodes.getOrDefault(node, new JsonObject()), "Meta");
   }
 
   /** Another client writes. */
-  void put(String path, String json) throws ConsulException {
+  public void put(String path, String json) throws ConsulException {
     execute(
         ConsulAddress.parse("other"),
         ConsulRequest.put(Duration.ofSeconds(1), json, path.split("/")),

@@ -1,7 +1,8 @@
 package io.paceline.consul;
 
+import io.paceline.consul.status.ClusterMember;
 import java.util.Map;
 
 /** A member without a gossip node. */
-record FakeMember(String name, Map<String, String> tags, ClusterMember.Status status)
+public record FakeMember(String name, Map<String, String> tags, ClusterMember.Status status)
     implements ClusterMember {}

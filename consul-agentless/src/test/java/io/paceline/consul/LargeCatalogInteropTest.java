@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.mapping.HealthAnswer;
 import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.List;

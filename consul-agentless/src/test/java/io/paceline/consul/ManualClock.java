@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** A clock that a test moves. Starts near the wrap-around of nanoTime, which must be harmless. */
-final class ManualClock implements LongSupplier {
-  static final long START = Long.MAX_VALUE - Duration.ofMinutes(5).toNanos();
+public final class ManualClock implements LongSupplier {
+  public static final long START = Long.MAX_VALUE - Duration.ofMinutes(5).toNanos();
   private long now = START;
 
   @Override
@@ -13,15 +13,15 @@ final class ManualClock implements LongSupplier {
     return now;
   }
 
-  void advance(Duration time) {
+  public void advance(Duration time) {
     now += time.toNanos();
   }
 
-  void to(long nanos) {
+  public void to(long nanos) {
     now = nanos;
   }
 
-  Duration elapsed() {
+  public Duration elapsed() {
     return Duration.ofNanos(now - START);
   }
 }

@@ -5,6 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ServiceNameStore;
+import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;

@@ -2,6 +2,9 @@ package io.paceline.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import java.io.IOException;

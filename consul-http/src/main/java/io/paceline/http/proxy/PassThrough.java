@@ -1,10 +1,10 @@
 package io.paceline.http.proxy;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.consul.ConsulException;
-import io.paceline.consul.ConsulProxy;
-import io.paceline.consul.ConsulToken;
-import io.paceline.consul.ForwardedRequest;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.proxy.ConsulProxy;
+import io.paceline.consul.proxy.ForwardedRequest;
+import io.paceline.consul.status.ConsulException;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.routing.HttpCall;

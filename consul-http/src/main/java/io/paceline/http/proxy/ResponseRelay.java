@@ -1,7 +1,7 @@
 package io.paceline.http.proxy;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.consul.ResponseReader;
+import io.paceline.consul.client.ResponseReader;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
 import java.io.IOException;

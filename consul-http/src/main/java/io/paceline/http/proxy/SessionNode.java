@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.paceline.catalog.Bytes;
-import io.paceline.consul.RegistrationConfig;
+import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.http.json.JsonInput;
 import io.paceline.http.routing.HttpReply;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.consul.ClusterMember;
+import io.paceline.consul.status.ClusterMember;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.host.Cidr;

@@ -1,10 +1,10 @@
 package io.paceline.sidecar.agent;
 
-import io.paceline.consul.ConsulCatalogConfig;
-import io.paceline.consul.ConsulConfig;
-import io.paceline.consul.ConsulToken;
-import io.paceline.consul.ReadConsistency;
-import io.paceline.consul.SharedServices;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.SharedServices;
 
 /**
  * How an agent uses Consul's servers.

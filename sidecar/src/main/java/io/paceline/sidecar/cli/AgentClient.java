@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.consul.ConsulAddress;
+import io.paceline.consul.config.ConsulAddress;
 import io.paceline.validation.DisplayText;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.consul.ConsulAddress;
+import io.paceline.consul.config.ConsulAddress;
 import io.paceline.sidecar.agent.KeyFileException;
 import io.paceline.sidecar.agent.SecretFile;
 import io.paceline.tls.PemTls;

@@ -1,12 +1,12 @@
 package io.paceline.sidecar.cli;
 
-import io.paceline.consul.ConsulAddress;
-import io.paceline.consul.ConsulCatalogConfig;
-import io.paceline.consul.ConsulConfig;
-import io.paceline.consul.ConsulTls;
-import io.paceline.consul.ConsulToken;
-import io.paceline.consul.ReadConsistency;
-import io.paceline.consul.SharedServices;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulTls;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.SharedServices;
 import io.paceline.files.FileProblem;
 import io.paceline.sidecar.agent.ConsulSettings;
 import io.paceline.sidecar.agent.ConsulSettings.AnswerSource;

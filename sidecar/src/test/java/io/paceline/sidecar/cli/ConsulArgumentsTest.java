@@ -3,9 +3,9 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.paceline.consul.ConsulAddress;
-import io.paceline.consul.ConsulConfig;
-import io.paceline.consul.ReadConsistency;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ReadConsistency;
 import io.paceline.sidecar.agent.ConsulSettings;
 import io.paceline.sidecar.agent.ConsulSettings.AnswerSource;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.paceline.consul.ecwid;
 
 import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.ConsulRawClient;
-import io.paceline.consul.ConsulConfig;
-import io.paceline.consul.RegistrationConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.RegistrationConfig;
 
 /**
  * Ecwid's {@link ConsulClient} without a Consul agent. Services and checks that are registered "at

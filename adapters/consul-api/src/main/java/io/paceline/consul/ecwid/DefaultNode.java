@@ -1,8 +1,8 @@
 package io.paceline.consul.ecwid;
 
-import io.paceline.consul.ConsulAddress;
-import io.paceline.consul.ConsulConfig;
-import io.paceline.consul.RegistrationConfig;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.RegistrationConfig;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

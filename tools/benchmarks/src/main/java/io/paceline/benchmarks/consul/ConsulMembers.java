@@ -2,13 +2,13 @@ package io.paceline.benchmarks.consul;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.AgentlessRegistration;
-import io.paceline.consul.ClusterMember;
-import io.paceline.consul.ConsulConfig;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
-import io.paceline.consul.ReaperConfig;
-import io.paceline.consul.RegistrationConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ReaperConfig;
+import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.gossip.GossipCluster;
+import io.paceline.consul.status.ClusterMember;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.io.IOException;

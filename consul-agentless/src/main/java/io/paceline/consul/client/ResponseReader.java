@@ -1,0 +1,22 @@
+package io.paceline.consul.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+
+/**
+ * Reads a response of a Consul server while it arrives. It may block.
+ *
+ * @param <T> the result
+ */
+@FunctionalInterface
+public interface ResponseReader<T> {
+  /**
+   * Reads one response, whatever its status.
+   *
+   * @param headers by name in any letter case, without those of the connection and of the body's
+   *     length and encoding
+   * @param body decompressed; valid until this method returns, and closed by its caller
+   */
+  T read(int status, Map<String, String> headers, InputStream body) throws IOException;
+}

@@ -1,0 +1,290 @@
+package io.paceline.consul.client;
+
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The client behind {@code ConsulServers}. A request goes to a random server that has not failed
+ * recently, and fails over to the next if that may help. Retrying after all have failed is up to
+ * the caller. Thread-safe; requests block.
+ */
+public final class ServerGroup implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ServerGroup.class);
+
+  /** Limits discovered addresses, which are remote input. */
+  private static final int SERVERS_MAX = 64;
+
+  private static final Pattern UNKNOWN_FIELD = Pattern.compile("unknown field \"([^\"]{1,64})\"");
+
+  private final ConsulConfig config;
+  private final ConsulTransport transport;
+  private final LongSupplier nanoTime;
+  private final RandomGenerator random;
+
+  private final LongAdder requests = new LongAdder();
+  private final Map<ConsulAddress, CircuitBreaker> breakers = new LinkedHashMap<>();
+
+  /** Fields that this cluster's servers do not know; left out from then on. */
+  private final Set<String> unknownFields = new TreeSet<>();
+
+  public ServerGroup(
+      ConsulConfig config,
+      ConsulTransport transport,
+      LongSupplier nanoTime,
+      RandomGenerator random) {
+    this.config = config;
+    this.transport = transport;
+    this.nanoTime = nanoTime;
+    this.random = random;
+    config.servers().forEach(server -> breakers.put(server, new CircuitBreaker()));
+  }
+
+  /** Creates the client without connecting. */
+  public static ServerGroup of(ConsulConfig config) {
+    return new ServerGroup(config, new HttpTransport(config), System::nanoTime, new Random());
+  }
+
+  public ConsulConfig config() {
+    return config;
+  }
+
+  /** The configured and the currently discovered servers. */
+  public synchronized List<ConsulAddress> addresses() {
+    return List.copyOf(breakers.keySet());
+  }
+
+  /** The number of requests sent to all servers, including failed ones. */
+  public long requests() {
+    return requests.sum();
+  }
+
+  /**
+   * Tries the servers in turn until one succeeds.
+   *
+   * @throws ConsulException the last server's error, if none succeeds
+   */
+  public ConsulResponse call(ConsulRequest request) throws ConsulException {
+    return call(request, new Cancellation());
+  }
+
+  public ConsulResponse call(ConsulRequest request, Cancellation cancellation)
+      throws ConsulException {
+    ConsulException failure = null;
+    for (ConsulAddress server : order(null)) {
+      try {
+        return at(server, request, cancellation);
+      } catch (ConsulException e) {
+        if (!mayWorkElsewhere(e)) {
+          throw e;
+        }
+        log.debug("{} at {} failed: {}", request, server, e.getMessage());
+        failure = e;
+      }
+    }
+    throw failure == null
+        ? new ConsulException(Kind.UNREACHABLE, "no Consul server is available")
+        : failure;
+  }
+
+  /** Sends to this server only. Throws if the status is not 200. */
+  public ConsulResponse at(ConsulAddress server, ConsulRequest request, Cancellation cancellation)
+      throws ConsulException {
+    requests.increment();
+    try {
+      ConsulResponse response = transport.execute(server, request, cancellation);
+      if (!response.isSuccess()) {
+        throw refusal(server, request, response);
+      }
+      onSuccess(server);
+      return response;
+    } catch (ConsulException e) {
+      if (isServersFault(e)) {
+        onFailure(server, e);
+      }
+      throw e;
+    }
+  }
+
+  /** Sends to this server only. The reader gets the response, whatever its status. */
+  public <T> T stream(
+      ConsulAddress server,
+      WireRequest request,
+      Cancellation cancellation,
+      ResponseReader<T> reader)
+      throws ConsulException {
+    requests.increment();
+    AtomicBoolean responded = new AtomicBoolean();
+    try {
+      return transport.stream(
+          server,
+          request,
+          cancellation,
+          (status, headers, body) -> {
+            responded.set(true);
+            onSuccess(server);
+            return reader.read(status, headers, body);
+          });
+    } catch (ConsulException e) {
+      if (!responded.get() && isServersFault(e)) { // a later failure may be the reader's
+        onFailure(server, e);
+      }
+      throw e;
+    }
+  }
+
+  public static ConsulException refusal(
+      ConsulAddress server, ConsulRequest request, ConsulResponse response) {
+    String text = server + " answers " + response.status() + " to " + request;
+    boolean denied = response.body().contains("Permission denied"); // in a transaction it is a 409
+    Kind kind = denied ? Kind.DENIED : response.failure();
+    return new ConsulException(kind, text + ": " + response.reason());
+  }
+
+  /** Whether another server may succeed where one failed in this way. */
+  public static boolean mayWorkElsewhere(ConsulException e) {
+    return switch (e.kind()) {
+      case UNREACHABLE, BAD_RESPONSE, SERVER_ERROR, RATE_LIMITED -> true;
+      case OVERLOADED, DENIED, NOT_FOUND, CONFLICT, REJECTED, CANCELLED -> false;
+    };
+  }
+
+  /** Whether the server itself, not the cluster behind it or the request, is at fault. */
+  private static boolean isServersFault(ConsulException e) {
+    return e.kind() == Kind.UNREACHABLE
+        || e.kind() == Kind.BAD_RESPONSE
+        || e.kind() == Kind.RATE_LIMITED;
+  }
+
+  /** Picks a server for long-running use, avoiding the given one if possible. */
+  public ConsulAddress pick(@Nullable ConsulAddress other) {
+    return order(other).get(0);
+  }
+
+  /** The available servers in random order; if there is none, the next to become available. */
+  public synchronized List<ConsulAddress> order(@Nullable ConsulAddress last) {
+    long now = nanoTime.getAsLong();
+    List<ConsulAddress> usable = new ArrayList<>();
+    breakers.forEach(
+        (server, breaker) -> {
+          if (breaker.allows(now)) {
+            usable.add(server);
+          }
+        });
+    if (usable.isEmpty()) {
+      return List.of(soonest(now));
+    }
+    shuffle(usable);
+    if (last != null && usable.remove(last)) {
+      usable.add(last);
+    }
+    return usable;
+  }
+
+  private ConsulAddress soonest(long now) {
+    return breakers.entrySet().stream()
+        .min(Comparator.comparingLong(entry -> entry.getValue().remaining(now)))
+        .orElseThrow()
+        .getKey();
+  }
+
+  private void shuffle(List<ConsulAddress> list) {
+    for (int i = list.size() - 1; i > 0; i--) {
+      Collections.swap(list, i, random.nextInt(i + 1));
+    }
+  }
+
+  private synchronized void onSuccess(ConsulAddress server) {
+    CircuitBreaker breaker = breakers.get(server);
+    if (breaker != null) {
+      breaker.onSuccess();
+    }
+  }
+
+  private synchronized void onFailure(ConsulAddress server, ConsulException e) {
+    CircuitBreaker breaker = breakers.get(server);
+    if (breaker == null) {
+      return;
+    }
+    long now = nanoTime.getAsLong();
+    boolean wasInUse = breaker.allows(now);
+    breaker.onFailure(now);
+    if (wasInUse) {
+      long seconds = Duration.ofNanos(breaker.remaining(now)).toSeconds();
+      log.warn(
+          "Consul server {} failed; not using it for {} s: {}", server, seconds, e.getMessage());
+    }
+  }
+
+  /** Replaces the discovered servers and keeps the configured ones. */
+  public synchronized void learn(List<ConsulAddress> found) {
+    List<ConsulAddress> wanted = new ArrayList<>(config.servers());
+    found.stream().limit(SERVERS_MAX).filter(s -> !wanted.contains(s)).forEach(wanted::add);
+    breakers.keySet().retainAll(wanted);
+    wanted.forEach(server -> breakers.computeIfAbsent(server, s -> new CircuitBreaker()));
+  }
+
+  /**
+   * Consul rejects a body with an unknown field and names the field. This records it, so that later
+   * requests omit it.
+   *
+   * @return whether to retry without the field
+   */
+  public boolean dropsUnknownField(ConsulException e, Set<String> droppable) {
+    var named = UNKNOWN_FIELD.matcher(String.valueOf(e.getMessage()));
+    if (e.kind() != Kind.REJECTED || !named.find() || !droppable.contains(named.group(1))) {
+      return false;
+    }
+    dropField(named.group(1));
+    return true;
+  }
+
+  /** Leaves a field out from now on. */
+  public synchronized void dropField(String field) {
+    if (unknownFields.add(field)) {
+      log.warn("the Consul servers do not support the field {}; omitting it", field);
+    }
+  }
+
+  public synchronized boolean knowsField(String field) {
+    return !unknownFields.contains(field);
+  }
+
+  /** The timeout of a non-blocking request. */
+  public Duration requestDeadline() {
+    return config.requestTimeout();
+  }
+
+  public long nanoTime() {
+    return nanoTime.getAsLong();
+  }
+
+  public RandomGenerator random() {
+    return random;
+  }
+
+  /** Aborts requests in progress; waiting callers get a {@link ConsulException}. */
+  @Override
+  public void close() {
+    transport.close();
+  }
+}

@@ -1,0 +1,135 @@
+package io.paceline.consul.config;
+
+import com.google.auto.value.AutoValue;
+import io.paceline.validation.Arguments;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+
+/** Which Consul servers to connect to, and how. Immutable; its text omits the token's secret. */
+@AutoValue
+public abstract class ConsulConfig {
+
+  ConsulConfig() {}
+
+  /** The defaults; see {@link #builder}. */
+  public static ConsulConfig of(String... servers) {
+    return builder(servers).build();
+  }
+
+  /**
+   * A builder for these servers.
+   *
+   * @throws IllegalArgumentException if {@link ConsulAddress#parse} rejects an address
+   */
+  public static Builder builder(String... servers) {
+    return new AutoValue_ConsulConfig.Builder()
+        .servers(Stream.of(servers).map(ConsulAddress::parse).distinct().toList())
+        .token(ConsulToken.NONE)
+        .connectTimeout(Duration.ofSeconds(2))
+        .requestTimeout(Duration.ofSeconds(10))
+        .blockingQueryWait(Duration.ofSeconds(55))
+        .bodyBytesMax(32 << 20);
+  }
+
+  /** A builder with these settings. */
+  public abstract Builder toBuilder();
+
+  /** The configured servers. Server discovery never removes them. */
+  public abstract List<ConsulAddress> servers();
+
+  /** See {@link Builder#token}. */
+  public abstract ConsulToken token();
+
+  /** See {@link Builder#tls}. */
+  public abstract Optional<SSLContext> tls();
+
+  /** See {@link Builder#tlsServerName}. */
+  public abstract Optional<String> tlsServerName();
+
+  /** See {@link Builder#connectTimeout}. */
+  public abstract Duration connectTimeout();
+
+  /** See {@link Builder#requestTimeout}. */
+  public abstract Duration requestTimeout();
+
+  /** See {@link Builder#blockingQueryWait}. */
+  public abstract Duration blockingQueryWait();
+
+  /** See {@link Builder#bodyBytesMax}. */
+  public abstract int bodyBytesMax();
+
+  /** Collects the settings. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+
+    Builder() {}
+
+    abstract Builder servers(List<ConsulAddress> value);
+
+    /** The ACL token of this process's own requests. It is sent in a header. Default: none. */
+    public abstract Builder token(ConsulToken value);
+
+    /**
+     * Trust and client certificate for {@code https} addresses. Host names are always verified.
+     * Default: the JVM's context.
+     */
+    public abstract Builder tls(SSLContext value);
+
+    /**
+     * The name that the servers' certificates must have, such as {@code server.dc1.consul} from
+     * {@code consul tls cert create}. Default: the host of each address.
+     */
+    public abstract Builder tlsServerName(String value);
+
+    /** The timeout for opening a connection or leasing one from the pool. Default: 2 s. */
+    public abstract Builder connectTimeout(Duration value);
+
+    /**
+     * The timeout of a complete non-blocking request. A server holds a write for up to 7 s while it
+     * waits for a leader, so a shorter timeout can abort writes that would succeed. Default: 10 s.
+     */
+    public abstract Builder requestTimeout(Duration value);
+
+    /**
+     * How long a server holds a blocking query (Consul: {@code wait}), at most 10 min. Proxies
+     * often time out at 60 s. Default: 55 s.
+     */
+    public abstract Builder blockingQueryWait(Duration value);
+
+    /**
+     * The longest response that is buffered, at least 1,024 bytes; 1,000 instances take about 2 MB.
+     * Default: 32 MiB.
+     */
+    public abstract Builder bodyBytesMax(int value);
+
+    abstract ConsulConfig autoBuild();
+
+    /**
+     * The configuration.
+     *
+     * @throws IllegalArgumentException naming the setting that is invalid
+     */
+    public ConsulConfig build() {
+      ConsulConfig config = autoBuild();
+      if (config.servers().isEmpty()) {
+        throw new IllegalArgumentException("at least one Consul server is needed");
+      }
+      Arguments.positive("connectTimeout", config.connectTimeout());
+      Arguments.positive("requestTimeout", config.requestTimeout());
+      Duration wait = config.blockingQueryWait();
+      Arguments.positive("blockingQueryWait", wait);
+      if (wait.compareTo(Duration.ofMinutes(10)) > 0) {
+        throw new IllegalArgumentException(
+            "blockingQueryWait (" + wait + ") must be <= 10 min, Consul's limit");
+      }
+      if (config.bodyBytesMax() < 1024) {
+        throw new IllegalArgumentException(
+            "bodyBytesMax (" + config.bodyBytesMax() + ") must be >= 1024");
+      }
+      return config;
+    }
+  }
+}

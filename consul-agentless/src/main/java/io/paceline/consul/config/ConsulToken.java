@@ -1,0 +1,47 @@
+package io.paceline.consul.config;
+
+/**
+ * An ACL token. It is sent only in the {@code X-Consul-Token} header. It never appears in messages
+ * or in URLs, which proxies and servers log.
+ */
+public final class ConsulToken {
+  /** Consul's anonymous token. Without any token, a server would apply its own default token. */
+  public static final ConsulToken ANONYMOUS = new ConsulToken("anonymous");
+
+  /** No token. */
+  public static final ConsulToken NONE = new ConsulToken("");
+
+  private final String secret;
+
+  private ConsulToken(String secret) {
+    this.secret = secret;
+  }
+
+  /**
+   * The token with this secret ID.
+   *
+   * @throws IllegalArgumentException if it is not a valid header value; the message omits the
+   *     secret
+   */
+  public static ConsulToken of(String secret) {
+    if (secret.isEmpty() || secret.chars().anyMatch(c -> c <= ' ' || c > '~')) {
+      throw new IllegalArgumentException("an ACL token must be printable ASCII without spaces");
+    }
+    return new ConsulToken(secret);
+  }
+
+  /** Whether this is a token, unlike {@link #NONE}. */
+  public boolean isPresent() {
+    return !secret.isEmpty();
+  }
+
+  /** The secret ID, for the header only; empty for {@link #NONE}. */
+  public String secret() {
+    return secret;
+  }
+
+  @Override
+  public String toString() {
+    return isPresent() ? "ConsulToken[hidden]" : "ConsulToken[none]";
+  }
+}

@@ -1,0 +1,30 @@
+package io.paceline.consul.config;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Persists the names of Consul's services across restarts. A process that starts while no server is
+ * reachable then knows which services belong to Consul. Used by one thread at a time.
+ */
+public interface ServiceNameStore {
+  /** Keeps nothing. */
+  ServiceNameStore NONE =
+      new ServiceNameStore() {
+        @Override
+        public Optional<Set<String>> read() {
+          return Optional.empty();
+        }
+
+        @Override
+        public void write(Set<String> names) {}
+      };
+
+  /** The stored names; empty if none were written or they cannot be read. */
+  Optional<Set<String>> read();
+
+  /**
+   * Replaces the stored names. A failure is logged: the names are written again when they change.
+   */
+  void write(Set<String> names);
+}

@@ -1,0 +1,73 @@
+package io.paceline.consul.config;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The names of the services that gossip and Consul share. Their instances are merged into one view,
+ * and {@code CatalogMirror} may register them in the other catalog. Every other name that Consul
+ * knows is Consul's alone: its ACLs decide which instances there are, and no member of the gossip
+ * cluster can add, change or hide one.
+ *
+ * <p>A name is exact, or a prefix that ends in {@code *}; {@code *} alone means every service.
+ * Names are case-insensitive, as in Consul and in DNS. The service {@code consul} is never shared:
+ * clients find Consul's servers by it.
+ */
+public final class SharedServices {
+  /** No service is shared. */
+  public static final SharedServices NONE = new SharedServices(List.of());
+
+  private static final String SERVERS = "consul";
+
+  private final List<String> names;
+
+  private SharedServices(List<String> names) {
+    this.names = names;
+  }
+
+  /**
+   * These names.
+   *
+   * @throws IllegalArgumentException naming the one that is not a name, a prefix or {@code *}
+   */
+  public static SharedServices of(List<String> names) {
+    return new SharedServices(names.stream().map(SharedServices::checked).toList());
+  }
+
+  private static String checked(String name) {
+    int star = name.indexOf('*');
+    if (name.isBlank() || (star >= 0 && star < name.length() - 1)) {
+      throw new IllegalArgumentException(
+          "shared service (\"" + name + "\") must be a name, a prefix that ends in *, or *");
+    }
+    String lowerCase = name.toLowerCase(Locale.ROOT);
+    if (lowerCase.equals(SERVERS)) {
+      throw new IllegalArgumentException(
+          "service \"" + name + "\" cannot be shared: clients find Consul's servers by it");
+    }
+    return lowerCase;
+  }
+
+  /** Whether no service is shared. */
+  public boolean isEmpty() {
+    return names.isEmpty();
+  }
+
+  /** Whether the service of this name is shared. */
+  public boolean contains(String service) {
+    String name = service.toLowerCase(Locale.ROOT);
+    return !name.equals(SERVERS) && names.stream().anyMatch(shared -> matches(shared, name));
+  }
+
+  private static boolean matches(String shared, String name) {
+    return shared.endsWith("*")
+        ? name.startsWith(shared.substring(0, shared.length() - 1))
+        : name.equals(shared);
+  }
+
+  /** The names as they were given, in lower case. */
+  @Override
+  public String toString() {
+    return names.toString();
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * What an application gives to the parts of {@code io.paceline.consul}: addresses, credentials and
+ * settings.
+ */
+@NullMarked
+package io.paceline.consul.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,155 @@
+package io.paceline.consul.proxy;
+
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.HttpTransport;
+import io.paceline.consul.client.ResponseReader;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.WireRequest;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Forwards requests of Consul clients to the servers, as a Consul agent does. A read fails over to
+ * the next server. A write fails over only if it cannot have been executed: a repeated
+ * compare-and-set would report a false conflict.
+ *
+ * <p>Thread-safe; no method blocks. Each request in progress takes a thread and a connection.
+ */
+public final class ConsulProxy implements AutoCloseable {
+  /**
+   * Blocking queries at one time. They have their own limit so that they cannot delay a session's
+   * renewal.
+   */
+  static final int BLOCKING_MAX = 128;
+
+  /** Other requests at one time; more wait in a queue. */
+  static final int RUNNING_MAX = WireRequest.Pool.FORWARDED.connections() - BLOCKING_MAX;
+
+  static final int QUEUED_MAX = 1_024;
+
+  private final ServerGroup servers;
+  private final ThreadPoolExecutor blocking;
+  private final ThreadPoolExecutor others;
+
+  ConsulProxy(ServerGroup servers) {
+    this.servers = servers;
+    ThreadFactory threads = new OwnedThreads("paceline-consul-proxy");
+    blocking =
+        new ThreadPoolExecutor(
+            0, BLOCKING_MAX, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+    others =
+        new ThreadPoolExecutor(
+            RUNNING_MAX,
+            RUNNING_MAX,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(QUEUED_MAX),
+            threads);
+    others.allowCoreThreadTimeOut(true);
+  }
+
+  /** A proxy to these servers. The caller closes them, after the proxy. */
+  public static ConsulProxy to(ConsulServers servers) {
+    return new ConsulProxy(servers.unwrap(ServerGroup.class));
+  }
+
+  /**
+   * Sends a request. Cancelling the future aborts it.
+   *
+   * @param reader called at most once, on a thread of the proxy
+   * @return the reader's result. Fails with {@link ConsulException} if there is no complete
+   *     response; its kind is {@code RATE_LIMITED} beyond 128 blocking queries or 1,024 queued
+   *     requests
+   */
+  public <T> CompletableFuture<T> send(ForwardedRequest request, ResponseReader<T> reader) {
+    Forwarding<T> forwarding = new Forwarding<>(request, reader);
+    try {
+      (request.isBlocking() ? blocking : others).execute(forwarding);
+      // A cancelled request would keep its body in memory and its place in the queue.
+      forwarding.result.whenComplete((value, failure) -> others.remove(forwarding));
+      return forwarding.result;
+    } catch (RejectedExecutionException e) {
+      return CompletableFuture.failedFuture(
+          others.isShutdown()
+              ? new ConsulException(Kind.CANCELLED, "closed")
+              : new ConsulException(Kind.RATE_LIMITED, "too many concurrent requests to Consul"));
+    }
+  }
+
+  /** Rejects further requests. Those in progress end when the servers are closed. */
+  @Override
+  public void close() {
+    others.shutdown();
+    blocking.shutdown();
+  }
+
+  /** One request, sent to one server after the other. */
+  private final class Forwarding<T> implements Runnable {
+    private final ForwardedRequest request;
+    private final ResponseReader<T> reader;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private boolean relayed;
+
+    Forwarding(ForwardedRequest request, ResponseReader<T> reader) {
+      this.request = request;
+      this.reader = reader;
+    }
+
+    @Override
+    public void run() {
+      Cancellation cancellation = new Cancellation();
+      result.whenComplete((value, failure) -> cancellation.cancel());
+      try {
+        result.complete(failOver(cancellation));
+      } catch (ConsulException | RuntimeException e) {
+        result.completeExceptionally(e);
+      }
+    }
+
+    private T failOver(Cancellation cancellation) throws ConsulException {
+      WireRequest wire = request.toWire(servers.config());
+      Iterator<ConsulAddress> remaining = servers.order(null).iterator();
+      ResponseReader<T> relay =
+          (status, headers, body) -> {
+            if (remaining.hasNext()
+                && (status == 429 || (status == 500 && request.isRepeatable()))) {
+              throw new DeclinedException();
+            }
+            relayed = true;
+            return reader.read(status, headers, body);
+          };
+      while (true) {
+        try {
+          return servers.stream(remaining.next(), wire, cancellation, relay);
+        } catch (ConsulException e) {
+          if (!remaining.hasNext() || !mayRetry(e)) {
+            throw e;
+          }
+        }
+      }
+    }
+
+    private boolean mayRetry(ConsulException e) {
+      boolean notExecuted =
+          e.getCause() instanceof DeclinedException || HttpTransport.wasNotSent(e);
+      return !relayed && ServerGroup.mayWorkElsewhere(e) && (notExecuted || request.isRepeatable());
+    }
+  }
+
+  /** The server responded with an error that another server may not have. */
+  private static final class DeclinedException extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+}

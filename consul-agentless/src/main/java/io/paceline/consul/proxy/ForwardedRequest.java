@@ -1,0 +1,147 @@
+package io.paceline.consul.proxy;
+
+import com.google.auto.value.AutoValue;
+import io.paceline.catalog.Bytes;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.WireRequest;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulToken;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A client's request to Consul's HTTP API, for {@link ConsulProxy}. Immutable. */
+@AutoValue
+public abstract class ForwardedRequest {
+  private static final List<String> HEADERS =
+      List.of("Cache-Control", "X-Consul-Namespace", "X-Consul-Partition");
+
+  ForwardedRequest() {}
+
+  /**
+   * A builder for an anonymous request without parameters and body.
+   *
+   * @param method in upper case
+   * @param path not escaped, such as {@code /v1/kv/my key}
+   * @throws IllegalArgumentException if the path is not below {@code /v1/} or has a dot segment
+   */
+  public static Builder builder(String method, String path) {
+    return new AutoValue_ForwardedRequest.Builder()
+        .method(method)
+        .path(escapePath(path))
+        .query("")
+        .headers(Map.of())
+        .token(ConsulToken.NONE)
+        .body(Bytes.EMPTY)
+        .blockingFor(Duration.ZERO);
+  }
+
+  private static String escapePath(String path) {
+    List<String> segments = List.of(path.split("/", -1));
+    // A proxy in front of the server would resolve dots, and reach an API that is not forwarded.
+    if (!path.startsWith("/v1/") || segments.contains(".") || segments.contains("..")) {
+      throw new IllegalArgumentException(
+          "the path must begin with /v1/ and have no . or .. segment");
+    }
+    return segments.stream().map(ConsulRequest::escape).collect(Collectors.joining("/"));
+  }
+
+  abstract String method();
+
+  /** Escaped. */
+  abstract String path();
+
+  /** Escaped; empty, or with its question mark. */
+  abstract String query();
+
+  abstract Map<String, String> headers();
+
+  abstract ConsulToken token();
+
+  abstract Bytes body();
+
+  abstract Duration blockingFor();
+
+  boolean isBlocking() {
+    return blockingFor().compareTo(Duration.ZERO) > 0;
+  }
+
+  /** Whether it is safe to send again although a server may have executed it. */
+  boolean isRepeatable() {
+    return method().equals("GET") || path().startsWith("/v1/session/renew/");
+  }
+
+  WireRequest toWire(ConsulConfig config) {
+    return new WireRequest(
+        method(),
+        path() + query(),
+        headers(),
+        Optional.of(token().isPresent() ? token() : ConsulToken.ANONYMOUS),
+        body(),
+        isBlocking()
+            ? ConsulRequest.blockingDeadline(config, blockingFor())
+            : config.requestTimeout(),
+        WireRequest.Pool.FORWARDED);
+  }
+
+  /** Without the body, which may hold secrets. */
+  @Override
+  public final String toString() {
+    return method() + " " + path() + query();
+  }
+
+  /** Collects the parts of a request. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+
+    Builder() {}
+
+    abstract Builder method(String value);
+
+    abstract Builder path(String value);
+
+    abstract String query();
+
+    abstract Builder query(String value);
+
+    abstract Builder headers(Map<String, String> value);
+
+    /** Adds a query parameter, not escaped. {@code token} is dropped, because URLs are logged. */
+    public Builder parameter(String name, String value) {
+      String parameter = ConsulRequest.escape(name) + "=" + ConsulRequest.escape(value);
+      return name.equals("token")
+          ? this
+          : query(query() + (query().isEmpty() ? "?" : "&") + parameter);
+    }
+
+    /**
+     * Takes those of the client's headers that affect the result: caching, namespace, partition.
+     */
+    public Builder headers(Function<String, Optional<String>> header) {
+      Map<String, String> taken = new HashMap<>();
+      HEADERS.forEach(name -> header.apply(name).ifPresent(value -> taken.put(name, value)));
+      return headers(Map.copyOf(taken));
+    }
+
+    /**
+     * The ACL token. Without one the request is anonymous: {@link ConsulConfig#token()} is never
+     * used.
+     */
+    public abstract Builder token(ConsulToken value);
+
+    /** The body, which is sent unchanged. */
+    public abstract Builder body(Bytes value);
+
+    /**
+     * For a blocking query: how long its parameters let the server hold it. Extends the timeout.
+     */
+    public abstract Builder blockingFor(Duration value);
+
+    /** The request. */
+    public abstract ForwardedRequest build();
+  }
+}

@@ -1,0 +1,236 @@
+package io.paceline.consul.read;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.consul.client.Backoff;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.consul.status.Freshness;
+import io.paceline.ratelimit.TokenBucket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state and the rules of one blocking query, without I/O. Time is a parameter; thread-safe.
+ *
+ * <p>The rules, and where they come from:
+ *
+ * <ol>
+ *   <li>An index belongs to one server. With another server, and after every failure, the query
+ *       starts over at 0 and its content decides whether anything changed.
+ *   <li>A response need not mean a change: servers wake up for changes nearby and at the end of the
+ *       wait. So contents are compared, and never the index of a check, which stays as it is when a
+ *       session ends (seen on a live 1.22.7).
+ *   <li>A token bucket limits requests: 1/s with a burst of 2, and 1 per 15 s once more than 10
+ *       responses within a minute had neither a new index nor new content.
+ *   <li>The last result is kept when a request fails. A list that becomes empty at once is accepted
+ *       only if the next request, a consistent read, confirms it. A list that ACLs have emptied is
+ *       an error.
+ *   <li>Different content with a lower index than the known one is confirmed in the same way: the
+ *       server may be behind.
+ *   <li>A connection that breaks twice in a row after a similar time was cut by a timeout in the
+ *       network path: the wait shrinks to 0.8 of that, but not below 10 s.
+ * </ol>
+ */
+final class BlockingQuery {
+  private static final Duration WAIT_MIN = Duration.ofSeconds(10);
+  private static final long CUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final int IDLE_ANSWERS_MAX = 10;
+  private static final long MINUTE = Duration.ofMinutes(1).toNanos();
+
+  private final List<String> path;
+  private final ReadConsistency consistency;
+  private final Duration maxStale;
+  private final ConsulConfig config;
+  private final Backoff backoff;
+
+  private final TokenBucket pace;
+  private final TokenBucket slowPace;
+  private int idleAnswers;
+  private long idleSince;
+
+  private @Nullable ConsulAddress server;
+  private ConsulIndex index = ConsulIndex.START;
+  private Duration wait;
+  private boolean blocking;
+  private boolean doubtful;
+  private long lastCutNanos;
+
+  private @Nullable List<ServiceEntry> entries;
+  private long entriesIndex;
+  private long answeredAt;
+  private long lastContactNanos;
+  private boolean leaderKnown = true;
+  private @Nullable String problem;
+
+  BlockingQuery(
+      List<String> path,
+      ReadConsistency consistency,
+      Duration maxStale,
+      ConsulConfig config,
+      Backoff backoff,
+      long nowNanos) {
+    this.path = path;
+    this.consistency = consistency;
+    this.maxStale = maxStale;
+    this.config = config;
+    this.backoff = backoff;
+    this.pace = new TokenBucket(1, 2);
+    this.slowPace = new TokenBucket(1 / 15.0, 1);
+    this.wait = config.blockingQueryWait();
+    this.answeredAt = nowNanos;
+    this.idleSince = nowNanos;
+  }
+
+  /** How long to wait before the next request. */
+  synchronized long reserve(long nowNanos) {
+    if (nowNanos - idleSince >= MINUTE) {
+      idleSince = nowNanos;
+      idleAnswers = 0;
+    }
+    return idleAnswers > IDLE_ANSWERS_MAX ? slowPace.reserve(nowNanos) : pace.reserve(nowNanos);
+  }
+
+  /** The next request to this server. */
+  synchronized ConsulRequest next(ConsulAddress at) {
+    if (!at.equals(server)) {
+      server = at;
+      index = ConsulIndex.START;
+    }
+    blocking = !doubtful && !index.isStart();
+    ConsulRequest request =
+        ConsulRequest.get(
+                blocking ? deadline() : config.requestTimeout(), path.toArray(String[]::new))
+            .with(doubtful ? ReadConsistency.CONSISTENT : consistency);
+    return !blocking
+        ? request
+        : request.with("index", Long.toString(index.value())).with("wait", wait.toMillis() + "ms");
+  }
+
+  private Duration deadline() {
+    return ConsulRequest.blockingDeadline(config, wait);
+  }
+
+  /** Whether the next request has to confirm the last response. */
+  synchronized boolean isDoubtful() {
+    return doubtful;
+  }
+
+  /**
+   * Processes a response.
+   *
+   * @return whether the entries changed and need no further confirmation
+   * @throws ConsulException if ACLs filtered out all results
+   */
+  synchronized boolean onAnswer(
+      long nowNanos, ConsulResponse.Headers headers, List<ServiceEntry> found)
+      throws ConsulException {
+    if (found.isEmpty() && headers.filteredByAcls()) {
+      throw new ConsulException(
+          Kind.DENIED, "the token may not read the services or nodes of " + this);
+    }
+    boolean confirmed = doubtful;
+    boolean changed = !found.equals(entries);
+    long foundIndex = headers.index().orElse(entriesIndex);
+    doubtful =
+        !confirmed && changed && entries != null && (found.isEmpty() || foundIndex < entriesIndex);
+    if (!confirmed) { // this server may lag behind the leader's index
+      index = index.next(headers.index());
+    }
+    if (doubtful) {
+      return false;
+    }
+    answeredAt = nowNanos;
+    lastContactNanos = headers.lastContactMillis().orElse(0) * 1_000_000;
+    leaderKnown = consistency != ReadConsistency.STALE || headers.knownLeader().orElse(true);
+    problem = null;
+    lastCutNanos = blocking ? 0 : lastCutNanos;
+    backoff.reset();
+    idleAnswers = changed || foundIndex > entriesIndex ? 0 : idleAnswers + 1;
+    entries = found;
+    entriesIndex = foundIndex;
+    return changed;
+  }
+
+  /**
+   * Records a failure and keeps the last result.
+   *
+   * @param tookNanos the duration of the request
+   * @return the delay before the retry
+   */
+  synchronized long onFailure(long tookNanos, ConsulException e) {
+    problem = String.valueOf(e.getMessage());
+    doubtful = false;
+    if (e.kind() == Kind.UNREACHABLE) {
+      noticeCut(tookNanos);
+    }
+    if (e.kind() != Kind.OVERLOADED) {
+      index = ConsulIndex.START; // of no use elsewhere; and a restored server counts again
+    }
+    return backoff.nextNanos();
+  }
+
+  private void noticeCut(long tookNanos) {
+    boolean early = tookNanos < deadline().toNanos();
+    if (!blocking || !early || tookNanos < CUT_MIN_NANOS) {
+      return;
+    }
+    boolean again = lastCutNanos > 0 && Math.abs(tookNanos - lastCutNanos) < lastCutNanos / 5;
+    lastCutNanos = again ? 0 : tookNanos;
+    if (again) {
+      Duration shorter = Duration.ofNanos(tookNanos).multipliedBy(4).dividedBy(5);
+      wait = shorter.compareTo(WAIT_MIN) < 0 ? WAIT_MIN : shorter;
+    }
+  }
+
+  /** Whether the server is so stale that the query should switch to another. */
+  synchronized boolean shouldMove() {
+    return !leaderKnown || lastContactNanos > maxStale.toNanos();
+  }
+
+  synchronized Freshness freshness(long nowNanos) {
+    long silent = nowNanos - answeredAt;
+    long age = silent + lastContactNanos;
+    long tolerated = maxStale.toNanos();
+    boolean lost = problem != null && age > tolerated;
+    boolean silentTooLong = silent > deadline().toNanos() + tolerated;
+    boolean stale = shouldMove() || lost || silentTooLong;
+    return Freshness.of(
+        entries != null, Duration.ofNanos(age), stale, Optional.ofNullable(problem));
+  }
+
+  @Override
+  public String toString() {
+    return String.join("/", path);
+  }
+
+  /**
+   * The index for the next blocking query to one server. The rules are Consul's own ("Blocking
+   * Queries" in its API documentation): an index that went backwards starts over, and 0, which
+   * would not block, becomes 1.
+   *
+   * @param value 0 to start over: such a query returns immediately
+   */
+  record ConsulIndex(long value) {
+    static final ConsulIndex START = new ConsulIndex(0);
+
+    /** The index after a response. An unusable index resets it; the caller must then rate-limit. */
+    ConsulIndex next(OptionalLong answered) {
+      if (answered.isEmpty() || answered.getAsLong() < value) {
+        return START;
+      }
+      return new ConsulIndex(Math.max(1, answered.getAsLong()));
+    }
+
+    boolean isStart() {
+      return value == 0;
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.paceline.consul.read;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.TypeAdapter;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.mapping.HealthAnswer;
+import io.paceline.consul.mapping.LenientJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decodes one response of {@code /v1/internal/ui/nodes}: every node with its services and checks.
+ * Only one service or check at a time is held as JSON. Not thread-safe.
+ */
+final class NodeDump {
+  private static final Logger log = LoggerFactory.getLogger(NodeDump.class);
+  private static final TypeAdapter<JsonElement> JSON = new Gson().getAdapter(JsonElement.class);
+
+  private final String datacenter;
+  private final Map<ServiceEntry, ServiceEntry> known = new HashMap<>();
+  private final List<ServiceEntry> entries = new ArrayList<>();
+  private final Set<String> services = new HashSet<>();
+
+  /**
+   * Unchanged entries are taken from the previous snapshot, so that the catalog is in memory once.
+   */
+  NodeDump(String datacenter, CatalogSnapshot previous) {
+    this.datacenter = datacenter;
+    previous.services().forEach(view -> view.entries().forEach(entry -> known.put(entry, entry)));
+  }
+
+  List<ServiceEntry> entries() {
+    return entries;
+  }
+
+  /** The names in lower case, including those of services without a valid instance. */
+  Set<String> services() {
+    return services;
+  }
+
+  void read(InputStream body) throws IOException {
+    JsonReader in = new JsonReader(new InputStreamReader(body, UTF_8));
+    in.beginArray();
+    while (in.hasNext()) {
+      Node node = new Node();
+      node.read(in);
+      node.addEntries();
+      if (Math.max(entries.size(), services.size()) > HealthAnswer.INSTANCES_MAX) {
+        throw new IOException("more than " + HealthAnswer.INSTANCES_MAX + " instances");
+      }
+    }
+    in.endArray();
+    if (in.peek() != JsonToken.END_DOCUMENT) {
+      throw new IOException("data after the list of nodes");
+    }
+  }
+
+  private static void eachObject(JsonReader in, Consumer<JsonObject> action) throws IOException {
+    if (in.peek() != JsonToken.BEGIN_ARRAY) {
+      in.skipValue();
+      return;
+    }
+    in.beginArray();
+    while (in.hasNext()) {
+      action.accept(LenientJson.object(JSON.read(in)));
+    }
+    in.endArray();
+  }
+
+  /** One invalid instance must not hide the others. */
+  private static void skipIfInvalid(Runnable decoding) {
+    try {
+      decoding.run();
+    } catch (IllegalArgumentException e) {
+      log.debug("ignoring an instance in Consul's catalog: {}", e.getMessage());
+    }
+  }
+
+  /** The parts of one node, which may arrive in any order. */
+  private final class Node {
+    private final JsonObject fields = new JsonObject();
+    private final Set<String> names = new HashSet<>();
+    private final Map<String, ServiceInstance.Builder> instances = new LinkedHashMap<>();
+
+    /** By service ID; the node's own checks have the empty one. */
+    private final Map<String, List<CheckReport>> checks = new HashMap<>();
+
+    private final Set<String> withInvalidCheck = new HashSet<>();
+
+    void read(JsonReader in) throws IOException {
+      fields.addProperty("Datacenter", datacenter);
+      in.beginObject();
+      while (in.hasNext()) {
+        String field = in.nextName();
+        switch (field) {
+          case "Services" -> eachObject(in, this::onService);
+          case "Checks" -> eachObject(in, this::onCheck);
+          default -> fields.add(field, JSON.read(in));
+        }
+      }
+      in.endObject();
+    }
+
+    private void onService(JsonObject service) {
+      names.add(LenientJson.text(service, "Service").toLowerCase(Locale.ROOT));
+      skipIfInvalid(() -> instances.put(id(service, "ID"), HealthAnswer.instance(service)));
+    }
+
+    private void onCheck(JsonObject check) {
+      String id = id(check, "ServiceID");
+      try {
+        checks.computeIfAbsent(id, absent -> new ArrayList<>()).add(HealthAnswer.check(check));
+      } catch (IllegalArgumentException e) {
+        withInvalidCheck.add(id); // without the check the instance might look healthy
+      }
+    }
+
+    /** Consul matches IDs in any letter case. */
+    private static String id(JsonObject json, String field) {
+      return LenientJson.text(json, field).toLowerCase(Locale.ROOT);
+    }
+
+    void addEntries() {
+      if (!LenientJson.text(fields, "PeerName").isEmpty()) {
+        return; // imported from another cluster
+      }
+      services.addAll(names);
+      skipIfInvalid(
+          () -> {
+            NodeEntry node = HealthAnswer.node(fields);
+            instances.forEach((id, instance) -> skipIfInvalid(() -> add(node, id, instance)));
+          });
+    }
+
+    private void add(NodeEntry node, String id, ServiceInstance.Builder instance) {
+      if (withInvalidCheck.contains(id) || withInvalidCheck.contains("")) {
+        throw new IllegalArgumentException("a check is invalid");
+      }
+      List<CheckReport> all = new ArrayList<>(checks.getOrDefault("", List.of()));
+      all.addAll(checks.getOrDefault(id, List.of()));
+      ServiceEntry entry = ServiceEntry.of(instance.node(node.name()).checks(all).build(), node);
+      entries.add(known.getOrDefault(entry, entry));
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package io.paceline.consul.register;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.paceline.consul.client.Backoff;
+import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The session behind this process's liveness. Renewals stay in the leader's memory and cost no raft
+ * entry. Requests block; time is a parameter; not thread-safe.
+ */
+final class Session {
+  private static final Logger log = LoggerFactory.getLogger(Session.class);
+  private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
+  private static final Duration RETRY_LONGEST = Duration.ofSeconds(4);
+
+  private final ServerGroup servers;
+  private final OwnNode node;
+  private final long ttlNanos;
+  private final Cancellation cancellation;
+
+  private @Nullable String id;
+  private long renewedAt;
+  private long renewAt;
+  private int failures;
+
+  Session(ServerGroup servers, OwnNode node, Duration ttl, Cancellation cancellation) {
+    this.servers = servers;
+    this.node = node;
+    this.ttlNanos = ttl.toNanos();
+    this.cancellation = cancellation;
+  }
+
+  boolean isHeld() {
+    return id != null;
+  }
+
+  long renewAt() {
+    return renewAt;
+  }
+
+  /** The time since the servers last confirmed the session. */
+  long renewalAge(long nowNanos) {
+    return nowNanos - renewedAt;
+  }
+
+  /**
+   * Reuses the session of an earlier run, or creates one. With two sessions, the expiry of the old
+   * one would turn the liveness check critical.
+   */
+  void open(long nowNanos) throws ConsulException {
+    String found = find();
+    id = found != null && renew(found) ? found : create();
+    onRenewed(nowNanos);
+  }
+
+  /** Ends it, even that of an earlier run; used when it no longer keeps the liveness passing. */
+  void destroy() throws ConsulException {
+    String found = id != null ? id : find();
+    id = null;
+    if (found != null) {
+      servers.call(put("{}", "session", "destroy", found), cancellation);
+    }
+  }
+
+  void forget() {
+    id = null;
+  }
+
+  private @Nullable String find() throws ConsulException {
+    ConsulRequest request =
+        ConsulRequest.get(servers.requestDeadline(), "session", "node", node.name())
+            .with(ReadConsistency.CONSISTENT);
+    for (JsonElement element : LenientJson.array(servers.call(request, cancellation).json())) {
+      JsonObject session = LenientJson.object(element);
+      if (LenientJson.text(session, "Name").equals(node.sessionName())) {
+        return LenientJson.text(session, "ID");
+      }
+    }
+    return null;
+  }
+
+  private String create() throws ConsulException {
+    ConsulRequest create = put(node.session().toString(), "session", "create");
+    JsonObject answer = LenientJson.object(servers.call(create, cancellation).json());
+    String created = LenientJson.text(answer, "ID");
+    if (created.isEmpty()) {
+      throw new ConsulException(Kind.BAD_RESPONSE, "the response has no session ID");
+    }
+    log.debug("session {} keeps node {} alive", created, node.name());
+    return created;
+  }
+
+  /** Renews the session if due, and detects its invalidation. */
+  void renewIfDue(long nowNanos) {
+    String held = id;
+    if (held == null || nowNanos - renewAt < 0) {
+      return;
+    }
+    try {
+      if (renew(held)) {
+        onRenewed(nowNanos);
+      } else {
+        log.info("the session of node {} was invalidated", node.name());
+        id = null;
+      }
+    } catch (ConsulException e) {
+      onFailure(nowNanos, e);
+    }
+  }
+
+  private boolean renew(String held) throws ConsulException {
+    try {
+      servers.call(put("", "session", "renew", held), cancellation);
+      return true;
+    } catch (ConsulException e) {
+      if (e.kind() == Kind.NOT_FOUND) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private ConsulRequest put(String body, String... segments) {
+    return ConsulRequest.put(servers.requestDeadline(), body, segments);
+  }
+
+  private void onRenewed(long nowNanos) {
+    failures = 0;
+    renewedAt = nowNanos;
+    long third = ttlNanos / 3;
+    renewAt = nowNanos + third - third / 10 + servers.random().nextLong(third / 5 + 1);
+  }
+
+  /**
+   * A session survives a server outage, because a new leader restarts its TTL. Renewal is retried,
+   * quickly at first, until a server reports the session invalid.
+   */
+  private void onFailure(long nowNanos, ConsulException e) {
+    log.debug("could not renew the session of node {}: {}", node.name(), e.getMessage());
+    boolean patient = renewalAge(nowNanos) > ttlNanos;
+    long quick = Backoff.doubled(RETRY_FIRST.toNanos(), RETRY_LONGEST.toNanos(), failures);
+    long retry = Math.min(quick, ttlNanos / 6);
+    renewAt = nowNanos + (patient ? servers.random().nextLong(ttlNanos + 1) : retry);
+    failures++;
+  }
+}

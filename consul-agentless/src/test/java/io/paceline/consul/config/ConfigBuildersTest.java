@@ -1,0 +1,57 @@
+package io.paceline.consul.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.paceline.consul.proxy.ForwardedRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
+final class ConfigBuildersTest {
+  @Test
+  void wrong_setting_is_rejected_by_name() {
+    RegistrationConfig registration = RegistrationConfig.of("a", "10.0.0.1");
+    rejects("wildcard", () -> RegistrationConfig.of("a", "::"));
+    rejects("prefix", registration.toBuilder().prefix("A")::build);
+    rejects("sessionTtl (PT0S)", registration.toBuilder().sessionTtl(Duration.ZERO)::build);
+    rejects("expectedProcesses (0)", registration.toBuilder().expectedProcesses(0)::build);
+    rejects("server", ConsulConfig::of);
+    rejects("bodyBytesMax (1)", ConsulConfig.builder("a").bodyBytesMax(1)::build);
+    rejects(
+        "blockingQueryWait (PT1H)",
+        ConsulConfig.builder("a").blockingQueryWait(Duration.ofHours(1))::build);
+    rejects("idle (PT0S)", ConsulCatalogConfig.builder().idle(Duration.ZERO)::build);
+    rejects("reapAfter (PT0S)", ReaperConfig.builder("dc1").reapAfter(Duration.ZERO)::build);
+    rejects("datacenter", () -> MirrorConfig.of(""));
+    rejects("keyFile", ConsulTls.builder().certificateFile(Path.of("client.pem"))::build);
+    rejects("/v1/", () -> ForwardedRequest.builder("GET", "/ui"));
+  }
+
+  @Test
+  void each_timeout_is_set_independently() {
+    ConsulConfig config =
+        ConsulConfig.builder("a")
+            .connectTimeout(Duration.ofSeconds(3))
+            .requestTimeout(Duration.ofSeconds(4))
+            .blockingQueryWait(Duration.ofSeconds(5))
+            .build();
+    assertThat(config.connectTimeout()).hasSeconds(3);
+    assertThat(config.requestTimeout()).hasSeconds(4);
+    assertThat(config.blockingQueryWait()).hasSeconds(5);
+  }
+
+  @Test
+  void reaper_takes_prefix_and_cluster_from_a_registration() {
+    RegistrationConfig member =
+        RegistrationConfig.builder("a", "10.0.0.1").prefix("p").cluster("blue").build();
+    ReaperConfig config = ReaperConfig.builder("dc1").peersOf(member).build().toBuilder().build();
+    assertThat(config.prefix()).isEqualTo("p");
+    assertThat(config.cluster()).isEqualTo("blue");
+  }
+
+  private static void rejects(String message, ThrowingCallable call) {
+    assertThatIllegalArgumentException().isThrownBy(call).withMessageContaining(message);
+  }
+}

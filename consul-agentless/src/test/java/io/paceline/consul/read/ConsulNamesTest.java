@@ -1,0 +1,98 @@
+package io.paceline.consul.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.consul.config.ServiceNameStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class ConsulNamesTest {
+  /** Keeps everything that was written. */
+  private static final class RecordingStore implements ServiceNameStore {
+    final List<Set<String>> written = new ArrayList<>();
+
+    @Override
+    public Optional<Set<String>> read() {
+      return written.isEmpty() ? Optional.empty() : Optional.of(written.get(written.size() - 1));
+    }
+
+    @Override
+    public void write(Set<String> names) {
+      written.add(names);
+    }
+  }
+
+  private final RecordingStore store = new RecordingStore();
+
+  @Test
+  void every_name_is_consuls_until_the_whole_list_was_read() {
+    ConsulNames names = new ConsulNames(store);
+    assertThat(names.owns("invented")).isTrue();
+    names.add("db");
+    assertThat(names.owns("invented")).isTrue();
+    names.onWholeList(Set.of("db"));
+    assertThat(names.owns("invented")).isFalse();
+    assertThat(names.owns("DB")).isTrue();
+  }
+
+  @Test
+  void name_stays_consuls_when_its_last_instance_is_gone() {
+    ConsulNames names = new ConsulNames(store);
+    names.add("db");
+    names.onWholeList(Set.of("db"));
+    names.onWholeList(Set.of("other"));
+    assertThat(names.owns("db")).isTrue();
+  }
+
+  @Test
+  void list_of_an_earlier_run_stands_in_until_consul_answers() {
+    ConsulNames first = new ConsulNames(store);
+    first.add("db");
+    first.onWholeList(Set.of("db"));
+    first.onWholeList(Set.of("db"));
+    assertThat(store.written).as("written when it changes").containsExactly(Set.of("db"));
+
+    ConsulNames restarted = new ConsulNames(store);
+    assertThat(restarted.owns("db")).isTrue();
+    assertThat(restarted.owns("only-gossip")).isFalse();
+  }
+
+  @Test
+  void made_up_names_are_forgotten_beyond_a_bound_but_none_that_consul_has_now() {
+    ConsulNames names = new ConsulNames(store);
+    Set<String> jobs =
+        IntStream.rangeClosed(0, ConsulNames.PAST_MAX)
+            .mapToObj(i -> "job-" + i)
+            .collect(Collectors.toSet());
+    jobs.forEach(names::add);
+    names.onWholeList(jobs);
+    names.add("db");
+    names.onWholeList(Set.of("db"));
+    assertThat(names.owns("db")).isTrue();
+    assertThat(names.owns("job-1")).isFalse();
+  }
+
+  @Test
+  void listener_is_called_when_other_names_are_consuls_than_before() {
+    ConsulNames names = new ConsulNames(store);
+    List<String> calls = new ArrayList<>();
+    Runnable listener = () -> calls.add("called");
+    names.listen(listener);
+    names.add("db");
+    assertThat(calls).as("every name still is").isEmpty();
+    names.onWholeList(Set.of("db"));
+    names.onWholeList(Set.of("db"));
+    assertThat(calls).hasSize(1);
+    names.add("web");
+    names.add("web");
+    assertThat(calls).hasSize(2);
+    names.unlisten(listener);
+    names.add("other");
+    assertThat(calls).hasSize(2);
+  }
+}

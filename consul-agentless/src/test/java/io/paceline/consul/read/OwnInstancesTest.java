@@ -1,0 +1,51 @@
+package io.paceline.consul.read;
+
+import static io.paceline.catalog.HealthStatus.CRITICAL;
+import static io.paceline.catalog.HealthStatus.PASSING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.register.OwnNode;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class OwnInstancesTest {
+  private static final ServiceInstance WEB = ServiceInstance.builder("web").build();
+
+  private final OwnNode node = new OwnNode(RegistrationConfig.of("a", "10.0.0.1"), field -> true);
+
+  private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul) {
+    NodeEntry at = NodeEntry.builder("paceline-a", "10.0.0.1", "dc1").id(node.id()).build();
+    return new OwnInstances(node, Map.of(local.id(), local))
+        .update(ServiceEntry.of(inConsul, at))
+        .orElseThrow()
+        .instance();
+  }
+
+  private static ServiceInstance withCriticalNodeCheck(String id) {
+    return WEB.toBuilder()
+        .putCheck(NodeChecks.mark(CheckReport.builder(id, CRITICAL).build()))
+        .build();
+  }
+
+  @Test
+  void own_liveness_passes_and_other_node_checks_come_from_consul() {
+    assertThat(shown(WEB, withCriticalNodeCheck(node.livenessId())).health()).isEqualTo(PASSING);
+    assertThat(shown(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(CRITICAL);
+  }
+
+  @Test
+  void status_is_shown_even_if_the_description_is_invalid_for_consul() {
+    ServiceInstance local =
+        WEB.toBuilder()
+            .meta(Map.of("no spaces", ""))
+            .putCheck(CheckReport.builder("ttl", CRITICAL).build())
+            .build();
+    assertThat(shown(local, WEB).health()).isEqualTo(CRITICAL);
+  }
+}

@@ -1,0 +1,63 @@
+package io.paceline.consul.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.consul.client.Cancellation;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ServiceNameStore;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client without a token reads a real server whose ACLs hide the service "db" from it. */
+@Interop
+final class TokenlessAclInteropTest {
+  private static final String ACLS =
+      """
+      -hcl=acl{enabled=true default_policy="%s" tokens{initial_management="boss" default="boss"}}\
+      """;
+  private static final String POLICY =
+      """
+      {"Name": "no-db", "Rules": "node_prefix \\"\\" {policy=\\"read\\"} \
+      service_prefix \\"\\" {policy=\\"read\\"} service \\"db\\" {policy=\\"deny\\"}"}\
+      """;
+  private static final String ANONYMOUS = "/v1/acl/token/00000000-0000-0000-0000-000000000002";
+
+  @ParameterizedTest
+  @ValueSource(strings = {"allow", "deny"})
+  void a_hidden_name_is_not_left_to_gossip(String defaultPolicy) throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev(ACLS.formatted(defaultPolicy));
+        ServerGroup servers = ServerGroup.of(ConsulConfig.of(consul.http()))) {
+      ConsulAddress server = ConsulAddress.parse(consul.http());
+      consul.put(
+          "/v1/catalog/register",
+          "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"db\"}}");
+      assertThat(readNames(servers, server).isComplete())
+          .as("known to be complete while nothing is hidden")
+          .isEqualTo(defaultPolicy.equals("allow"));
+
+      consul.put("/v1/acl/policy", POLICY);
+      consul.put(ANONYMOUS, "{\"Policies\":[{\"Name\":\"no-db\"}]}");
+      consul.put("/v1/agent/token/default", "{\"Token\":\"\"}");
+      assertThat(consul.get("/v1/catalog/services")).contains("consul").doesNotContain("db");
+
+      assertThat(readNames(servers, server).owns("db")).isTrue();
+    }
+  }
+
+  private static ConsulNames readNames(ServerGroup servers, ConsulAddress server)
+      throws ConsulException {
+    ConsulNames names = new ConsulNames(ServiceNameStore.NONE);
+    AllServices all = new AllServices(servers, new SnapshotPublisher(), names);
+    ConsulRequest request =
+        ConsulRequest.get(Duration.ofSeconds(30), all.path().toArray(String[]::new));
+    all.publish(all.read(server, request, new Cancellation()), new Cancellation());
+    return names;
+  }
+}
