@@ -829,7 +829,9 @@
                   <include>io.paceline.dns</include>
                   <include>io.paceline.dns.mdns</include>
                   <include>io.paceline.consul</include>
+                  <include>io.paceline.consul.config</include>
                   <include>io.paceline.consul.gossip</include>
+                  <include>io.paceline.consul.status</include>
                 </includes>
                 <onlyModified>true</onlyModified>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>

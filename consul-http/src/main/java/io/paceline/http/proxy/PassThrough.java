@@ -1,6 +1,7 @@
 package io.paceline.http.proxy;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.proxy.ConsulProxy;
 import io.paceline.consul.proxy.ForwardedRequest;
@@ -11,6 +12,7 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import io.paceline.http.unsupported.MissingStoreApi;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 
 /** Passes requests through to Consul's servers, with the caller's token (ADR 33). Thread-safe. */
-public final class PassThrough {
+public final class PassThrough implements AutoCloseable {
 
   private static final String SESSIONS_OF_NODE = "/v1/session/node/";
 
@@ -33,7 +35,7 @@ public final class PassThrough {
   private final Optional<SessionNode> sessionNode;
 
   /**
-   * Forwards through a proxy that the caller closes.
+   * Forwards to these servers. The caller closes them, after this.
    *
    * @param defaultToken for requests without a token (Consul: {@code acl.tokens.default})
    * @param catalogWrites whether {@code /v1/catalog/register} and {@code deregister} are passed
@@ -42,11 +44,11 @@ public final class PassThrough {
    *     belongs to the server
    */
   public PassThrough(
-      ConsulProxy proxy,
+      ConsulServers servers,
       ConsulToken defaultToken,
       boolean catalogWrites,
       Optional<SessionNode> sessionNode) {
-    this.proxy = proxy;
+    this.proxy = ConsulProxy.to(servers);
     this.defaultToken = defaultToken;
     this.catalogWrites = catalogWrites;
     this.sessionNode = sessionNode;
@@ -109,7 +111,7 @@ public final class PassThrough {
 
   private CompletionStage<HttpReply> forward(HttpCall call, CompletableFuture<Bytes> body) {
     CompletableFuture<HttpReply> reply = new CompletableFuture<>();
-    ForwardedRequest.Builder request = builder(call, defaultToken);
+    ForwardedRequest.Builder request = builder(call);
     CompletableFuture<CompletableFuture<HttpReply>> sending =
         body.thenApply(ready -> proxy.send(request.body(ready).build(), relay(call, reply)));
     sending
@@ -125,12 +127,26 @@ public final class PassThrough {
     return reply;
   }
 
-  /** The call as a request for the servers, with the default token unless the caller has one. */
-  public static ForwardedRequest request(HttpCall call, ConsulToken defaultToken) {
-    return builder(call, defaultToken).build();
+  /**
+   * Forwards a call to any endpoint, and buffers the response. Cancelling the future aborts the
+   * request.
+   *
+   * @return fails with {@link ConsulException} if there is no complete response within the limit
+   */
+  public CompletableFuture<HttpReply> fetch(HttpCall call, int bodyBytesMax) {
+    return proxy.send(
+        builder(call).build(),
+        (status, headers, body) -> {
+          byte[] bytes = body.readNBytes(bodyBytesMax);
+          if (body.read() >= 0) {
+            throw new IOException("response exceeds bodyBytesMax (" + bodyBytesMax + ")");
+          }
+          return new HttpReply(status, headers, Bytes.wrap(bytes));
+        });
   }
 
-  private static ForwardedRequest.Builder builder(HttpCall call, ConsulToken defaultToken) {
+  /** With the default token unless the caller has one. */
+  private ForwardedRequest.Builder builder(HttpCall call) {
     ForwardedRequest.Builder request =
         ForwardedRequest.builder(call.method(), call.path())
             .headers(call.caller()::header)
@@ -153,5 +169,11 @@ public final class PassThrough {
         failure instanceof ConsulException e && e.kind() == ConsulException.Kind.RATE_LIMITED;
     return HttpReply.text(
         limited ? 429 : 500, "could not forward the request to Consul: " + failure.getMessage());
+  }
+
+  /** Rejects further requests. Those in progress end when the servers are closed. */
+  @Override
+  public void close() {
+    proxy.close();
   }
 }

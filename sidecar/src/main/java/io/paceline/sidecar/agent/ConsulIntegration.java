@@ -14,7 +14,6 @@ import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
-import io.paceline.consul.proxy.ConsulProxy;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.http.proxy.PassThrough;
@@ -39,7 +38,7 @@ final class ConsulIntegration implements AutoCloseable {
   private final AgentConfig config;
   private final ConsulSettings settings;
   private final ConsulServers servers;
-  private final ConsulProxy proxy;
+  private final PassThrough passThrough;
   private final Optional<SessionNode> sessionNode;
 
   private final Parts parts = new Parts();
@@ -56,12 +55,16 @@ final class ConsulIntegration implements AutoCloseable {
     this.config = config;
     this.settings = settings;
     this.servers = parts.add(ConsulServers.of(settings.servers()));
-    this.proxy = parts.add(ConsulProxy.to(servers));
+
     this.shown = node.catalog();
     this.sessionNode =
         settings.register() || config.consulLan()
             ? Optional.of(new SessionNode(ownNode()))
             : Optional.empty();
+    // Catalog writes go to Consul only if this agent shows their result.
+    boolean catalogWrites = settings.source() != ConsulSettings.AnswerSource.GOSSIP;
+    this.passThrough =
+        parts.add(new PassThrough(servers, settings.defaultToken(), catalogWrites, sessionNode));
     if (config.consulLan()) { // the servers register the members of their pool
       sessionNode.ifPresent(SessionNode::onRegistered);
     }
@@ -164,13 +167,8 @@ final class ConsulIntegration implements AutoCloseable {
     return shown;
   }
 
-  /** Catalog writes go to Consul only if this agent shows their result. */
   PassThrough passThrough() {
-    return new PassThrough(
-        proxy,
-        settings.defaultToken(),
-        settings.source() != ConsulSettings.AnswerSource.GOSSIP,
-        sessionNode);
+    return passThrough;
   }
 
   /** The Consul metrics for {@code /metrics}, listed in {@code docs/metrics.md}. */

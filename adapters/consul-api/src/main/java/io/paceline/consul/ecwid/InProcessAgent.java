@@ -7,7 +7,6 @@ import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.consul.proxy.ConsulProxy;
 import io.paceline.http.HttpApi;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.proxy.PassThrough;
@@ -15,10 +14,10 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import io.paceline.probes.NettyProber;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -34,7 +33,7 @@ final class InProcessAgent implements AutoCloseable {
 
   private final ConsulConfig config;
   private final ConsulServers servers;
-  private final ConsulProxy proxy;
+  private final PassThrough proxy;
   private final CatalogNode node;
   private final LocalRegistry registry;
   private final Router local;
@@ -42,7 +41,7 @@ final class InProcessAgent implements AutoCloseable {
   InProcessAgent(ConsulConfig config, Function<String, RegistrationConfig> nodeForService) {
     this.config = config;
     servers = ConsulServers.of(config);
-    proxy = ConsulProxy.to(servers);
+    proxy = new PassThrough(servers, config.token(), true, Optional.empty());
     node = new CatalogNode(servers, nodeForService);
     registry = LocalRegistry.of(LOCAL, node, new NettyProber(LOCAL, CheckTargets.ANYWHERE::admits));
     // The library reads no datacenter.
@@ -64,15 +63,7 @@ final class InProcessAgent implements AutoCloseable {
   }
 
   private CompletableFuture<HttpReply> forward(HttpCall call) {
-    return proxy.send(
-        PassThrough.request(call, config.token()),
-        (status, headers, body) -> {
-          byte[] bytes = body.readNBytes(config.bodyBytesMax());
-          if (body.read() >= 0) {
-            throw new IOException("response exceeds bodyBytesMax (" + config.bodyBytesMax() + ")");
-          }
-          return new HttpReply(status, headers, Bytes.wrap(bytes));
-        });
+    return proxy.fetch(call, config.bodyBytesMax());
   }
 
   /**

@@ -1,0 +1,104 @@
+package io.paceline.consul;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.gossip.GossipCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** An application that has neither gossip-core nor Netty. */
+final class WithoutGossipTest {
+  private final ClassLoader loader = new WithoutGossip();
+
+  @Test
+  void reads_a_service() throws Throwable {
+    run(Reading.class);
+  }
+
+  @Test
+  void registers_a_service() throws Throwable {
+    run(Registering.class);
+  }
+
+  @Test
+  void cannot_use_the_gossip_package() {
+    assertThatThrownBy(() -> loader.loadClass(GossipCluster.class.getName()).getMethods())
+        .isInstanceOf(NoClassDefFoundError.class);
+  }
+
+  private void run(Class<? extends Executable> use) throws Throwable {
+    loader
+        .loadClass(use.getName())
+        .asSubclass(Executable.class)
+        .getConstructor()
+        .newInstance()
+        .execute();
+  }
+
+  /** Reads over HTTP. */
+  public static final class Reading implements Executable {
+    @Override
+    public void execute() throws Exception {
+      String web = "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"w\",\"Service\":\"web\"}}]";
+      try (ScriptedServer server = new ScriptedServer(ScriptedServer.always(200, web));
+          ConsulServers servers = ConsulServers.of(ConsulConfig.of(server.address().toString()));
+          ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
+        assertThat(catalog.fetch("web").get(60, SECONDS).entries()).hasSize(1);
+      }
+    }
+  }
+
+  /** Registers with a server in memory. */
+  public static final class Registering implements Executable {
+    @Override
+    public void execute() throws Exception {
+      FakeConsul consul = new FakeConsul(System::nanoTime);
+      RegistrationConfig config =
+          RegistrationConfig.builder("a", "10.0.0.1").expectedProcesses(1).build();
+      try (ConsulServers servers = new ConsulServers(consul.servers(1));
+          AgentlessRegistration registration = AgentlessRegistration.start(servers, config)) {
+        registration.register(ServiceInstance.builder("web").build()).get(60, SECONDS);
+        assertThat(consul.services(config.node())).containsExactly("web");
+      }
+    }
+  }
+
+  /** Defines Paceline's classes again, so that it resolves their references. */
+  private static final class WithoutGossip extends ClassLoader {
+    WithoutGossip() {
+      super(WithoutGossipTest.class.getClassLoader());
+    }
+
+    @Override
+    protected synchronized Class<?> loadClass(String name, boolean resolve)
+        throws ClassNotFoundException {
+      if (name.startsWith("io.paceline.gossip.") || name.startsWith("io.netty.")) {
+        throw new ClassNotFoundException(name);
+      }
+      if (!name.startsWith("io.paceline.")) {
+        return super.loadClass(name, resolve);
+      }
+      Class<?> loaded = findLoadedClass(name);
+      return loaded != null ? loaded : findClass(name);
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+      try (InputStream file = getResourceAsStream(name.replace('.', '/') + ".class")) {
+        byte[] bytes = file.readAllBytes();
+        return defineClass(name, bytes, 0, bytes.length);
+      } catch (IOException e) {
+        throw new ClassNotFoundException(name, e);
+      }
+    }
+  }
+}
