@@ -2,6 +2,7 @@ package io.paceline.concurrent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** What {@link CompletableFuture} lacks. */
 public final class Futures {
@@ -9,6 +10,11 @@ public final class Futures {
   public static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   private Futures() {}
+
+  /** Starts an operation. If that throws, even an {@link Error}, the returned future fails. */
+  public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> operation) {
+    return CompletableFuture.completedFuture(operation).thenCompose(Supplier::get);
+  }
 
   /** The failure without the {@link CompletionException} that a dependent stage wraps it in. */
   public static Throwable unwrap(Throwable failure) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.local.RegistryOwner.Reservation;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
@@ -12,10 +13,17 @@ import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
-import java.util.Collection;
+import io.paceline.concurrent.SharedThreads;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -23,53 +31,87 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A registry that runs health checks in this process and publishes through a {@link RegistryOwner}.
- * A gossip node has its own; create one only to publish to another kind of catalog. All changes run
- * on the check timer's thread, which starts on demand and never blocks on the disk or the catalog.
+ * A registry that runs health checks in this process, and stores and publishes through a {@link
+ * RegistryOwner}. Its state belongs to the check timer's thread, which starts on demand and never
+ * waits for the disk or the catalog.
  *
  * <pre>
- * change -> draft -> room in the catalog? -> stored -> published -> the future is done
- * new status of a check -> published at once -> stored soon
- * new output of a check -> shown by this registry at once -> published within 5 minutes
+ * change:                 draft -> reserve room -> store -> publish -> the future completes
+ * new status of a check:  publish at once -> store soon
+ * new output of a check:  show in this registry at once -> publish within 5 minutes
  * </pre>
  *
- * <p>Check results are published before they are stored: a full or slow disk must not hide that a
- * service is critical.
+ * <p>A change that fails to be drafted, reserved or stored has had no effect, and the reservation
+ * guarantees that a stored change fits in the catalog. So nothing is ever rolled back (ADR 61).
+ * Results go the other way round: a full or slow disk must not hide that a service is critical (ADR
+ * 28).
  */
 public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalRegistry.class);
 
+  private static final int BATCH_CHANGES_MAX = 1 << 14;
+
+  /** Results that arrive within this time are stored together. */
+  private static final Duration STORE_DELAY = Duration.ofMillis(100);
+
+  private static final Duration STORE_RETRY = Duration.ofSeconds(5);
+  private static final Duration STORE_AT_CLOSE = Duration.ofSeconds(2);
+
+  /**
+   * How long a result is held back if only its output changed (Consul: {@code
+   * check_update_interval}). An output with a timestamp would otherwise cost a broadcast, and wake
+   * every watcher, at each run.
+   */
+  private static final Duration OUTPUT_DELAY = Duration.ofMinutes(5);
+
+  private final String nodeName;
   private final RegistryOwner owner;
   private final CheckTimer timer;
   private final Prober prober;
+  private final LongSupplier epochMillis;
   private final HealthChecks running;
   private final AliasChecks aliases;
-  private final RegistryWriter writer;
-  private final DeferredOutputs outputs;
   private final List<Runnable> nodeWatchers = new CopyOnWriteArrayList<>();
 
   /** Calls that {@link #close} has to fail: the timer drops its queue. */
-  private final Set<RegistryChange<?>> pending = ConcurrentHashMap.newKeySet();
+  private final Set<Call<?>> pending = ConcurrentHashMap.newKeySet();
 
   /** Replaced by the timer's thread, read by any. */
   private volatile RegistryState state = RegistryState.EMPTY;
 
   private volatile Shown shown = new Shown(RegistryState.EMPTY, List.of());
 
-  /** Cached, because each health query reads it. */
-  private record Shown(RegistryState state, List<ServiceInstance> services) {}
-
   // Confined to the timer's thread.
 
+  /** There is one write at a time. Changes that arrive meanwhile share the next one. */
+  private final Deque<Call<?>> waiting = new ArrayDeque<>();
+
+  private boolean writing;
+
+  /** Lower for a while after a batch that broke a limit. */
+  private int batchChangesMax = BATCH_CHANGES_MAX;
+
   /** Completes when readers see everything published so far; never fails. */
-  private CompletableFuture<Void> published = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> published = Futures.DONE;
+
+  private final Map<String, CheckTimer.Pending> deferredOutputs = new HashMap<>();
+
+  /** Results were published that are not stored. */
+  private boolean resultsUnstored;
+
+  /** An output has changed, which is not worth a write of its own. */
+  private boolean outputsUnstored;
+
+  private boolean storeFailureLogged;
 
   /**
    * An empty registry.
@@ -95,12 +137,11 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
       CheckTimer timer,
       RandomGenerator random,
       LongSupplier epochMillis) {
+    this.nodeName = nodeName;
     this.owner = owner;
     this.timer = timer;
     this.prober = prober;
-    this.writer =
-        new RegistryWriter(nodeName, owner, timer, epochMillis, () -> state, this::commit);
-    this.outputs = new DeferredOutputs(timer, this::publishResults);
+    this.epochMillis = epochMillis;
     this.aliases = new AliasChecks(nodeName, owner::catalog, () -> state, timer);
     this.running = new HealthChecks(new Results(), aliases, timer, random, prober);
   }
@@ -133,8 +174,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   public Subscription watchNodeChecks(Runnable listener, Executor executor) {
     requireNonNull(listener, "listener");
     requireNonNull(executor, "executor");
-    // by a future, so that neither the executor nor the listener can throw into the registry
-    Runnable notify = () -> published.thenRunAsync(listener, executor);
+    // from a shared thread, so that a direct executor blocks neither the registry nor its owner
+    Runnable notify =
+        () -> published.thenRunAsync(() -> executor.execute(listener), SharedThreads.EXECUTOR);
     nodeWatchers.add(notify);
     return () -> nodeWatchers.remove(notify);
   }
@@ -154,75 +196,149 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   @Override
   public <T> CompletableFuture<T> change(Function<? super RegistryDraft, T> change) {
-    RegistryChange<T> call = new RegistryChange<>(requireNonNull(change, "change"));
-    return submit(call, () -> writer.add(call));
-  }
-
-  private <T> CompletableFuture<T> submit(RegistryChange<T> call, Runnable task) {
-    pending.add(call);
-    call.done().whenComplete((result, failure) -> pending.remove(call));
-    if (!timer.execute(task)) {
-      call.fail(owner.closed());
-    }
-    return call.done();
-  }
-
-  private void commit(RegistryBatch batch) {
-    Map<String, Optional<LocalService>> latest = new LinkedHashMap<>();
-    Map<String, Optional<LocalService>> undo = new LinkedHashMap<>();
-    batch
-        .changes()
-        .forEach(
-            (id, now) -> {
-              Optional<LocalService> before = Optional.ofNullable(state.services().get(id));
-              latest.put(id, now.map(s -> before.map(s::withResultsOf).orElse(s)));
-              undo.put(id, before);
-            });
-    batch.accepted().forEach(pending::remove); // stored: close() must not fail them
-    replace(latest, false);
-    publish(batch.modified())
-        .whenComplete(
-            (ok, failure) -> {
-              if (failure == null) {
-                latest.forEach(
-                    (id, now) -> RegistryLog.onChange(id, requireNonNull(undo.get(id)), now));
-                batch.succeed();
-              } else {
-                pending.addAll(batch.accepted());
-                if (!timer.execute(() -> undo(undo, batch, failure))) {
-                  batch.fail(owner.closed());
-                }
-              }
-            });
+    Call<T> call = new Call<>(requireNonNull(change, "change"));
+    return submit(
+        call,
+        () -> {
+          waiting.addLast(call);
+          write();
+        });
   }
 
   /**
-   * Rolls back a change that no longer fits because check results grew after the capacity check.
+   * Takes the waiting changes and unstored results through all steps, unless a write is under way.
    */
-  private void undo(
-      Map<String, Optional<LocalService>> changes, RegistryBatch batch, Throwable failure) {
-    replace(changes, false);
-    publish(changes.keySet());
-    writer.storeResultsSoon();
-    batch.fail(Futures.unwrap(failure));
+  private void write() {
+    if (writing || (waiting.isEmpty() && !resultsUnstored)) {
+      return;
+    }
+    Batch batch = draft();
+    writing = true;
+    resultsUnstored = false;
+    Futures.attempt(() -> reserve(batch))
+        .thenCompose(reservation -> store(batch, reservation))
+        .whenComplete(
+            (reservation, failure) ->
+                timer.execute(
+                    () -> {
+                      writing = false;
+                      if (failure == null) {
+                        commit(batch, reservation);
+                      } else {
+                        reject(batch, Futures.unwrap(failure));
+                      }
+                      if (!waiting.isEmpty()) {
+                        write();
+                      }
+                    }));
   }
 
-  private void replace(Map<String, Optional<LocalService>> changes, boolean atOnce) {
+  /** Applies each change on top of those before it. One that throws fails, and has no effect. */
+  private Batch draft() {
+    Map<String, LocalService> services = new LinkedHashMap<>(state.services());
+    Map<String, Optional<LocalService>> changes = new LinkedHashMap<>();
+    List<Call<?>> calls = new ArrayList<>();
+    for (int i = 0; i < batchChangesMax && !waiting.isEmpty(); i++) {
+      Call<?> call = waiting.removeFirst();
+      Draft draft = new Draft(nodeName, epochMillis, services);
+      try {
+        call.applyTo(draft);
+        calls.add(call);
+        changes.putAll(draft.changed());
+        RegistryState.apply(services, draft.changed());
+      } catch (Throwable e) { // the caller's code; even an Error belongs to the caller
+        call.fail(e);
+      }
+    }
+    RegistryState next = new RegistryState(services, Map.of());
+    List<String> modified =
+        changes.keySet().stream().filter(id -> next.differs(state, id)).toList();
+    return new Batch(calls, changes, modified, next, resultsUnstored);
+  }
+
+  private CompletableFuture<Reservation> reserve(Batch batch) {
+    return batch.modified.isEmpty()
+        ? CompletableFuture.completedFuture(nothing -> published)
+        : owner.reserve(batch.next.shown(batch.modified), batch.next.removed(batch.modified));
+  }
+
+  /** Passes the reservation on if the batch is stored, and releases it if not. */
+  private CompletableFuture<Reservation> store(Batch batch, Reservation reservation) {
+    boolean needed = !batch.modified.isEmpty() || batch.withResults;
+    return Futures.attempt(() -> needed ? store(batch.next) : Futures.DONE)
+        .whenComplete(
+            (ok, failure) -> {
+              if (failure != null) {
+                reservation.release();
+              }
+            })
+        .thenApply(ok -> reservation);
+  }
+
+  private CompletableFuture<Void> store(RegistryState whole) {
+    return owner.store(Collections.unmodifiableMap(whole.services()));
+  }
+
+  /**
+   * The batch is stored: makes it the state, with the results that arrived meanwhile, and publishes
+   * it.
+   */
+  private void commit(Batch batch, Reservation reservation) {
+    storeFailureLogged = false;
+    batchChangesMax = Math.min(2 * batchChangesMax, BATCH_CHANGES_MAX);
+    Map<String, Optional<LocalService>> latest = new LinkedHashMap<>();
+    batch.changes.forEach(
+        (id, now) -> {
+          Optional<LocalService> before = Optional.ofNullable(state.services().get(id));
+          latest.put(id, now.map(service -> before.map(service::withResultsOf).orElse(service)));
+          RegistryLog.onChange(id, before, now);
+        });
+    replace(latest, /* checkAtOnce= */ false);
+    batch.calls.forEach(pending::remove); // stored: close() must not fail them
+    publish(batch.modified, reservation::publish)
+        .whenComplete((ok, failure) -> batch.calls.forEach(call -> call.complete(failure)));
+  }
+
+  /** The batch has no room, or could not be stored. */
+  private void reject(Batch batch, Throwable cause) {
+    boolean noRoom = cause instanceof IllegalArgumentException;
+    int size = batch.calls.size();
+    if (noRoom && size > 1) {
+      batchChangesMax = size / 2; // to find the change that breaks a limit
+      for (int i = size - 1; i >= 0; i--) {
+        waiting.addFirst(batch.calls.get(i));
+      }
+    } else {
+      batch.calls.forEach(call -> call.fail(cause));
+    }
+    if (batch.withResults) {
+      if (!noRoom && !storeFailureLogged) {
+        storeFailureLogged = true;
+        LOG.warn("could not store the results of checks; retrying: {}", cause.getMessage());
+      }
+      storeResultsIn(STORE_RETRY);
+    }
+  }
+
+  /** Changes the state, and starts and stops checks to match it. */
+  private void replace(Map<String, Optional<LocalService>> changes, boolean checkAtOnce) {
     if (!changes.isEmpty()) {
       state = state.with(changes);
       changes.forEach(
           (id, service) ->
-              service.ifPresentOrElse(s -> running.run(s, atOnce), () -> running.stop(id)));
+              service.ifPresentOrElse(s -> running.run(s, checkAtOnce), () -> running.stop(id)));
     }
   }
 
-  private CompletableFuture<Void> publish(Collection<String> ids) {
-    if (ids.isEmpty()) {
-      return published;
-    }
-    ids.forEach(outputs::onPublished);
+  /** Hands the current state of these services to the owner; completes when readers see it. */
+  private CompletableFuture<Void> publish(
+      List<String> ids, Function<List<ServiceInstance>, CompletableFuture<Void>> publisher) {
+    ids.stream()
+        .map(deferredOutputs::remove)
+        .filter(Objects::nonNull)
+        .forEach(CheckTimer.Pending::cancel);
     aliases.onChange();
-    CompletableFuture<Void> seen = owner.publish(state.shown(ids), state.removed(ids));
+    CompletableFuture<Void> seen = Futures.attempt(() -> publisher.apply(state.shown(ids)));
     published = seen.handle((ok, failure) -> null);
     if (ids.contains(RegisteredService.NODE)) {
       nodeWatchers.forEach(Runnable::run);
@@ -230,70 +346,16 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     return seen;
   }
 
-  // Restart.
-
-  /**
-   * Restores stored services into an empty registry. Each check keeps its last status and runs
-   * immediately. Services that exceed the catalog's limits are logged and dropped.
-   *
-   * @return completes when every reader at this node sees the services
-   */
-  public CompletableFuture<Void> restore(Map<String, RegisteredService> stored) {
-    RegistryChange<Void> call = new RegistryChange<>(draft -> null);
-    return submit(
-        call,
-        () -> {
-          Map<String, Optional<LocalService>> restored = new LinkedHashMap<>();
-          stored.forEach(
-              (id, service) -> restored.put(id, Optional.of(LocalService.afterRestart(service))));
-          replace(restored, true);
-          restored.keySet().stream().filter(id -> !id.isEmpty()).forEach(this::publishRestored);
-          published.thenRun(call::succeed);
-        });
-  }
-
-  private void publishRestored(String id) {
-    publish(List.of(id))
-        .exceptionally(
-            failure -> {
-              String reason = Futures.unwrap(failure).getMessage();
-              LOG.warn("could not restore service {}; dropping it: {}", id, reason);
-              timer.execute(() -> replace(Map.of(id, Optional.empty()), false));
-              return null;
-            });
-  }
-
-  // Results.
+  // Results of checks.
 
   @Override
   public CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
     requireNonNull(id, "id");
     requireNonNull(checkId, "checkId");
     requireNonNull(result, "result");
-    RegistryChange<Void> report = new RegistryChange<>(draft -> null);
-    return submit(
-        report,
-        () -> {
-          try {
-            running.report(id, checkId, result);
-            published.thenRun(report::succeed);
-          } catch (IllegalArgumentException e) {
-            report.fail(e);
-          }
-        });
+    return runUntilPublished(() -> running.report(id, checkId, result));
   }
 
-  private void publishResults(String id) {
-    publish(List.of(id))
-        .exceptionally(
-            failure -> {
-              LOG.debug("could not publish a result of service {}", id, failure);
-              return null;
-            });
-    writer.storeResultsSoon();
-  }
-
-  /** Receives check results. */
   private final class Results implements HealthChecks.Listener {
     @Override
     public void onResult(String id, CheckReport result, boolean urgent) {
@@ -302,8 +364,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
         RegistryLog.onStatus(id, result);
         publishResults(id);
       } else {
-        outputs.defer(id);
-        writer.storeResultsAtClose();
+        deferredOutputs.computeIfAbsent(
+            id, key -> timer.schedule(OUTPUT_DELAY.toNanos(), () -> publishResults(id)));
+        outputsUnstored = true;
       }
     }
 
@@ -321,13 +384,157 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     }
   }
 
+  private void publishResults(String id) {
+    publish(List.of(id), owner::publishStored)
+        .exceptionally(
+            failure -> {
+              LOG.debug("could not publish a result of service {}", id, failure);
+              return null;
+            });
+    storeResultsIn(STORE_DELAY);
+  }
+
+  private void storeResultsIn(Duration delay) {
+    if (!resultsUnstored) {
+      resultsUnstored = true;
+      timer.schedule(delay.toNanos(), this::storeResults);
+    }
+  }
+
+  private void storeResults() {
+    if (!writing) {
+      write();
+    } else if (resultsUnstored) {
+      timer.schedule(STORE_DELAY.toNanos(), this::storeResults);
+    }
+  }
+
+  // Restart and close.
+
+  /**
+   * Restores stored services into an empty registry. Each check keeps its last status and runs
+   * immediately. Services that exceed the catalog's limits are logged and dropped.
+   *
+   * @return completes when every reader at this node sees the services
+   */
+  public CompletableFuture<Void> restore(Map<String, RegisteredService> stored) {
+    return runUntilPublished(
+        () -> {
+          Map<String, Optional<LocalService>> restored = new LinkedHashMap<>();
+          stored.forEach(
+              (id, service) -> restored.put(id, Optional.of(LocalService.afterRestart(service))));
+          replace(restored, /* checkAtOnce= */ true);
+          restored.keySet().stream().filter(id -> !id.isEmpty()).forEach(this::publishRestored);
+        });
+  }
+
+  private void publishRestored(String id) {
+    publish(List.of(id), owner::publishStored)
+        .exceptionally(
+            failure -> {
+              timer.execute(
+                  () -> {
+                    String reason = Futures.unwrap(failure).getMessage();
+                    LOG.warn("could not restore service {}; dropping it: {}", id, reason);
+                    replace(Map.of(id, Optional.empty()), /* checkAtOnce= */ false);
+                  });
+              return null;
+            });
+  }
+
   /** The registry's threads have ended when it returns. Idempotent. */
   @Override
   public synchronized void close() {
     timer.close();
     running.stopAll();
     prober.close();
-    writer.close();
+
+    // This also overwrites a batch that is being stored: its callers get an error, so it must not
+    // be there after a restart.
+    if (resultsUnstored || outputsUnstored || writing) {
+      resultsUnstored = false;
+      outputsUnstored = false;
+      writing = false;
+      store(state)
+          .orTimeout(STORE_AT_CLOSE.toMillis(), TimeUnit.MILLISECONDS)
+          .exceptionally(
+              failure -> {
+                LOG.warn("could not store the last results of checks", Futures.unwrap(failure));
+                return null;
+              })
+          .join();
+    }
     pending.forEach(call -> call.fail(owner.closed()));
   }
+
+  // Calls from other threads.
+
+  /** Runs a task on the timer's thread; completes when readers see what it published. */
+  private CompletableFuture<Void> runUntilPublished(Runnable task) {
+    Call<Void> call = new Call<>(draft -> null);
+    return submit(
+        call,
+        () -> {
+          try {
+            task.run();
+            published.thenRun(() -> call.complete(null));
+          } catch (RuntimeException | Error e) {
+            call.fail(e);
+          }
+        });
+  }
+
+  private <T> CompletableFuture<T> submit(Call<T> call, Runnable task) {
+    pending.add(call);
+    call.done.whenComplete((result, failure) -> pending.remove(call));
+    if (!timer.execute(task)) {
+      call.fail(owner.closed());
+    }
+    return call.done;
+  }
+
+  /** What a caller waits for. It completes on a shared thread, where chained code may block. */
+  private static final class Call<T> {
+    final CompletableFuture<T> done = new CompletableFuture<>();
+    private final Function<? super RegistryDraft, T> change;
+    private @Nullable T result;
+
+    Call(Function<? super RegistryDraft, T> change) {
+      this.change = change;
+    }
+
+    void applyTo(RegistryDraft draft) {
+      result = change.apply(draft);
+    }
+
+    void complete(@Nullable Throwable failure) {
+      if (failure == null) {
+        SharedThreads.complete(done, result);
+      } else {
+        fail(Futures.unwrap(failure));
+      }
+    }
+
+    void fail(Throwable cause) {
+      SharedThreads.fail(done, cause);
+    }
+  }
+
+  /**
+   * Changes that are reserved, stored and published together.
+   *
+   * @param changes by id; empty for a service that is removed
+   * @param modified the ids to store and publish: not those that were only registered again
+   * @param next the state after all changes
+   * @param withResults whether that state has results which are not stored yet
+   */
+  private record Batch(
+      List<Call<?>> calls,
+      Map<String, Optional<LocalService>> changes,
+      List<String> modified,
+      RegistryState next,
+      boolean withResults) {}
+
+  /** Cached, because each health query reads it. */
+  private record Shown(RegistryState state, List<ServiceInstance> services) {}
 }

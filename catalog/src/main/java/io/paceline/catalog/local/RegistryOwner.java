@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Where a registry's services are stored and published, such as a gossip node or a node in Consul's
- * catalog. No method may block.
+ * catalog. No method may block. A future may complete on any thread: the registry chains nothing to
+ * it that blocks.
  */
 public interface RegistryOwner {
   /**
@@ -19,11 +20,13 @@ public interface RegistryOwner {
   ServiceCatalog catalog();
 
   /**
-   * Checks whether these changes together stay within the limits; changes nothing.
+   * Sets room aside for changes, all or none. No reader sees them yet. The registry publishes or
+   * releases each reservation before it makes the next.
    *
-   * @return fails with {@link IllegalArgumentException} naming the limit
+   * @return fails with {@link IllegalArgumentException} naming the limit, unless the call throws it
    */
-  CompletableFuture<Void> requireRoom(List<ServiceInstance> registered, List<String> deregistered);
+  CompletableFuture<Reservation> reserve(
+      List<ServiceInstance> registered, List<String> deregistered);
 
   /**
    * Stores the whole registry, if there is a data directory.
@@ -34,14 +37,30 @@ public interface RegistryOwner {
   CompletableFuture<Void> store(Map<String, RegisteredService> services);
 
   /**
-   * Publishes changes, in the order of the calls: all of one call, or none.
+   * Publishes services that need no reservation because they were admitted before: they have new
+   * results of checks, or are restored. Publications take effect in the order of the calls.
    *
    * @return completes when every reader at this node sees them
    */
-  CompletableFuture<Void> publish(List<ServiceInstance> registered, List<String> deregistered);
+  CompletableFuture<Void> publishStored(List<ServiceInstance> services);
 
   /** The exception for changes after the registry is closed. */
   default IllegalStateException closed() {
     return new IllegalStateException("the node is closed");
+  }
+
+  /** Room in the catalog for the changes of one {@link #reserve}. */
+  interface Reservation {
+    /**
+     * Publishes the changes, all at once.
+     *
+     * @param latest the registered services again, with the results that their checks have now
+     * @return completes when every reader at this node sees them; fails only if the owner has
+     *     stopped
+     */
+    CompletableFuture<Void> publish(List<ServiceInstance> latest);
+
+    /** Gives the room back, because the changes could not be stored. */
+    default void release() {}
   }
 }

@@ -56,6 +56,20 @@ record RegistryState(Map<String, LocalService> services, Map<String, RegisteredC
     return service == null ? List.of() : service.checks();
   }
 
+  /** Whether the description or the checks of a service are not the same in the other state. */
+  boolean differs(RegistryState other, String id) {
+    LocalService ours = services.get(id);
+    LocalService theirs = other.services.get(id);
+    return ours == null
+        || theirs == null
+        || !ours.instance().equals(theirs.instance())
+        || !definitions(ours).equals(definitions(theirs));
+  }
+
+  private static List<Optional<Map<String, String>>> definitions(LocalService service) {
+    return service.checks().stream().map(HealthCheck::definition).toList();
+  }
+
   /** Returns this state if the service no longer exists. */
   RegistryState withResult(String id, CheckReport result) {
     LocalService service = services.get(id);

@@ -9,12 +9,16 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One timer thread and up to {@value #WORKERS_MAX} workers for callbacks; all are daemons and end
  * when they are idle for a while. Safe for use by many threads.
  */
 final class ThreadedTimer implements CheckTimer {
+  private static final Logger LOG = LoggerFactory.getLogger(ThreadedTimer.class);
+
   static final int WORKERS_MAX = 32;
 
   private static final long IDLE_SECONDS = 30;
@@ -44,7 +48,18 @@ final class ThreadedTimer implements CheckTimer {
 
   @Override
   public boolean execute(Runnable task) {
-    return offer(timer, task);
+    return offer(timer, logged(task));
+  }
+
+  /** A scheduled executor keeps what a task throws in a future that is never read. */
+  private static Runnable logged(Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException | Error e) {
+        LOG.error("internal error in the registry", e);
+      }
+    };
   }
 
   private static boolean offer(Executor executor, Runnable task) {
@@ -58,7 +73,7 @@ final class ThreadedTimer implements CheckTimer {
 
   @Override
   public Pending schedule(long delayNanos, Runnable task) {
-    Future<?> future = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    Future<?> future = timer.schedule(logged(task), delayNanos, TimeUnit.NANOSECONDS);
     return () -> future.cancel(false);
   }
 

@@ -1,5 +1,7 @@
 package io.paceline.catalog.local;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.WatchedCatalog;
@@ -17,7 +19,7 @@ final class FakeRegistryOwner implements RegistryOwner {
   final Map<String, ServiceInstance> shown = new LinkedHashMap<>();
   Map<String, RegisteredService> disk = Map.of();
   boolean full;
-  boolean roomTaken;
+  boolean reserved;
   int writes;
   final WatchedCatalog catalog = new WatchedCatalog();
   CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
@@ -28,14 +30,30 @@ final class FakeRegistryOwner implements RegistryOwner {
   }
 
   @Override
-  public CompletableFuture<Void> requireRoom(
+  public CompletableFuture<Reservation> reserve(
       List<ServiceInstance> registered, List<String> deregistered) {
+    assertThat(reserved).as("the previous reservation is open").isFalse();
     Map<String, ServiceInstance> next = new LinkedHashMap<>(shown);
     next.keySet().removeAll(deregistered);
     registered.forEach(instance -> next.put(instance.id(), instance));
-    return next.size() > ROOM
-        ? CompletableFuture.failedFuture(new IllegalArgumentException("no room"))
-        : CompletableFuture.completedFuture(null);
+    if (next.size() > ROOM) {
+      return CompletableFuture.failedFuture(new IllegalArgumentException("no room"));
+    }
+    reserved = true;
+    return CompletableFuture.completedFuture(
+        new Reservation() {
+          @Override
+          public CompletableFuture<Void> publish(List<ServiceInstance> latest) {
+            reserved = false;
+            shown.keySet().removeAll(deregistered);
+            return publishStored(latest);
+          }
+
+          @Override
+          public void release() {
+            reserved = false;
+          }
+        });
   }
 
   @Override
@@ -49,13 +67,8 @@ final class FakeRegistryOwner implements RegistryOwner {
   }
 
   @Override
-  public CompletableFuture<Void> publish(
-      List<ServiceInstance> registered, List<String> deregistered) {
-    if (roomTaken && !registered.isEmpty()) {
-      return CompletableFuture.failedFuture(new IllegalArgumentException("no room"));
-    }
-    shown.keySet().removeAll(deregistered);
-    registered.forEach(instance -> shown.put(instance.id(), instance));
+  public CompletableFuture<Void> publishStored(List<ServiceInstance> services) {
+    services.forEach(instance -> shown.put(instance.id(), instance));
     return CompletableFuture.completedFuture(null);
   }
 }

@@ -197,6 +197,21 @@ class HealthChecksTest {
             "b callback CRITICAL the callback returned null");
   }
 
+  @Test
+  void a_check_runs_again_after_an_error() {
+    Callable<CheckResult> failsOnce =
+        () -> {
+          if (++runs == 1) {
+            throw new StackOverflowError();
+          }
+          return CheckResult.PASSING;
+        };
+    run("web", HealthCheck.callback(failsOnce).interval(INTERVAL).build());
+    timer.pass(INTERVAL.multipliedBy(3));
+    assertThat(notifications)
+        .containsExactly("web callback CRITICAL StackOverflowError", "web callback PASSING ");
+  }
+
   private static HealthCheck throwing(RuntimeException e) {
     Callable<CheckResult> thrower =
         () -> {

@@ -13,6 +13,7 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.concurrent.SharedThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What readers see of a registry, and what its disk holds; the time is virtual. */
@@ -292,12 +294,68 @@ class LocalRegistryTest {
   }
 
   @Test
-  void a_change_whose_room_was_taken_while_it_was_stored_is_undone() {
-    owner.roomTaken = true;
-    assertThatThrownBy(() -> register("web", ttl("a"))).hasMessageContaining("no room");
-    assertThat(registry.registrations()).isEmpty();
-    timer.pass(INTERVAL);
-    assertThat(owner.disk).isEmpty();
+  void a_reservation_is_held_while_the_change_is_stored_and_released_if_that_fails() {
+    owner.written = new CompletableFuture<>();
+    CompletableFuture<Void> change = registry.register(ServiceInstance.builder("web").build());
+    timer.pass(Duration.ZERO);
+    assertThat(owner.reserved).isTrue();
+
+    owner.written.completeExceptionally(new IOException("the disk is full"));
+    assertThatThrownBy(() -> done(change)).hasCauseInstanceOf(IOException.class);
+    assertThat(owner.reserved).isFalse();
+    assertThat(owner.shown).isEmpty();
+  }
+
+  @Test
+  void a_result_that_arrives_while_a_change_is_stored_is_published_before_it_and_with_it() {
+    register("web", ttl("a"));
+    owner.written = new CompletableFuture<>();
+    CompletableFuture<Void> change =
+        registry.update("web", old -> old.toBuilder().port(81).build());
+    report("web", "a", CheckResult.PASSING);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+    assertThat(shown("web").port()).isZero();
+
+    owner.written.complete(null);
+    done(change);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+    assertThat(shown("web").port()).isEqualTo(81);
+  }
+
+  @Test
+  void concurrent_registrations_at_the_limit_fill_the_room_exactly() {
+    try (LocalRegistry threaded =
+        LocalRegistry.of("a", owner, (probe, timeout) -> new CompletableFuture<>())) {
+      List<CompletableFuture<Boolean>> accepted =
+          IntStream.range(0, 3 * ROOM)
+              .mapToObj(i -> ServiceInstance.builder("s" + i).build())
+              .map(
+                  instance ->
+                      CompletableFuture.completedFuture(instance)
+                          .thenComposeAsync(threaded::register, SharedThreads.EXECUTOR))
+              .map(change -> change.handle((ok, failure) -> failure == null))
+              .toList();
+
+      assertThat(accepted).filteredOn(CompletableFuture::join).hasSize(ROOM);
+      assertThat(owner.shown).hasSize(ROOM);
+      assertThat(owner.disk.keySet()).isEqualTo(owner.shown.keySet());
+      assertThat(owner.reserved).isFalse();
+    }
+  }
+
+  @Test
+  void an_error_in_a_change_fails_that_change_alone() {
+    register("web");
+    CompletableFuture<Void> broken =
+        registry.update(
+            "web",
+            old -> {
+              throw new NoClassDefFoundError("Missing");
+            });
+    register("db");
+
+    assertThatThrownBy(broken::join).hasCauseInstanceOf(NoClassDefFoundError.class);
+    assertThat(owner.shown).containsOnlyKeys("web", "db");
   }
 
   // Restarts.

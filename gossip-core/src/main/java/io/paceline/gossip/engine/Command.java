@@ -54,6 +54,15 @@ public sealed interface Command {
   /** Deregister a service of the local node by its id; nothing happens if there is none. */
   record Deregister(String id) implements Command {}
 
+  /** Set room aside for changes of the local node's services, all or none; one set at a time. */
+  record Reserve(List<ServiceInstance> registered, List<String> deregistered) implements Command {}
+
+  /** Make the reserved changes; the services are given again, with their latest results. */
+  record PublishReserved(List<ServiceInstance> latest) implements Command {}
+
+  /** Drop the reserved changes. */
+  record Release() implements Command {}
+
   /** Send a user event to all members. */
   record FireEvent(String name, Bytes payload, boolean coalesce) implements Command {}
 

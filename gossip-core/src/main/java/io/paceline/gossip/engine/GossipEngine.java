@@ -1,7 +1,6 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Message;
@@ -45,14 +44,6 @@ public interface GossipEngine {
    * @throws IllegalStateException if it comes too late; nothing is changed
    */
   void onCommand(long nowNanos, Command command);
-
-  /**
-   * Whether services of the local node can be registered and deregistered together; changes
-   * nothing.
-   *
-   * @throws IllegalArgumentException naming the limit that would be broken
-   */
-  void requireRoom(List<ServiceInstance> registered, List<String> deregistered);
 
   /** The addresses of a seed, none if it could not be resolved. */
   void onResolved(long nowNanos, String seed, List<PeerAddress> addresses);

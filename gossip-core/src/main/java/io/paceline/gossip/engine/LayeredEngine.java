@@ -2,7 +2,6 @@ package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Message;
@@ -204,14 +203,15 @@ public final class LayeredEngine implements GossipEngine {
       catalog.register(nowNanos, register.instance());
     } else if (command instanceof Command.Deregister deregister) {
       catalog.deregister(nowNanos, deregister.id());
+    } else if (command instanceof Command.Reserve reserve) {
+      catalog.reserve(reserve.registered(), reserve.deregistered());
+    } else if (command instanceof Command.PublishReserved publish) {
+      catalog.publishReserved(nowNanos, publish.latest());
+    } else if (command instanceof Command.Release) {
+      catalog.release();
     } else {
       onSerfCommand(nowNanos, command);
     }
-  }
-
-  @Override
-  public void requireRoom(List<ServiceInstance> registered, List<String> deregistered) {
-    catalog.requireRoom(registered, deregistered);
   }
 
   private void onSerfCommand(long nowNanos, Command command) {

@@ -25,7 +25,6 @@ import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.probes.NettyProber;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -161,13 +160,11 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> requireRoom(
+    public CompletableFuture<Reservation> reserve(
         List<ServiceInstance> registered, List<String> deregistered) {
-      return driver.readOnLoop(
-          engine -> {
-            engine.requireRoom(registered, deregistered);
-            return null;
-          });
+      return driver
+          .commands(List.of(new Command.Reserve(registered, deregistered)))
+          .thenApply(ok -> new EngineReservation());
     }
 
     @Override
@@ -176,21 +173,26 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> publish(
-        List<ServiceInstance> registered, List<String> deregistered) {
-      List<Command> commands = new ArrayList<>();
-      deregistered.forEach(id -> commands.add(new Command.Deregister(id)));
-      registered.forEach(instance -> commands.add(new Command.Register(instance)));
-      if (commands.size() == 1) {
-        return driver.command(commands.get(0), () -> null);
-      }
-      // check again: outputs may have grown since, and a partial change must not be published
-      return driver.commands(engine -> engine.requireRoom(registered, deregistered), commands);
+    public CompletableFuture<Void> publishStored(List<ServiceInstance> services) {
+      return driver.commands(services.stream().map(Command.Register::new).toList());
     }
 
     @Override
     public IllegalStateException closed() {
       return driver.stopped();
+    }
+  }
+
+  /** The engine holds the encoded records until they are published or released. */
+  private final class EngineReservation implements RegistryOwner.Reservation {
+    @Override
+    public CompletableFuture<Void> publish(List<ServiceInstance> latest) {
+      return driver.commands(List.of(new Command.PublishReserved(latest)));
+    }
+
+    @Override
+    public void release() {
+      driver.commands(List.of(new Command.Release()));
     }
   }
 

@@ -195,12 +195,24 @@ public final class CatalogProtocol {
   }
 
   /**
-   * Whether these changes can be made together; nothing has changed either way.
+   * Sets room aside for changes of the local node, until they are published or released.
    *
    * @throws IllegalArgumentException naming the limit that they would break
    */
-  public void requireRoom(List<ServiceInstance> registered, List<String> deregistered) {
-    local.requireRoom(registered, deregistered);
+  public void reserve(List<ServiceInstance> registered, List<String> deregistered) {
+    local.reserve(registered, deregistered);
+  }
+
+  /** Makes the reserved changes; the services are given again, with their latest results. */
+  public void publishReserved(long nowNanos, List<ServiceInstance> latest) {
+    if (local.publishReserved(nowNanos, latest)) {
+      publication.onLocalChange(nowNanos);
+    }
+  }
+
+  /** Drops the reserved changes. */
+  public void release() {
+    local.release();
   }
 
   /** Removes a service of the local node; false if it was not there. */

@@ -1,5 +1,7 @@
 package io.paceline.gossip.replication;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
@@ -8,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * The local node's own log and its current epoch.
@@ -20,12 +23,25 @@ import java.util.Objects;
 final class LocalLog {
   private record Tombstone(long version, long atNanos) {}
 
+  /** A service that is within the limits: as it was given, on the wire, and as peers read it. */
+  private record Encoded(ServiceInstance source, Bytes body, ServiceInstance replicated) {
+    int bytes() {
+      return new CatalogRecord(source.id(), 0, body, null).bytes();
+    }
+  }
+
+  /** Changes that wait to be stored. The outputs of checks cannot take their bytes meanwhile. */
+  private record Reserved(List<Encoded> records, List<String> removals, long bytes) {
+    static final Reserved NOTHING = new Reserved(List.of(), List.of(), 0);
+  }
+
   private final ReplicationConfig config;
   private final String node;
   private final Deque<Tombstone> tombstones = new ArrayDeque<>();
 
   private final OwnerLog log;
   private long epochWitnessed;
+  private Reserved reserved = Reserved.NOTHING;
 
   LocalLog(ReplicationConfig config, String node) {
     this.config = config;
@@ -77,36 +93,63 @@ final class LocalLog {
     return epochWitnessed;
   }
 
+  // Changes.
+
   /**
-   * Registers or replaces a service.
+   * Registers or replaces a service. While there is a reservation, only the results of a service's
+   * checks may change this way.
    *
    * @return whether anything changed
    * @throws IllegalArgumentException if it breaks a limit; nothing is changed
    */
   boolean register(ServiceInstance instance) {
-    ServiceInstance own = instance.toBuilder().node(node).build();
-    Bytes body = new ProjectedSize().put(own);
-    CatalogRecord held = log.record(own.id());
-    if (held != null && held.body().equals(body)) {
-      return false;
-    }
-    log.put(own.id(), body, asReplicated(own, body));
-    return true;
+    return put(new ProjectedSize().put(instance));
   }
 
   /**
-   * Whether these changes can be made, removals first and in this order; nothing has changed either
-   * way.
+   * Encodes changes and sets room aside for them, so that {@link #publishReserved} cannot fail.
+   * Removals count first, then the registrations in their order.
    *
-   * @throws IllegalArgumentException naming the limit that they would break
+   * @throws IllegalArgumentException naming the limit that they would break; nothing is reserved
    */
-  void requireRoom(List<ServiceInstance> registered, List<String> deregistered) {
-    ProjectedSize room = new ProjectedSize();
-    deregistered.forEach(room::remove);
-    for (ServiceInstance instance : registered) {
-      ServiceInstance own = instance.toBuilder().node(node).build();
-      asReplicated(own, room.put(own));
+  void reserve(List<ServiceInstance> registered, List<String> deregistered) {
+    release();
+    ProjectedSize size = new ProjectedSize();
+    deregistered.forEach(size::remove);
+    List<Encoded> records = registered.stream().map(size::put).toList();
+    reserved =
+        new Reserved(records, deregistered, records.stream().mapToLong(Encoded::bytes).sum());
+  }
+
+  void release() {
+    reserved = Reserved.NOTHING;
+  }
+
+  /**
+   * Makes the reserved changes.
+   *
+   * @param latest the reserved services, with the results that their checks have now
+   * @return whether anything changed
+   */
+  boolean publishReserved(long nowNanos, List<ServiceInstance> latest) {
+    long before = log.upTo();
+    Reserved changes = reserved;
+    release();
+    changes.removals.forEach(id -> deregister(nowNanos, id));
+    changes.records.forEach(this::put);
+    Set<ServiceInstance> encoded = changes.records.stream().map(Encoded::source).collect(toSet());
+    latest.stream().filter(instance -> !encoded.contains(instance)).forEach(this::register);
+    return log.upTo() != before;
+  }
+
+  private boolean put(Encoded record) {
+    String id = record.source.id();
+    CatalogRecord held = log.record(id);
+    if (held != null && held.body().equals(record.body)) {
+      return false;
     }
+    log.put(id, record.body, record.replicated);
+    return true;
   }
 
   /** What the log would hold after changes that are not made yet. */
@@ -127,21 +170,23 @@ final class LocalLog {
      * record has only their status: a service must not stay healthy because the reason of its
      * failure is long.
      */
-    Bytes put(ServiceInstance own) {
+    Encoded put(ServiceInstance instance) {
+      ServiceInstance own = instance.toBuilder().node(node).build();
       remove(own.id());
       services++;
       if (log.record(own.id()) == null) {
         bytes += CatalogRecord.tombstone(own.id(), 0).bytes(); // peers count the id as well
       }
       Bytes body = RecordCodec.encode(own);
-      if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, config.ownerBytesMax() - bytes)) {
+      long free = config.ownerBytesMax() - bytes - reserved.bytes;
+      if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, free)) {
         List<CheckReport> silent =
             own.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
         body = RecordCodec.encode(own.toBuilder().checks(silent).build());
       }
       bytes += body.size();
       requireLimits(own.id(), body);
-      return body;
+      return new Encoded(instance, body, asReplicated(own, body));
     }
 
     private void requireLimits(String id, Bytes body) {

@@ -120,7 +120,7 @@ public final class NodeStore implements AutoCloseable {
               written.complete(null);
             } catch (IOException e) {
               written.completeExceptionally(notStored(e));
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
               written.completeExceptionally(e);
             }
           });

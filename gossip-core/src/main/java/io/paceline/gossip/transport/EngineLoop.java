@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -130,9 +129,9 @@ final class EngineLoop {
    * @throws IllegalArgumentException if the engine refused one; those after it are not executed
    * @throws IllegalStateException if there is no engine any more
    */
-  void commands(Consumer<GossipEngine> precondition, List<Command> commands) {
+  void commands(List<? extends Command> commands) {
     GossipEngine owned = running();
-    precondition.accept(owned);
+
     try {
       for (Command command : commands) {
         owned.onCommand(System.nanoTime(), command);

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -189,13 +188,16 @@ public final class NettyDriver implements AutoCloseable {
 
   /**
    * Hands several commands to the engine, between two inputs. What they change is seen at once. If
-   * the engine refuses one, those after it are not executed, and the future fails as above.
-   *
-   * @param precondition throws if none of them is to be executed
+   * the engine refuses one, those after it are not executed, and the future fails as above. It
+   * completes on the engine's thread, which saves a handoff: chained code must not block.
    */
-  public CompletableFuture<Void> commands(
-      Consumer<GossipEngine> precondition, List<Command> commands) {
-    return execute(() -> engineLoop.commands(precondition, commands));
+  public CompletableFuture<Void> commands(List<? extends Command> commands) {
+    return call(
+        () -> {
+          engineLoop.commands(commands);
+          return null;
+        },
+        Runnable::run);
   }
 
   /**
@@ -205,14 +207,6 @@ public final class NettyDriver implements AutoCloseable {
    */
   public <T> CompletableFuture<T> read(Function<GossipEngine, T> question) {
     return call(() -> engineLoop.read(question));
-  }
-
-  /**
-   * Like {@link #read}, but the future completes on the engine's thread, which saves a handoff.
-   * Code that is chained to it must not block.
-   */
-  public <T> CompletableFuture<T> readOnLoop(Function<GossipEngine, T> question) {
-    return call(() -> engineLoop.read(question), Runnable::run);
   }
 
   /** Runs a task on the engine's thread, between two inputs; it must not block. */
@@ -245,7 +239,7 @@ public final class NettyDriver implements AutoCloseable {
       return () -> result.complete(value);
     } catch (IllegalArgumentException | IllegalStateException e) {
       return () -> result.completeExceptionally(e);
-    } catch (RuntimeException | AssertionError e) {
+    } catch (RuntimeException | Error e) {
       faults.bug("engine", e);
       return () -> result.completeExceptionally(e);
     }

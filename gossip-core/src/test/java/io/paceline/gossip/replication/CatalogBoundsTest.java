@@ -8,6 +8,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,41 @@ class CatalogBoundsTest {
     assertThat(peer.catalog.snapshot().service("full").entries())
         .extracting(entry -> entry.instance().health())
         .containsExactly(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void the_output_of_a_check_cannot_take_reserved_room_until_it_is_released() {
+    Node owner = cluster.start("owner", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    ServiceInstance big = padded("big", THREE - 400);
+    owner.register(checked("web", HealthStatus.PASSING, ""));
+    owner.catalog.reserve(List.of(big), List.of());
+    assertThat(owner.registrations()).hasSize(1);
+
+    owner.register(checked("web", HealthStatus.CRITICAL, "x".repeat(500)));
+    assertThat(owner.registrations()).containsExactly(checked("web", HealthStatus.CRITICAL, ""));
+
+    owner.catalog.release();
+    owner.register(checked("web", HealthStatus.CRITICAL, "x".repeat(500)));
+    assertThat(owner.registrations())
+        .containsExactly(checked("web", HealthStatus.CRITICAL, "x".repeat(500)));
+  }
+
+  @Test
+  void reserved_changes_are_published_with_their_latest_status_even_at_the_limit() {
+    Node owner = cluster.start("owner", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    ServiceInstance big = padded("big", THREE - 400).toBuilder().node("owner").build();
+    owner.register(padded("old", 10_000));
+    owner.catalog.reserve(List.of(checked("web", HealthStatus.PASSING, ""), big), List.of("old"));
+
+    owner.publishReserved(List.of(checked("web", HealthStatus.CRITICAL, "x".repeat(500)), big));
+
+    assertThat(owner.registrations())
+        .containsExactlyInAnyOrder(checked("web", HealthStatus.CRITICAL, ""), big);
+  }
+
+  private static ServiceInstance checked(String service, HealthStatus status, String output) {
+    CheckReport check = CheckReport.builder("up", status).output(output).build();
+    return ServiceInstance.builder(service).node("owner").putCheck(check).build();
   }
 
   @Test

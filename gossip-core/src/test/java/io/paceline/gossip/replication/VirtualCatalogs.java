@@ -94,6 +94,10 @@ final class VirtualCatalogs {
       register(ServiceInstance.builder(service).node(name).id(id).port(80).build());
     }
 
+    void publishReserved(List<ServiceInstance> latest) {
+      catalog.publishReserved(now, latest);
+    }
+
     boolean deregister(String id) {
       return catalog.deregister(now, id);
     }

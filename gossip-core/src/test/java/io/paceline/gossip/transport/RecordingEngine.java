@@ -1,7 +1,6 @@
 package io.paceline.gossip.transport;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -91,9 +90,6 @@ final class RecordingEngine implements GossipEngine {
     inputs.add(command);
     onCommand.accept(command);
   }
-
-  @Override
-  public void requireRoom(List<ServiceInstance> registered, List<String> deregistered) {}
 
   @Override
   public void onResolved(long nowNanos, String seed, List<PeerAddress> addresses) {

@@ -1,7 +1,6 @@
 package io.paceline.simulator;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -84,9 +83,6 @@ final class FakeEngine implements GossipEngine {
     inputs.add("command");
     onCommand.accept(out);
   }
-
-  @Override
-  public void requireRoom(List<ServiceInstance> registered, List<String> deregistered) {}
 
   @Override
   public void onResolved(long nowNanos, String seed, List<PeerAddress> addresses) {

@@ -47,18 +47,15 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     return catalog;
   }
 
+  /** Consul limits each instance, but not their sum, so there is nothing to set aside. */
   @Override
-  public synchronized CompletableFuture<Void> requireRoom(
+  public synchronized CompletableFuture<Reservation> reserve(
       List<ServiceInstance> registered, List<String> deregistered) {
-    try {
-      registered.forEach(AgentlessRegistration::requireValid);
-      if (config == null && !registered.isEmpty()) {
-        config = nodeForService.apply(registered.get(0).id());
-      }
-      return CompletableFuture.completedFuture(null);
-    } catch (IllegalArgumentException e) {
-      return CompletableFuture.failedFuture(e);
+    registered.forEach(AgentlessRegistration::requireValid);
+    if (config == null && !registered.isEmpty()) {
+      config = nodeForService.apply(registered.get(0).id());
     }
+    return CompletableFuture.completedFuture(latest -> publish(latest, deregistered));
   }
 
   /** Nothing is stored: the application registers again when it starts. */
@@ -67,11 +64,15 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     return CompletableFuture.completedFuture(null);
   }
 
+  @Override
+  public CompletableFuture<Void> publishStored(List<ServiceInstance> services) {
+    return publish(services, List.of());
+  }
+
   /**
    * Like an agent, it does not wait for the servers. The registration retries and logs failures.
    */
-  @Override
-  public synchronized CompletableFuture<Void> publish(
+  private synchronized CompletableFuture<Void> publish(
       List<ServiceInstance> registered, List<String> deregistered) {
     if (registration == null && !registered.isEmpty()) {
       Runtime.getRuntime().addShutdownHook(onExit);
