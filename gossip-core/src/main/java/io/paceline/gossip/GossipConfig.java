@@ -16,7 +16,7 @@ import io.paceline.gossip.node.GossipSecurity;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.wan.WanConfig;
-import io.paceline.gossip.wan.engine.Pool;
+import io.paceline.gossip.wan.engine.LanPool;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.gossip.wire.WireLimits;
@@ -202,7 +202,7 @@ public abstract class GossipConfig {
                 .map(ConsulLanPool::new)
                 .map(pool -> pool.announced(name(), own))
                 .orElse(own));
-    all.putAll(Pool.tags(wan(), wanPort));
+    all.putAll(LanPool.tags(wan(), wanPort));
     return requireTags(all);
   }
 
@@ -302,7 +302,7 @@ public abstract class GossipConfig {
               + " bytes encoded, have "
               + bytes
               + " including those added by the catalog"
-              + (tags.keySet().stream().anyMatch(Pool::isWanTag)
+              + (tags.keySet().stream().anyMatch(LanPool::isWanTag)
                   ? ", the WAN join addresses and the exports; export by prefix or tag"
                   : ""));
     }

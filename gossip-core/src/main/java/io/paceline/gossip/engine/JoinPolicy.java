@@ -37,16 +37,6 @@ public record JoinPolicy(
     requireNonNull(merge, "merge");
   }
 
-  /** A copy with another {@code accept} rule. */
-  public JoinPolicy withAccept(Predicate<Member> value) {
-    return new JoinPolicy(allow, value, merge);
-  }
-
-  /** A copy with another {@code merge} rule. */
-  public JoinPolicy withMerge(Predicate<List<Member>> value) {
-    return new JoinPolicy(allow, accept, value);
-  }
-
   /** Whether an address is in the allow-list, or the list is empty. */
   public boolean allows(InetAddress address) {
     return allow.isEmpty() || allow.stream().anyMatch(block -> block.contains(address));

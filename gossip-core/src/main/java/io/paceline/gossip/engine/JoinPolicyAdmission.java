@@ -3,7 +3,7 @@ package io.paceline.gossip.engine;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.message.Alive;
+import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.serf.Members;

@@ -2,45 +2,82 @@ package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.Transport;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.UserEvent;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.IndirectPing;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.UserMessage;
+import io.paceline.gossip.replication.CatalogOutbox;
+import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.KeyManager;
+import io.paceline.gossip.serf.ReceivedQuery;
+import io.paceline.gossip.serf.SerfEvents;
 import io.paceline.gossip.serf.SerfProtocol;
 import io.paceline.gossip.swim.CloseReason;
 import io.paceline.gossip.swim.MessageSizer;
+import io.paceline.gossip.swim.PacketBuilder;
 import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.swim.SuspicionRecord;
+import io.paceline.gossip.swim.SwimDelegate;
+import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimProtocol;
 import io.paceline.gossip.wire.SerfCodec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The production engine: SWIM beneath, the Serf layer and the service catalog above it. It decides
- * nothing itself; it hands each input to the layer that it belongs to. What SWIM tells the layers
- * above goes through {@link Layers}.
+ * nothing itself; it hands each input to the layer that it belongs to. The inner classes at the end
+ * pass the output of each layer on.
  */
 public final class LayeredEngine implements GossipEngine {
+
+  /**
+   * Direct and indirect pings of one packet. Peers send one; a full packet would cause hundreds of
+   * acks.
+   */
+  private static final int PINGS_MAX = 16;
+
+  /** A blocked protocol is reported this often for each peer. */
+  private static final long BLOCKED_REPORT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private static final int BLOCKED_PEERS_MAX = 1_024;
   private final EngineConfig config;
   private final RandomGenerator random;
   private final Outbox out;
-  private final PingFilter pingFilter;
+
   private final SwimProtocol swim;
   private final SerfProtocol serf;
   private final CatalogProtocol catalog;
   private final SeedJoiner seeds;
   private final Rejoiner rejoiner;
-  private final EngineCounters tally = new EngineCounters();
+
+  // Metrics.
+  private long userEvents;
+  private long queriesReceived;
+  private long queriesAsked;
+  private long pushPullsMerged;
+  private long pushPullsFailed;
+  private final RoundTripHistogram roundTrips = new RoundTripHistogram();
+
+  /** When each peer was last reported as blocked, oldest first. */
+  private final Map<String, Long> blockedReportedNanos = new LinkedHashMap<>();
 
   /**
    * @param random the engine's only source of randomness
@@ -55,9 +92,7 @@ public final class LayeredEngine implements GossipEngine {
     this.config = config;
     this.random = random;
     this.out = out;
-    this.pingFilter = new PingFilter(out);
-    TransportWarnings warnings = new TransportWarnings(out);
-    Layers layers = new Layers(tally, warnings);
+
     swim =
         new SwimProtocol(
             config.name(),
@@ -66,7 +101,7 @@ public final class LayeredEngine implements GossipEngine {
             random,
             sizer,
             out,
-            layers,
+            new SwimOutput(),
             new JoinPolicyAdmission(config.joinPolicy(), config.authenticated()));
     serf =
         new SerfProtocol(
@@ -77,17 +112,12 @@ public final class LayeredEngine implements GossipEngine {
             sizer,
             random,
             keys,
-            new Announcer(out, tally));
+            new SerfOutput());
     catalog =
         new CatalogProtocol(
-            config.name(),
-            config.catalog(),
-            swim.timers(),
-            random,
-            new CatalogSender(swim, out, warnings));
+            config.name(), config.catalog(), swim.timers(), random, new CatalogOutput());
     seeds = new SeedJoiner(serf, swim, random, out);
     rejoiner = new Rejoiner(serf, swim, random);
-    layers.connect(serf, catalog, seeds);
   }
 
   // ---- inputs ----
@@ -122,7 +152,30 @@ public final class LayeredEngine implements GossipEngine {
 
   @Override
   public void onPacket(long nowNanos, PeerAddress from, List<Message> parts) {
-    input(nowNanos, () -> onMessages(nowNanos, from, pingFilter.accepted(from, parts)));
+    input(nowNanos, () -> onMessages(nowNanos, from, limitPings(from, parts)));
+  }
+
+  /**
+   * The messages of a packet, without the pings beyond the limit. Reports those that come from
+   * another address than they name.
+   */
+  private List<Message> limitPings(PeerAddress from, List<Message> parts) {
+    List<Message> accepted = new ArrayList<>(parts.size());
+    int pings = 0;
+    for (Message part : parts) {
+      if (part instanceof Ping ping && ping.advertisesOtherIp(from)) {
+        out.fault(
+            "member advertises an address that it does not send from",
+            from,
+            ping.sourceNode() + " advertises " + ping.source());
+      }
+      if ((part instanceof Ping || part instanceof IndirectPing) && ++pings > PINGS_MAX) {
+        out.fault("ping dropped: too many in one packet", from, "");
+      } else {
+        accepted.add(part);
+      }
+    }
+    return accepted;
   }
 
   private void onMessages(long nowNanos, PeerAddress from, List<Message> messages) {
@@ -219,7 +272,7 @@ public final class LayeredEngine implements GossipEngine {
       serf.fireEvent(nowNanos, fire.name(), fire.payload(), fire.coalesce());
     } else if (command instanceof Command.Ask ask) {
       serf.ask(nowNanos, ask.token(), ask.request());
-      tally.onQueryAsked();
+      queriesAsked++;
     } else if (command instanceof Command.Respond respond) {
       if (!serf.respond(nowNanos, respond.query(), respond.payload())) {
         throw new IllegalStateException("the query was already answered or has timed out");
@@ -271,7 +324,13 @@ public final class LayeredEngine implements GossipEngine {
         catalog.counters().snapshot(),
         queued,
         swim.healthScore(),
-        tally.metrics());
+        new EngineMetrics.Tally(
+            userEvents,
+            queriesReceived,
+            queriesAsked,
+            pushPullsMerged,
+            pushPullsFailed,
+            roundTrips.metrics()));
   }
 
   @Override
@@ -287,5 +346,202 @@ public final class LayeredEngine implements GossipEngine {
   @Override
   public Optional<Duration> rtt(String a, String b) {
     return serf.rtt(a, b);
+  }
+
+  // ---- the output of the layers ----
+
+  /**
+   * Forwards SWIM's events to the Serf layer, which knows members by their tags, and to the
+   * catalog, which knows them as owners of services.
+   */
+  private final class SwimOutput implements SwimDelegate {
+    /** The type byte of a user message. */
+    private static final int USER_BYTES = 1;
+
+    @Override
+    public Bytes localState(long nowNanos, boolean join) {
+      return serf.localState(nowNanos, join);
+    }
+
+    @Override
+    public void mergeState(long nowNanos, Bytes state, boolean join) {
+      serf.mergeState(nowNanos, state, join);
+    }
+
+    @Override
+    public void fill(long nowNanos, PacketBuilder packet) {
+      serf.fill(nowNanos, packet);
+      SwimMember to = packet.member();
+      if (to != null && catalog.wantsPiggyback(nowNanos)) {
+        Bytes changes = catalog.piggyback(nowNanos, to.name(), packet.remaining() - USER_BYTES);
+        if (!changes.isEmpty()) {
+          packet.offer(new UserMessage(changes));
+        }
+      }
+    }
+
+    /** Excludes the catalog, which broadcasts on its own timers and only to capable members. */
+    @Override
+    public boolean hasBroadcasts() {
+      return serf.hasBroadcasts();
+    }
+
+    @Override
+    public Bytes ackPayload() {
+      return serf.ackPayload();
+    }
+
+    @Override
+    public void onPingAcked(long nowNanos, SwimMember peer, long rttNanos, Bytes payload) {
+      roundTrips.record(rttNanos);
+      serf.onPingAcked(nowNanos, peer, rttNanos, payload);
+    }
+
+    @Override
+    public void onJoined(long nowNanos, SwimMember member) {
+      serf.onJoined(nowNanos, member);
+      catalog.onMemberUp(nowNanos, peer(member));
+    }
+
+    @Override
+    public void onUpdated(long nowNanos, SwimMember before, SwimMember member) {
+      serf.onUpdated(nowNanos, before, member);
+      catalog.onMemberUp(nowNanos, peer(member));
+    }
+
+    private CatalogPeer peer(SwimMember member) {
+      return CatalogPeer.of(member, serf.tags(member.meta()));
+    }
+
+    @Override
+    public void onSuspicionConfirmed(long nowNanos, SwimMember member) {
+      serf.onSuspicionConfirmed(nowNanos, member);
+      catalog.onMemberUp(
+          nowNanos, CatalogPeer.of(member, serf.tags(member.meta()), Suspicion.CONFIRMED));
+    }
+
+    @Override
+    public void onDown(long nowNanos, SwimMember member) {
+      serf.onDown(nowNanos, member);
+      catalog.onMemberDown(nowNanos, member.name());
+    }
+
+    @Override
+    public void onPurged(long nowNanos, SwimMember member) {
+      serf.onPurged(nowNanos, member);
+      catalog.onMemberPurged(nowNanos, member.name());
+    }
+
+    @Override
+    public boolean isRememberedDead(String name) {
+      return serf.isRememberedDead(name);
+    }
+
+    @Override
+    public boolean verifiesMembers(SwimMember peer) {
+      return serf.tags(peer.meta()).containsKey(CatalogProtocol.TAG);
+    }
+
+    @Override
+    public void onNameLost(long nowNanos, PeerAddress winner) {
+      serf.onNameLost(nowNanos, winner);
+    }
+
+    @Override
+    public void onTransportBlocked(long nowNanos, SwimMember member, Transport transport) {
+      reportBlocked(nowNanos, member.name(), member.address(), transport);
+      if (transport == Transport.TCP) {
+        catalog.onTcpBlocked(member.name());
+      }
+    }
+
+    @Override
+    public void onPushPullDone(long nowNanos, PeerAddress peer, boolean join, String error) {
+      if (error.isEmpty()) {
+        pushPullsMerged++;
+      } else {
+        pushPullsFailed++;
+      }
+      serf.onPushPullDone(nowNanos, peer, join, error);
+      seeds.onPushPullDone(peer, error);
+    }
+  }
+
+  /** Forwards the Serf layer's events to the node's owner. */
+  private final class SerfOutput implements SerfEvents {
+
+    @Override
+    public void membership(MembershipEvent event) {
+      out.event(new EngineEvent.Membership(event));
+    }
+
+    @Override
+    public void userEvent(UserEvent event) {
+      userEvents++;
+      out.event(new EngineEvent.UserEventReceived(event));
+    }
+
+    @Override
+    public void query(ReceivedQuery query) {
+      queriesReceived++;
+      out.event(new EngineEvent.QueryReceived(query));
+    }
+
+    @Override
+    public void queryProgress(long token, QueryProgress progress) {
+      out.event(new EngineEvent.QueryProgressed(token, progress));
+    }
+
+    @Override
+    public void nameLost(PeerAddress winner) {
+      out.event(new EngineEvent.NameLost(winner));
+    }
+
+    @Override
+    public void leaveFinished() {
+      out.event(new EngineEvent.LeaveFinished());
+    }
+  }
+
+  /** Sends the catalog's messages as user messages of the SWIM layer. */
+  private final class CatalogOutput implements CatalogOutbox {
+
+    @Override
+    public void send(PeerAddress to, Bytes body) {
+      swim.sendUser(to, body);
+    }
+
+    @Override
+    public void sendReliable(PeerAddress to, Bytes body) {
+      swim.sendUserReliable(to, body);
+    }
+
+    @Override
+    public boolean isTcpBlocked(PeerAddress to) {
+      return swim.isTcpBlocked(to);
+    }
+
+    @Override
+    public void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {
+      reportBlocked(nowNanos, peer.name(), swim.local().address(), Transport.TCP);
+    }
+
+    @Override
+    public void epochChosen(long epoch) {
+      out.event(new EngineEvent.EpochChosen(epoch));
+    }
+  }
+
+  /**
+   * Reports that UDP or TCP is blocked between the local member and a peer, at a limited rate.
+   *
+   * @param to the blocked destination: the peer or the local member
+   */
+  private void reportBlocked(long nowNanos, String peer, PeerAddress to, Transport blocked) {
+    blockedReportedNanos.values().removeIf(named -> nowNanos - named >= BLOCKED_REPORT_NANOS);
+    if (blockedReportedNanos.size() < BLOCKED_PEERS_MAX
+        && blockedReportedNanos.putIfAbsent(peer, nowNanos) == null) {
+      out.event(new EngineEvent.TransportBlocked(peer, to, blocked));
+    }
   }
 }

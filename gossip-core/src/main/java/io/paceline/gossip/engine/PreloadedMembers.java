@@ -19,7 +19,7 @@ public record PreloadedMembers(MemberIndex swim, PreloadedEntries serf, Preloade
     PreloadedEntries entries = new PreloadedEntries(members);
     List<CatalogPeer> peers =
         members.stream()
-            .map(member -> CatalogPeers.of(member, entries.tags(member.name())))
+            .map(member -> CatalogPeer.of(member, entries.tags(member.name())))
             .toList();
     return new PreloadedMembers(MemberIndex.of(members), entries, new PreloadedPeers(peers));
   }

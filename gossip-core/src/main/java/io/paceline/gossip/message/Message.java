@@ -1,16 +1,199 @@
 package io.paceline.gossip.message;
 
+import io.paceline.catalog.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /** A memberlist message: what one part of a packet, or one stream, carries. */
-public sealed interface Message
-    permits Ack,
-        Alive,
-        Dead,
-        ErrorMessage,
-        IndirectPing,
-        Nack,
-        Ping,
-        PushPull,
-        Suspect,
-        UserMessage {
+public sealed interface Message {
   MessageType type();
+
+  /**
+   * A direct probe (SWIM's ping). The ack goes to {@code source} where one is given, else to the
+   * sender of the datagram.
+   *
+   * @param seqNo copied into the ack
+   * @param node the intended recipient's name; empty is accepted by any member
+   * @param sourceNode the sender's name, empty if unknown
+   * @param source where the ack should go
+   * @param target if present, only a process that advertises this address acks. This field is
+   *     Paceline's own; other members ignore it and ack by name alone
+   */
+  record Ping(
+      long seqNo,
+      String node,
+      String sourceNode,
+      @Nullable PeerAddress source,
+      @Nullable PeerAddress target)
+      implements Message {
+
+    /** A ping without Paceline's own field. */
+    public Ping(long seqNo, String node, String sourceNode, @Nullable PeerAddress source) {
+      this(seqNo, node, sourceNode, source, null);
+    }
+
+    @Override
+    public MessageType type() {
+      return MessageType.PING;
+    }
+
+    /**
+     * Whether the sender advertises another IP address than the datagram came from. Addresses of
+     * different families are not compared: a host with both sends from the family of the receiver.
+     */
+    public boolean advertisesOtherIp(PeerAddress from) {
+      return source != null
+          && !source.ip().equals(from.ip())
+          && source.ip().getAddress().length == from.ip().getAddress().length;
+    }
+  }
+
+  /**
+   * A request to probe a third member (SWIM's ping-req).
+   *
+   * @param seqNo the requester's number, the same as in its direct ping
+   * @param target address of the member to probe; port 0 stands for the receiver's own port
+   * @param node the target's name
+   * @param nack whether the requester wants a nack when no ack came in time
+   * @param sourceNode the requester's name, empty if unknown
+   * @param source where the answer should go
+   */
+  record IndirectPing(
+      long seqNo,
+      PeerAddress target,
+      String node,
+      boolean nack,
+      String sourceNode,
+      @Nullable PeerAddress source)
+      implements Message {
+    @Override
+    public MessageType type() {
+      return MessageType.INDIRECT_PING;
+    }
+  }
+
+  /**
+   * The response to a ping. Its last two fields are Paceline's own, and ignored by other members.
+   *
+   * @param seqNo copied from the ping
+   * @param payload Serf's network coordinate, empty over TCP and in forwarded acks
+   * @param seen where the ping came from, if that is not the IP address that its sender advertises
+   *     and the sender is not an alive member here: it may not be reachable there
+   * @param uptimeMillis how long the process has been running; only in the ack of a ping with a
+   *     {@link Ping#target}, else 0
+   */
+  record Ack(long seqNo, Bytes payload, @Nullable PeerAddress seen, long uptimeMillis)
+      implements Message {
+
+    /** An ack without Paceline's own fields. */
+    public Ack(long seqNo, Bytes payload) {
+      this(seqNo, payload, null, 0);
+    }
+
+    @Override
+    public MessageType type() {
+      return MessageType.ACK;
+    }
+  }
+
+  /**
+   * The response of a peer that was asked for an indirect ping and got no ack in time: the peer is
+   * healthy, the target may not be (Lifeguard).
+   *
+   * @param seqNo the requester's number
+   */
+  record Nack(long seqNo) implements Message {
+    @Override
+    public MessageType type() {
+      return MessageType.NACK;
+    }
+  }
+
+  /**
+   * A suspicion: {@code from} got no ack from {@code node}.
+   *
+   * @param incarnation the suspected incarnation
+   * @param node the suspect
+   * @param from the suspecting member
+   */
+  record Suspect(long incarnation, String node, String from) implements Message {
+    @Override
+    public MessageType type() {
+      return MessageType.SUSPECT;
+    }
+  }
+
+  /**
+   * Announces that a member is alive, with its address and metadata.
+   *
+   * @param incarnation at least 1 to have any effect
+   * @param node the member's name
+   * @param address where it listens; port 0 stands for the receiver's own port
+   * @param meta its tags, encoded; at most 512 bytes
+   * @param versions the protocol versions that it speaks
+   */
+  record Alive(long incarnation, String node, PeerAddress address, Bytes meta, Versions versions)
+      implements Message {
+    @Override
+    public MessageType type() {
+      return MessageType.ALIVE;
+    }
+  }
+
+  /**
+   * Declares a member dead, or announces that it leaves.
+   *
+   * @param incarnation the incarnation that it refers to
+   * @param node the dead member
+   * @param from the declaring member; equal to {@code node} for a graceful leave
+   */
+  record Dead(long incarnation, String node, String from) implements Message {
+    @Override
+    public MessageType type() {
+      return MessageType.DEAD;
+    }
+
+    /** Whether the member left on purpose (SWIM's leave, memberlist's {@code From == Node}). */
+    public boolean left() {
+      return node.equals(from);
+    }
+  }
+
+  /**
+   * One side of an anti-entropy exchange over a stream: the sender's whole state.
+   *
+   * @param join whether the opener joins, as opposed to periodic anti-entropy
+   * @param nodes all members that the sender knows, itself included
+   * @param userState the Serf layer's state, empty if there is none
+   */
+  record PushPull(boolean join, List<PushPullNode> nodes, Bytes userState) implements Message {
+    @Override
+    public MessageType type() {
+      return MessageType.PUSH_PULL;
+    }
+  }
+
+  /**
+   * Bytes for the layer above: a Serf message, or a catalog message of Paceline.
+   *
+   * @param body starts with that layer's own type byte
+   */
+  record UserMessage(Bytes body) implements Message {
+    @Override
+    public MessageType type() {
+      return MessageType.USER;
+    }
+  }
+
+  /**
+   * The response to a stream whose frame could not be read.
+   *
+   * @param error a human-readable description
+   */
+  record ErrorMessage(String error) implements Message {
+    @Override
+    public MessageType type() {
+      return MessageType.ERROR;
+    }
+  }
 }

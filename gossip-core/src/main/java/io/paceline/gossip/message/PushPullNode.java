@@ -3,7 +3,7 @@ package io.paceline.gossip.message;
 import io.paceline.catalog.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** One member as the sender of a {@link PushPull} sees it. */
+/** One member as the sender of a {@link Message.PushPull} sees it. */
 public record PushPullNode(
     String name,
     PeerAddress address,

@@ -33,7 +33,7 @@ final class AntiEntropy {
   private final ReplicationConfig config;
   private final String localName;
   private final Replicas replicas;
-  private final Peers peers;
+  private final PeerTable peers;
   private final CatalogTransmitter transmitter;
 
   private final TokenBucket answers = new TokenBucket(CatalogLimits.ANSWER_BYTES);
@@ -48,7 +48,7 @@ final class AntiEntropy {
       ReplicationConfig config,
       String localName,
       Replicas replicas,
-      Peers peers,
+      PeerTable peers,
       CatalogTransmitter transmitter) {
     this.config = config;
     this.localName = localName;
@@ -243,5 +243,60 @@ final class AntiEntropy {
   /** Whether this replica can help a peer that has the given state. */
   private boolean isUseful(OwnerLog log, LogState theirs) {
     return replicas.isShown(log) && !log.isBehindFloor() && LogState.of(log).isAheadOf(theirs);
+  }
+
+  /** Divides the states of many logs over summaries; a range may be cut between two owners. */
+  private static final class SummaryPacker {
+    private static final int RANGE_BYTES = 17;
+
+    private final String sender;
+    private final int bytesMax;
+    private final List<Summary> summaries = new ArrayList<>();
+
+    private List<HashRange> ranges = new ArrayList<>();
+    private List<LogState> states = new ArrayList<>();
+    private int bytes;
+
+    SummaryPacker(String sender, int bytesMax) {
+      this.sender = sender;
+      this.bytesMax = bytesMax;
+      this.bytes = headBytes();
+    }
+
+    private int headBytes() {
+      return 3 * sender.length() + 24;
+    }
+
+    /** Adds a range with all the logs in it, in the order of their hashes. */
+    void add(HashRange range, List<OwnerLog> logs) {
+      long first = range.first();
+      bytes += RANGE_BYTES;
+      for (OwnerLog log : logs) {
+        int more = CatalogCodec.stateBytes(log.owner());
+        if (bytes + more > bytesMax && log.hash() != first) {
+          ranges.add(new HashRange(first, log.hash() - 1));
+          close();
+          first = log.hash();
+          bytes += RANGE_BYTES;
+        }
+        states.add(LogState.of(log));
+        bytes += more;
+      }
+      ranges.add(new HashRange(first, range.last()));
+    }
+
+    private void close() {
+      if (!ranges.isEmpty()) {
+        summaries.add(new Summary(sender, ranges, states));
+        ranges = new ArrayList<>();
+        states = new ArrayList<>();
+        bytes = headBytes();
+      }
+    }
+
+    List<Summary> summaries() {
+      close();
+      return summaries;
+    }
   }
 }

@@ -3,8 +3,12 @@ package io.paceline.gossip.replication;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.Replicas.Outcome;
 import io.paceline.gossip.swim.Counters;
+import io.paceline.gossip.swim.DeadlineQueue;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +16,24 @@ import org.jspecify.annotations.Nullable;
  * shows to be missing.
  */
 final class BlockReceiver {
+
+  /** How late a missed broadcast may be before it is requested. */
+  private static final long GAP_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final String localName;
   private final Counters<CatalogCounter> counters;
   private final Replicas replicas;
   private final LogPublisher publication;
   private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
-  private final Gaps gaps;
+
   private final EarlyBlocks early = new EarlyBlocks();
+
+  private final DeadlineQueue timers;
+  private final PeerTable peers;
+
+  /** By the owner of a log with a gap: the peer whose broadcast revealed it. */
+  private final Map<String, String> senderByGap = new LinkedHashMap<>();
 
   BlockReceiver(
       String localName,
@@ -28,14 +42,16 @@ final class BlockReceiver {
       LogPublisher publication,
       CatalogBroadcasts broadcasts,
       AntiEntropy antiEntropy,
-      Gaps gaps) {
+      PeerTable peers,
+      DeadlineQueue timers) {
     this.localName = localName;
     this.counters = counters;
     this.replicas = replicas;
     this.publication = publication;
     this.broadcasts = broadcasts;
     this.antiEntropy = antiEntropy;
-    this.gaps = gaps;
+    this.peers = peers;
+    this.timers = timers;
   }
 
   /** Merges the blocks that arrived before their owner was known as a member. */
@@ -76,12 +92,6 @@ final class BlockReceiver {
     return outcome == Outcome.CHANGED;
   }
 
-  private void detectGap(long nowNanos, @Nullable CatalogPeer sender, LogBlock block) {
-    if (sender != null) {
-      gaps.onNewBlock(nowNanos, block.owner(), sender);
-    }
-  }
-
   /** Notifies an owner that publishes under an older epoch than the one known here. */
   private void notifyIfStaleEpoch(@Nullable CatalogPeer sender, LogBlock block) {
     OwnerLog log = replicas.log(block.owner());
@@ -109,5 +119,71 @@ final class BlockReceiver {
   private void onRefused(long nowNanos, LogBlock block) {
     counters.increment(CatalogCounter.REFUSED);
     antiEntropy.onRefused(nowNanos, block.owner());
+  }
+
+  // ---- gaps ----
+
+  /*
+   * A broadcast can reveal that an earlier one was missed. The sender is asked for the difference,
+   * unless it arrives by itself shortly: broadcasts overtake each other. Under a steady stream of
+   * changes this repairs sooner than the digest does.
+   */
+
+  private void detectGap(long nowNanos, @Nullable CatalogPeer sender, LogBlock block) {
+    OwnerLog log = replicas.log(block.owner());
+    if (sender != null && log != null && log.hasGap()) {
+      if (senderByGap.isEmpty()) {
+        timers.at(nowNanos + GAP_GRACE_NANOS, now -> repairGaps());
+      }
+      senderByGap.put(block.owner(), sender.name());
+    }
+  }
+
+  /** Asks for what is still missing. */
+  private void repairGaps() {
+    for (Map.Entry<String, String> entry : senderByGap.entrySet()) {
+      OwnerLog log = replicas.log(entry.getKey());
+      CatalogPeer sender = peers.capable(entry.getValue());
+      if (log != null && log.hasGap() && sender != null) {
+        antiEntropy.request(sender, log);
+      }
+    }
+    senderByGap.clear();
+  }
+
+  /**
+   * Buffers broadcasts from owners that are not yet known as members. A new member's first
+   * registration may overtake its join broadcast, and would otherwise have to wait for a digest. At
+   * the limit, the oldest owner is evicted.
+   */
+  private static final class EarlyBlocks {
+    private final Map<String, List<LogBlock>> byOwner = new LinkedHashMap<>();
+    private int count;
+    private long bytes;
+
+    void add(LogBlock block) {
+      if (BlockPacker.bytes(block) > CatalogLimits.EARLY_BYTES) {
+        return;
+      }
+      byOwner.computeIfAbsent(block.owner(), owner -> new ArrayList<>()).add(block);
+      count++;
+      bytes += BlockPacker.bytes(block);
+      while (count > CatalogLimits.EARLY_BLOCKS || bytes > CatalogLimits.EARLY_BYTES) {
+        take(byOwner.keySet().iterator().next());
+      }
+    }
+
+    /** Removes and returns the buffered blocks of an owner. */
+    List<LogBlock> take(String owner) {
+      List<LogBlock> blocks = byOwner.remove(owner);
+      if (blocks == null) {
+        return List.of();
+      }
+      count -= blocks.size();
+      for (LogBlock block : blocks) {
+        bytes -= BlockPacker.bytes(block);
+      }
+      return blocks;
+    }
   }
 }

@@ -46,7 +46,7 @@ final class CatalogBroadcasts {
   private final ReplicationConfig config;
   private final DeadlineQueue timers;
   private final Replicas replicas;
-  private final Peers peers;
+  private final PeerTable peers;
   private final CatalogTransmitter transmitter;
   private final TokenBucket budget;
 
@@ -59,7 +59,7 @@ final class CatalogBroadcasts {
       ReplicationConfig config,
       DeadlineQueue timers,
       Replicas replicas,
-      Peers peers,
+      PeerTable peers,
       CatalogTransmitter transmitter) {
     this.config = config;
     this.timers = timers;

@@ -39,6 +39,8 @@ final class CatalogCodec {
   /** Range and folds, each with its key and the head of its value. */
   private static final int DIGEST_TAIL_BYTES = 2 + 1 + 16 + 2 + 3 + FOLD_BYTES * HashRange.PARTS;
 
+  private static final FieldNames FRAGMENT_FIELDS = FieldNames.of("s", "t", "i", "n", "d");
+
   private CatalogCodec() {}
 
   static Bytes encode(CatalogMessage message) {
@@ -59,9 +61,9 @@ final class CatalogCodec {
       out.mapHeader(1).string("b").arrayHeader(blocks.blocks().size());
       blocks.blocks().forEach(block -> writeBlock(out, block));
     } else if (message instanceof Fragment fragment) {
-      FragmentCodec.write(out, fragment);
+      writeFragment(out, fragment);
     } else if (message instanceof FragmentAck ack) {
-      FragmentCodec.write(out, ack);
+      writeFragment(out, ack);
     }
     return out.toBytes();
   }
@@ -174,7 +176,7 @@ final class CatalogCodec {
     byte[] bytes = body.toByteArray();
     MsgpackReader in = new MsgpackReader(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
     return kind >= Fragment.KIND
-        ? FragmentCodec.read(in, kind)
+        ? readFragment(in, kind)
         : new Parts().read(in, kind).message(kind);
   }
 
@@ -323,6 +325,57 @@ final class CatalogCodec {
     }
     return new LogId(epoch, getLong(boot, 0));
   }
+
+  // ---- fragments ----
+
+  /** Bytes of a fragment beside its data, at most. */
+  static int fragmentHeadBytes(String sender) {
+    return Bytes.utf8(sender).size() + 48;
+  }
+
+  private static void writeFragment(MsgpackWriter out, Fragment fragment) {
+    out.mapHeader(5).string("s").string(fragment.sender());
+    out.string("t").uint64(fragment.transfer());
+    out.string("i").uint64(fragment.index());
+    out.string("n").uint64(fragment.count());
+    out.string("d").bytes(fragment.bytes());
+  }
+
+  private static void writeFragment(MsgpackWriter out, FragmentAck ack) {
+    out.mapHeader(3).string("s").string(ack.sender());
+    out.string("t").uint64(ack.transfer());
+    out.string("i").uint64(ack.next());
+  }
+
+  private static CatalogMessage readFragment(MsgpackReader in, int kind)
+      throws WireFormatException {
+    String sender = "";
+    long transfer = 0;
+    int index = 0;
+    int count = 0;
+    Bytes data = Bytes.EMPTY;
+    for (int fields = in.mapHeader(); fields > 0; fields--) {
+      switch (in.fieldName(FRAGMENT_FIELDS)) {
+        case "s" -> sender = in.string();
+        case "t" -> transfer = in.uint(CatalogLimits.NUMBER);
+        case "i" -> index = (int) in.uint(CatalogLimits.TRANSFER_BYTES);
+        case "n" -> count = (int) in.uint(CatalogLimits.TRANSFER_BYTES);
+        case "d" -> data = in.bytes();
+        default -> in.skip();
+      }
+    }
+    if (kind == FragmentAck.KIND) {
+      return new FragmentAck(sender, transfer, index);
+    }
+    if (index >= count || data.isEmpty()) {
+      throw new WireFormatException(
+          Reason.INVALID_VALUE,
+          "fragment " + index + " of " + count + ", " + data.size() + " bytes");
+    }
+    return new Fragment(sender, transfer, index, count, data);
+  }
+
+  // ---- primitives ----
 
   private static int arrayOf(int atLeast, MsgpackReader in) throws WireFormatException {
     int elements = in.arrayHeader();

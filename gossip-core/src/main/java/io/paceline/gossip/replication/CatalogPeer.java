@@ -3,7 +3,10 @@ package io.paceline.gossip.replication;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.swim.SwimMember;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * What the catalog needs to know of a member that is alive or suspect.
@@ -17,6 +20,28 @@ import java.util.Map;
  */
 public record CatalogPeer(
     String name, PeerAddress address, NodeEntry node, int protocol, Suspicion suspicion) {
+
+  private static final Pattern PROTOCOL = Pattern.compile("[1-9][0-9]{0,3}");
+
+  /** A member with these decoded tags. */
+  public static CatalogPeer of(SwimMember member, Map<String, String> tags) {
+    boolean suspect = member.state() == SwimState.SUSPECT;
+    return of(member, tags, suspect ? Suspicion.SUSPECTED : Suspicion.NONE);
+  }
+
+  /** The same, where its state does not tell the degree of suspicion. */
+  public static CatalogPeer of(SwimMember member, Map<String, String> tags, Suspicion suspicion) {
+    NodeEntry node =
+        NodeEntry.builder(member.name(), member.address().host(), datacenter(tags))
+            .meta(tags)
+            .build();
+    return new CatalogPeer(member.name(), member.address(), node, protocol(tags), suspicion);
+  }
+
+  private static int protocol(Map<String, String> tags) {
+    String announced = tags.getOrDefault(CatalogProtocol.TAG, "");
+    return PROTOCOL.matcher(announced).matches() ? Integer.parseInt(announced) : 0;
+  }
 
   /** The datacenter of a member with these tags; the default is Consul's. */
   public static String datacenter(Map<String, String> tags) {

@@ -50,7 +50,7 @@ public final class CatalogProtocol {
 
   private final Counters<CatalogCounter> counters = new Counters<>(CatalogCounter.class);
   private final CatalogView view;
-  private final Peers peers;
+  private final PeerTable peers;
   private final Replicas replicas;
   private final LocalLog local;
   private final CatalogBroadcasts broadcasts;
@@ -58,8 +58,7 @@ public final class CatalogProtocol {
   private final BlockReceiver blockReceiver;
   private final LogPublisher publication;
   private final DigestSchedule digests;
-  private final FragmentSender fragments;
-  private final FragmentReceiver received;
+  private final Fragments fragments;
 
   /**
    * @param timers the engine's timer queue, which the engine runs
@@ -72,22 +71,22 @@ public final class CatalogProtocol {
       CatalogOutbox outbox) {
     this.localName = localName;
     this.outbox = outbox;
-    peers = new Peers(random);
-    fragments = new FragmentSender(config, outbox, peers, counters, random, localName);
+    peers = new PeerTable(random);
+    fragments = new Fragments(config, outbox, peers, counters, random, localName);
     CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters, fragments);
-    received = new FragmentReceiver(transmitter, localName);
+
     view = new CatalogView(peers);
     replicas = new Replicas(config, peers, view, counters);
     local = new LocalLog(config, localName);
     broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
     antiEntropy = new AntiEntropy(config, localName, replicas, peers, transmitter);
-    Gaps gaps = new Gaps(timers, replicas, peers, antiEntropy);
+
     publication =
         new LogPublisher(
             config, outbox, timers, counters, peers, replicas, local, broadcasts, antiEntropy);
     blockReceiver =
         new BlockReceiver(
-            localName, counters, replicas, publication, broadcasts, antiEntropy, gaps);
+            localName, counters, replicas, publication, broadcasts, antiEntropy, peers, timers);
     digests = new DigestSchedule(timers, random, config, this::sendStandaloneDigest);
     local.log().listener((before, after) -> view.change(localName, before, after));
   }
@@ -109,7 +108,7 @@ public final class CatalogProtocol {
 
   /** Directly after the start: adds the members of a converged cluster. */
   public void preload(long nowNanos, PreloadedPeers members) {
-    Peers.Index others = members.index.without(localName);
+    PeerTable.Index others = members.index.without(localName);
     peers.preload(others);
     view.preload(members.nodes);
     if (others.capable().size() > 0) {
@@ -298,7 +297,7 @@ public final class CatalogProtocol {
     if (fragment.index() == 0) {
       outbox.tcpBlockedFrom(nowNanos, sender);
     }
-    Bytes whole = received.onFragment(sender, fragment);
+    Bytes whole = fragments.onFragment(sender, fragment);
     if (whole != null) {
       onMessage(nowNanos, null, whole);
     }
@@ -332,7 +331,7 @@ public final class CatalogProtocol {
   private void expireState(long nowNanos) {
     local.forgetTombstones(nowNanos);
     replicas.expire(nowNanos);
-    received.forgetIdle();
+    fragments.forgetIdle();
     fragments.repeatUnacked();
   }
 }

@@ -12,13 +12,13 @@ final class CatalogTransmitter {
   private final ReplicationConfig config;
   private final CatalogOutbox outbox;
   private final Counters<CatalogCounter> counters;
-  private final FragmentSender fragments;
+  private final Fragments fragments;
 
   CatalogTransmitter(
       ReplicationConfig config,
       CatalogOutbox outbox,
       Counters<CatalogCounter> counters,
-      FragmentSender fragments) {
+      Fragments fragments) {
     this.config = config;
     this.outbox = outbox;
     this.counters = counters;

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * log is shown, and the external nodes that they register.
  */
 final class CatalogView {
-  private final Peers peers;
+  private final PeerTable peers;
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final ExternalNodes external = new ExternalNodes(builder, name -> up(name) != null);
 
   /** The local member, which is not among the peers; null unless it is alive or suspect. */
   private @Nullable CatalogPeer local;
 
-  CatalogView(Peers peers) {
+  CatalogView(PeerTable peers) {
     this.peers = peers;
   }
 

@@ -33,7 +33,7 @@ final class LogPublisher {
   private final CatalogOutbox outbox;
   private final DeadlineQueue timers;
   private final Counters<CatalogCounter> counters;
-  private final Peers peers;
+  private final PeerTable peers;
   private final Replicas replicas;
   private final LocalLog local;
   private final CatalogBroadcasts broadcasts;
@@ -57,7 +57,7 @@ final class LogPublisher {
       CatalogOutbox outbox,
       DeadlineQueue timers,
       Counters<CatalogCounter> counters,
-      Peers peers,
+      PeerTable peers,
       Replicas replicas,
       LocalLog local,
       CatalogBroadcasts broadcasts,

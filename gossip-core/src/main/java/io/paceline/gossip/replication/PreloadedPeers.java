@@ -6,12 +6,12 @@ import java.util.List;
 
 /** The catalog's peers and nodes of a converged cluster, shared by simulated engines. Immutable. */
 public final class PreloadedPeers {
-  final Peers.Index index;
+  final PeerTable.Index index;
   final CatalogSnapshot nodes;
 
   /** The state of a catalog that has seen these members join. */
   public PreloadedPeers(List<CatalogPeer> members) {
-    Peers.Index all = Peers.Index.EMPTY;
+    PeerTable.Index all = PeerTable.Index.EMPTY;
     SnapshotBuilder builder = new SnapshotBuilder();
     for (CatalogPeer member : members) {
       all = all.with(member);

@@ -42,7 +42,7 @@ final class Replicas {
   }
 
   private final ReplicationConfig config;
-  private final Peers peers;
+  private final PeerTable peers;
   private final CatalogView view;
   private final Counters<CatalogCounter> counters;
 
@@ -57,7 +57,10 @@ final class Replicas {
   private final RunningFolds folds = new RunningFolds();
 
   Replicas(
-      ReplicationConfig config, Peers peers, CatalogView view, Counters<CatalogCounter> counters) {
+      ReplicationConfig config,
+      PeerTable peers,
+      CatalogView view,
+      Counters<CatalogCounter> counters) {
     this.config = config;
     this.peers = peers;
     this.view = view;

@@ -1,8 +1,8 @@
 package io.paceline.gossip.serf;
 
-import io.paceline.gossip.message.SerfState.Event;
-import io.paceline.gossip.message.SerfState.EventsAt;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.SerfMessage.SerfState.Event;
+import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

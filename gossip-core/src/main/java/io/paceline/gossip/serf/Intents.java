@@ -2,9 +2,9 @@ package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.message.JoinIntent;
-import io.paceline.gossip.message.LeaveIntent;
-import io.paceline.gossip.message.SerfState;
+import io.paceline.gossip.message.SerfMessage.JoinIntent;
+import io.paceline.gossip.message.SerfMessage.LeaveIntent;
+import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.swim.BroadcastQueue.Broadcast;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.MemberNames;

@@ -1,37 +1,132 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.QueryProgress;
+import io.paceline.gossip.cluster.QueryProgress.Finished;
+import io.paceline.gossip.cluster.QueryProgress.Responded;
+import io.paceline.gossip.cluster.QueryRequest;
+import io.paceline.gossip.message.KeyRequest;
 import io.paceline.gossip.message.KeyResponse;
-import io.paceline.gossip.message.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the internal queries that list and change keys. Any process with a key may send them:
- * there is no further authorisation in Serf's protocol.
+ * Sends and answers the internal queries that list and change keys. Any process with a key may send
+ * them: there is no further authorisation in Serf's protocol.
  */
 final class KeyQueries {
   private static final String NO_KEYS = "Keyring is empty (encryption not enabled)";
   private static final String NO_KEYRING = "No keyring to modify (encryption not enabled)";
 
   private final @Nullable KeyManager keys;
-  private final QueryReplies replies;
+
+  private final Queries queries;
+  private final MemberDirectory directory;
 
   /**
    * @param keys null if nothing is encrypted
    */
-  KeyQueries(@Nullable KeyManager keys, QueryReplies replies) {
+  KeyQueries(Queries queries, MemberDirectory directory, @Nullable KeyManager keys) {
+    this.queries = queries;
+    this.directory = directory;
     this.keys = keys;
-    this.replies = replies;
   }
+
+  // ---- asking ----
+
+  /*
+   * The responses are counted against the alive members. A member that did not respond may still
+   * lack the key.
+   */
+
+  /**
+   * Starts an operation.
+   *
+   * @param key empty for a listing
+   * @param out called once, when all members have responded or the query times out
+   * @throws IllegalArgumentException if too many queries run; nothing is changed
+   */
+  void run(long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyResponses> out) {
+    QueryRequest request =
+        QueryRequest.builder(operation.queryName())
+            .payload(SerfCodec.encodeKeyRequest(new KeyRequest(key)))
+            .ack(false)
+            .build();
+    Tally tally = new Tally(directory.up(), out);
+    tally.begun(nowNanos, queries.ask(nowNanos, request, tally));
+  }
+
+  private final class Tally implements Queries.Listener {
+    private final int membersUp;
+    private final Consumer<KeyResponses> out;
+    private final Set<String> answered = new LinkedHashSet<>();
+    private @Nullable QueryMessage query;
+
+    Tally(int membersUp, Consumer<KeyResponses> out) {
+      this.membersUp = membersUp;
+      this.out = out;
+    }
+
+    /** The local response arrives before this method is called. */
+    void begun(long nowNanos, QueryMessage begun) {
+      query = begun;
+      finishIfAll(nowNanos);
+    }
+
+    @Override
+    public void onProgress(long nowNanos, QueryProgress progress) {
+      if (progress instanceof Responded answer) {
+        answered.add(answer.from());
+        finishIfAll(nowNanos);
+      } else if (progress instanceof Finished finished) {
+        out.accept(new KeyResponses(responses(finished.responses()), silent(answered)));
+      }
+    }
+
+    private void finishIfAll(long nowNanos) {
+      if (query != null && answered.size() >= membersUp) {
+        queries.finish(nowNanos, query);
+      }
+    }
+  }
+
+  private List<String> silent(Set<String> answered) {
+    return directory
+        .matching(entry -> !entry.isFailedOrLeft() && !answered.contains(entry.name()))
+        .stream()
+        .map(MemberEntry::name)
+        .toList();
+  }
+
+  private static Map<String, KeyResponse> responses(Map<String, Bytes> answers) {
+    Map<String, KeyResponse> responses = new LinkedHashMap<>();
+    answers.forEach((from, payload) -> responses.put(from, response(payload)));
+    return responses;
+  }
+
+  private static KeyResponse response(Bytes payload) {
+    try {
+      return SerfCodec.decodeKeyResponse(payload);
+    } catch (WireFormatException e) {
+      return new KeyResponse(false, "malformed response", List.of(), "");
+    }
+  }
+
+  // ---- answering ----
 
   void answer(long nowNanos, QueryMessage query, KeyOperation operation) {
     KeyResponse response =
         operation == KeyOperation.LIST ? list(query) : change(operation, query.payload());
-    replies.send(nowNanos, query, 0, SerfCodec.encodeKeyResponse(response));
+    queries.reply(nowNanos, query, 0, SerfCodec.encodeKeyResponse(response));
   }
 
   private KeyResponse change(KeyOperation operation, Bytes payload) {
@@ -72,7 +167,7 @@ final class KeyQueries {
   }
 
   private boolean fits(QueryMessage query, KeyResponse response) {
-    return replies.fits(query, SerfCodec.encodeKeyResponse(response));
+    return queries.fits(query, SerfCodec.encodeKeyResponse(response));
   }
 
   private static String truncated(int shown, List<String> texts) {

@@ -4,6 +4,7 @@ import io.paceline.collect.SortedTree;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.serf.SerfProtocol.FormerMember;
 import io.paceline.gossip.swim.SwimMember;
 import java.util.Collections;
 import java.util.Comparator;

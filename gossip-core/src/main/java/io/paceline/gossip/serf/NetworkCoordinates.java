@@ -1,11 +1,15 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.collect.SortedTree;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.time.Duration;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -86,5 +90,50 @@ final class NetworkCoordinates {
     return coordinate(a)
         .flatMap(first -> coordinate(b).map(second -> Vivaldi.distanceSeconds(first, second)))
         .map(seconds -> Duration.ofNanos((long) (seconds * 1e9)));
+  }
+
+  /** Coordinates, ordered by the names of their members. Persistent, so readers need no copy. */
+  private static final class CoordinateMap extends AbstractMap<String, Coordinate> {
+    static final CoordinateMap EMPTY = new CoordinateMap(SortedTree.empty());
+
+    private final SortedTree<String, Entry<String, Coordinate>> tree;
+
+    private CoordinateMap(SortedTree<String, Entry<String, Coordinate>> tree) {
+      this.tree = tree;
+    }
+
+    CoordinateMap with(String name, Coordinate coordinate) {
+      return new CoordinateMap(tree.with(name, Map.entry(name, coordinate)));
+    }
+
+    CoordinateMap without(String name) {
+      return new CoordinateMap(tree.without(name));
+    }
+
+    @Override
+    public @Nullable Coordinate get(@Nullable Object key) {
+      Entry<String, Coordinate> entry = key instanceof String name ? tree.get(name) : null;
+      return entry == null ? null : entry.getValue();
+    }
+
+    @Override
+    public boolean containsKey(@Nullable Object key) {
+      return get(key) != null;
+    }
+
+    @Override
+    public Set<Entry<String, Coordinate>> entrySet() {
+      return new AbstractSet<>() {
+        @Override
+        public int size() {
+          return tree.size();
+        }
+
+        @Override
+        public Iterator<Entry<String, Coordinate>> iterator() {
+          return tree.values().iterator();
+        }
+      };
+    }
   }
 }

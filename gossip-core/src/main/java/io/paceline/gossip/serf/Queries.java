@@ -1,13 +1,28 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.QueryRequest;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.QueryResponse;
+import io.paceline.gossip.message.ConflictResponse;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryResponse;
+import io.paceline.gossip.message.SerfMessage.Relay;
+import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.Counters;
+import io.paceline.gossip.swim.DeadlineQueue.Timer;
+import io.paceline.gossip.swim.SwimMember;
 import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +36,17 @@ final class Queries {
   /** The name prefix of Serf's internal queries. */
   static final String INTERNAL = "_serf_";
 
+  /** This node's queries that collect responses at the same time. */
+  static final int RUNNING_MAX = 256;
+
+  /** Queries of peers that await the application's response. */
+  static final int PENDING_MAX = 1024;
+
+  /** Caps the timeout that the originator requests. */
+  private static final long TIMEOUT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
+
+  private static final String CONFLICT = "_serf_conflict";
+
   private final SwimView swim;
   private final SerfConfig.Queries config;
   private final MemberDirectory directory;
@@ -28,13 +54,14 @@ final class Queries {
   private final RandomGenerator random;
   private final Counters<SerfDrop> drops;
   private final LamportClock clock = new LamportClock();
+  private final Consumer<ReceivedQuery> out;
   private final QueryBuffer buffer = new QueryBuffer();
-
-  private final OutgoingQueries outgoing;
-  private final QueryReplies replies;
-  private final IncomingQueries incoming;
-  private final ConflictQuery conflict;
   private final KeyQueries keyQueries;
+
+  private final Map<Long, Running> running = new LinkedHashMap<>();
+
+  private final Map<Long, Pending> pending = new LinkedHashMap<>();
+  private long nextNumber;
 
   Queries(
       SwimView swim,
@@ -51,13 +78,8 @@ final class Queries {
     this.broadcasts = broadcasts;
     this.random = random;
     this.drops = drops;
-    outgoing = new OutgoingQueries(directory, swim.timers(), drops);
-    replies =
-        new QueryReplies(
-            swim, directory, outgoing, drops, random, config.queries().responseBytesMax());
-    incoming = new IncomingQueries(replies, swim.timers(), out);
-    conflict = new ConflictQuery(swim, directory, replies);
-    keyQueries = new KeyQueries(keys, replies);
+    this.out = out;
+    this.keyQueries = new KeyQueries(this, directory, keys);
   }
 
   // ---- asking ----
@@ -67,15 +89,17 @@ final class Queries {
    *
    * @throws IllegalArgumentException if the request is invalid; nothing is changed
    */
-  QueryMessage ask(long nowNanos, QueryRequest request, OutgoingQueries.Listener listener) {
-    outgoing.requireRoom();
+  QueryMessage ask(long nowNanos, QueryRequest request, Listener listener) {
+    if (running.size() >= RUNNING_MAX) {
+      throw new IllegalArgumentException(RUNNING_MAX + " queries are already running");
+    }
     QueryMessage query = query(request);
     Bytes body = SerfCodec.encode(query);
     if (body.size() > config.bytesMax() || !broadcasts.fits(body)) {
       throw new IllegalArgumentException(
           "query takes " + body.size() + " bytes, at most " + config.bytesMax() + " are allowed");
     }
-    outgoing.begin(nowNanos, query, listener);
+    running.put(query.lTime(), new Running(nowNanos, query, listener));
     broadcasts.query(body);
     clock.witness(query.lTime());
     buffer.offer(query.lTime(), query.id(), clock.time());
@@ -101,9 +125,66 @@ final class Queries {
     return config.timeoutUnit().multipliedBy((long) Math.ceil(Math.log10(directory.up() + 1.0)));
   }
 
+  // ---- collecting responses ----
+
+  // Acks and responses are collected until the timeout, and relayed duplicates are counted once.
+
+  /** Receives the progress of a query. */
+  @FunctionalInterface
+  interface Listener {
+    void onProgress(long nowNanos, QueryProgress progress);
+  }
+
+  private final class Running {
+    final QueryMessage query;
+    final Listener listener;
+    final Timer timeout;
+    final Set<String> acknowledged = new LinkedHashSet<>();
+    final Map<String, Bytes> answers = new LinkedHashMap<>();
+
+    Running(long nowNanos, QueryMessage query, Listener listener) {
+      this.query = query;
+      this.listener = listener;
+      this.timeout = swim.timers().at(nowNanos + query.timeoutNanos(), this::finish);
+    }
+
+    void onResponse(long nowNanos, QueryResponse response) {
+      boolean ack = (response.flags() & QueryResponse.FLAG_ACK) != 0;
+      if (ack && acknowledged.add(response.from())) {
+        listener.onProgress(nowNanos, QueryProgress.Acknowledged.of(response.from()));
+      } else if (!ack && !answers.containsKey(response.from())) {
+        answers.put(response.from(), response.payload());
+        listener.onProgress(
+            nowNanos, QueryProgress.Responded.of(response.from(), response.payload()));
+      }
+    }
+
+    void finish(long nowNanos) {
+      timeout.cancel();
+      if (running.remove(query.lTime()) != null) {
+        listener.onProgress(nowNanos, QueryProgress.Finished.of(acknowledged, answers));
+      }
+    }
+  }
+
   /** Ends a query before its timeout. */
   void finish(long nowNanos, QueryMessage query) {
-    outgoing.finish(nowNanos, query);
+    Running found = running.get(query.lTime());
+    if (found != null) {
+      found.finish(nowNanos);
+    }
+  }
+
+  /** A response by packet; only members may respond, which bounds what a query gathers. */
+  void onResponse(long nowNanos, QueryResponse response) {
+    Running found = running.get(response.lTime());
+    if (found == null || found.query.id() != response.id()) {
+      drops.increment(SerfDrop.UNSOLICITED);
+    } else if (directory.get(response.from()) == null) {
+      drops.increment(SerfDrop.NON_MEMBER);
+    } else {
+      found.onResponse(nowNanos, response);
+    }
   }
 
   // ---- from peers ----
@@ -129,19 +210,19 @@ final class Queries {
       return;
     }
     if ((query.flags() & QueryMessage.FLAG_ACK) != 0) {
-      replies.send(nowNanos, query, QueryResponse.FLAG_ACK, Bytes.EMPTY);
+      reply(nowNanos, query, QueryResponse.FLAG_ACK, Bytes.EMPTY);
     }
     if (query.name().startsWith(INTERNAL)) {
       handleInternal(nowNanos, query);
     } else {
-      incoming.onQuery(nowNanos, query);
+      deliver(nowNanos, query);
     }
   }
 
   /** {@code _serf_ping} needs only its ack; unknown internal queries get no response. */
   private void handleInternal(long nowNanos, QueryMessage query) {
-    if (query.name().equals(ConflictQuery.NAME)) {
-      conflict.answer(nowNanos, query);
+    if (query.name().equals(CONFLICT)) {
+      answerConflict(nowNanos, query);
     }
     for (KeyOperation operation : KeyOperation.values()) {
       if (query.name().equals(operation.queryName())) {
@@ -150,18 +231,181 @@ final class Queries {
     }
   }
 
-  void onResponse(long nowNanos, QueryResponse response) {
-    outgoing.onResponse(nowNanos, response);
+  // ---- responses of the application ----
+
+  /*
+   * The application may respond to a query once, until it times out. At the limit the oldest query
+   * is evicted.
+   */
+
+  private record Pending(QueryMessage query, Timer timeout) {}
+
+  /** Hands a query to the application. */
+  private void deliver(long nowNanos, QueryMessage query) {
+    if (query.timeoutNanos() <= 0) {
+      return;
+    }
+    long id = nextNumber++;
+    long timeoutNanos = Math.min(query.timeoutNanos(), TIMEOUT_NANOS_MAX);
+    long deadlineNanos = nowNanos + timeoutNanos;
+    Timer timeout = swim.timers().at(deadlineNanos, now -> pending.remove(id));
+    pending.put(id, new Pending(query, timeout));
+    if (pending.size() > PENDING_MAX) {
+      drop(pending.keySet().iterator().next());
+    }
+    out.accept(
+        new ReceivedQuery(id, query.name(), query.payload(), query.sourceNode(), deadlineNanos));
   }
 
-  // ---- the rest ----
-
-  QueryReplies replies() {
-    return replies;
+  /**
+   * The application's answer.
+   *
+   * @return false if the query has timed out or was already answered
+   * @throws IllegalArgumentException if it is too large; the caller may respond again
+   */
+  boolean respond(long nowNanos, long id, Bytes payload) {
+    Pending found = pending.get(id);
+    if (found == null) {
+      return false;
+    }
+    reply(nowNanos, found.query, 0, payload);
+    drop(id);
+    return true;
   }
 
-  IncomingQueries incoming() {
-    return incoming;
+  private void drop(long id) {
+    Pending dropped = pending.remove(id);
+    if (dropped != null) {
+      dropped.timeout.cancel();
+    }
+  }
+
+  // ---- the conflict query ----
+
+  /*
+   * Serf's _serf_conflict query asks which address this node has for a name. A serf agent asks that
+   * if another process has its name, and exits unless most answers name its own address. Paceline
+   * itself asks in another way, see LocalNameConflict.
+   */
+
+  /** The member that has the name abstains. */
+  private void answerConflict(long nowNanos, QueryMessage query) {
+    String name = query.payload().utf8();
+    if (name.equals(swim.local().name())) {
+      return;
+    }
+    Optional<ConflictResponse> owner =
+        Optional.ofNullable(directory.get(name)).map(Queries::describe);
+    Bytes payload = SerfCodec.encodeConflictResponse(owner);
+    if (fits(query, payload)) {
+      reply(nowNanos, query, 0, payload);
+    }
+  }
+
+  private static ConflictResponse describe(MemberEntry entry) {
+    SwimMember member = entry.swim();
+    return new ConflictResponse(
+        member.name(), member.address(), entry.tags(), code(entry.status()), member.versions());
+  }
+
+  /** Serf's number of a status. */
+  private static int code(MemberStatus status) {
+    return switch (status) {
+      case ALIVE -> 1;
+      case LEAVING -> 2;
+      case LEFT -> 3;
+      case FAILED -> 4;
+    };
+  }
+
+  // ---- sending responses ----
+
+  /*
+   * Responses go to the originator: directly and, on request, relayed by other members. Only
+   * members' addresses are used, which prevents reflection attacks on third parties.
+   */
+
+  /**
+   * Responds to a query.
+   *
+   * @throws IllegalArgumentException if the response is too large; nothing is sent
+   */
+  void reply(long nowNanos, QueryMessage query, long flags, Bytes payload) {
+    SwimMember local = swim.local();
+    QueryResponse response =
+        new QueryResponse(query.lTime(), query.id(), local.name(), flags, payload);
+    Bytes body = SerfCodec.encode(response);
+    requireSize(body);
+    if (query.source().equals(local.address())) {
+      onResponse(nowNanos, response);
+    } else if (isMember(query.sourceNode(), query.source())) {
+      swim.sendUser(query.source(), body);
+      relay(query, body);
+    } else {
+      drops.increment(SerfDrop.NON_MEMBER);
+    }
+  }
+
+  /** Whether a response with this payload is within the size limit. */
+  boolean fits(QueryMessage query, Bytes payload) {
+    return bytes(query, payload) <= config.responseBytesMax();
+  }
+
+  private int bytes(QueryMessage query, Bytes payload) {
+    String from = swim.local().name();
+    return SerfCodec.encode(new QueryResponse(query.lTime(), query.id(), from, 0, payload)).size();
+  }
+
+  private void requireSize(Bytes body) {
+    if (body.size() > config.responseBytesMax()) {
+      throw new IllegalArgumentException(
+          "query response takes "
+              + body.size()
+              + " bytes, at most "
+              + config.responseBytesMax()
+              + " allowed");
+    }
+  }
+
+  private void relay(QueryMessage query, Bytes body) {
+    int copies = query.relayFactor();
+    if (copies == 0 || directory.up() < copies + 1) {
+      return;
+    }
+    Bytes relayed = SerfCodec.encode(new Relay(query.source(), query.sourceNode(), body));
+    if (relayed.size() <= config.responseBytesMax()) {
+      directory
+          .random(random, copies, this::isRelay)
+          .forEach(entry -> swim.sendUser(entry.swim().address(), relayed));
+    }
+  }
+
+  private boolean isRelay(MemberEntry entry) {
+    return entry.status() == MemberStatus.ALIVE
+        && entry.swim().versions().protocolMax() >= Versions.CRC
+        && !entry.name().equals(swim.local().name());
+  }
+
+  /** Relays a message for a peer. */
+  void onRelay(Relay relay) {
+    if (relay.message().size() <= config.responseBytesMax()
+        && isMember(relay.destinationName(), relay.destination())) {
+      swim.sendUser(relay.destination(), relay.message());
+    } else {
+      drops.increment(SerfDrop.NON_MEMBER);
+    }
+  }
+
+  private boolean isMember(String name, PeerAddress address) {
+    MemberEntry named = directory.get(name);
+    return (named != null && named.swim().address().equals(address))
+        || directory.entries().stream().anyMatch(entry -> entry.swim().address().equals(address));
+  }
+
+  // ---- accessors ----
+
+  KeyQueries keyQueries() {
+    return keyQueries;
   }
 
   /** A peer's query clock. */
@@ -171,5 +415,45 @@ final class Queries {
 
   long lTime() {
     return clock.time();
+  }
+
+  /**
+   * Remembers the queries of the last 512 Lamport times by their ids, to tell new ones from those
+   * that were seen. Not thread-safe.
+   */
+  private static final class QueryBuffer {
+    static final int SLOTS = 512;
+    static final int IDS_PER_SLOT_MAX = 64;
+
+    private final long[] lTimes = new long[SLOTS];
+    private final long[][] ids = new long[SLOTS][];
+
+    QueryBuffer() {
+      Arrays.fill(ids, new long[0]);
+    }
+
+    /**
+     * Records a query and returns whether it is new. One that is too old, or exceeds the limit for
+     * its Lamport time, counts as seen.
+     *
+     * @param clock the query clock after it has witnessed the query
+     */
+    boolean offer(long lTime, long id, long clock) {
+      if (lTime < clock - SLOTS) {
+        return false;
+      }
+      int index = (int) (lTime % SLOTS);
+      if (lTimes[index] != lTime) {
+        lTimes[index] = lTime;
+        ids[index] = new long[0];
+      }
+      long[] seen = ids[index];
+      if (seen.length == IDS_PER_SLOT_MAX || Arrays.stream(seen).anyMatch(known -> known == id)) {
+        return false;
+      }
+      ids[index] = Arrays.copyOf(seen, seen.length + 1);
+      ids[index][seen.length] = id;
+      return true;
+    }
   }
 }

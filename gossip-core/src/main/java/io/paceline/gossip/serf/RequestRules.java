@@ -3,10 +3,10 @@ package io.paceline.gossip.serf;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.QueryResponse;
 import io.paceline.gossip.message.SerfMessage;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryResponse;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.wire.SerfCodec;
 
 /**

@@ -1,7 +1,7 @@
 package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.UserMessage;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.swim.BroadcastQueue;
 import io.paceline.gossip.swim.BroadcastQueue.Broadcast;
 import io.paceline.gossip.swim.MessageSizer;

@@ -5,15 +5,15 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.Coordinate;
-import io.paceline.gossip.message.JoinIntent;
-import io.paceline.gossip.message.LeaveIntent;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.QueryResponse;
-import io.paceline.gossip.message.Relay;
 import io.paceline.gossip.message.SerfMessage;
-import io.paceline.gossip.message.SerfState;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.SerfMessage.JoinIntent;
+import io.paceline.gossip.message.SerfMessage.LeaveIntent;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryResponse;
+import io.paceline.gossip.message.SerfMessage.Relay;
+import io.paceline.gossip.message.SerfMessage.SerfState;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.MessageSizer;
 import io.paceline.gossip.swim.PacketBuilder;
@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -46,10 +47,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link UserEvents} and {@link EventBuffer}: events, each delivered once;
  *   <li>{@link Queries}: queries and responses;
  *   <li>{@link Vivaldi}: network coordinates;
- *   <li>{@link Reconnects}, {@link Reaper}, {@link LeaveSequence}: timer-driven tasks.
+ *   <li>{@link Reconnects}, {@link LeaveSequence}: timer-driven tasks.
  * </ul>
  */
 public final class SerfProtocol implements SwimDelegate {
+  private final String localName;
   private final SwimView swim;
   private final SerfConfig config;
   private final int retransmitMultiplier;
@@ -64,15 +66,22 @@ public final class SerfProtocol implements SwimDelegate {
   private final Intents intents;
   private final UserEvents userEvents;
   private final Queries queries;
-  private final LocalState localState;
-  private final KeyOperations keyOperations;
+
   private final NetworkCoordinates coordinates;
   private final Reconnects reconnects;
-  private final Reaper reaper;
+
   private final LeaveSequence leaving;
 
   /** Seeds with a requested join in progress. */
   private final Set<PeerAddress> joining = new LinkedHashSet<>();
+
+  /**
+   * The cache key of the encoded state. Not a record: its equals() is linked on first use, which
+   * would delay the first exchange with a seed by 40 ms.
+   */
+  private List<Object> stateKey = List.of();
+
+  private Bytes encodedState = Bytes.EMPTY;
 
   /**
    * @param swim the SWIM layer, not started yet; this, or a delegate that passes everything on to
@@ -88,6 +97,7 @@ public final class SerfProtocol implements SwimDelegate {
       RandomGenerator random,
       @Nullable KeyManager keys,
       SerfEvents events) {
+    this.localName = localName;
     this.swim = swim;
     this.config = config;
     this.retransmitMultiplier = swimConfig.gossip().retransmitMultiplier();
@@ -100,14 +110,13 @@ public final class SerfProtocol implements SwimDelegate {
         new MemberStates(
             directory, tags, memory.membersMax(), events::membership, coordinates::forget);
     intents = new Intents(localName, directory, states, recent, broadcasts, drops);
-    EventCoalescer coalescer =
-        new EventCoalescer(config.events(), swim.timers(), events::userEvent);
-    userEvents = new UserEvents(config.events(), broadcasts, coalescer, drops);
+
+    userEvents =
+        new UserEvents(config.events(), broadcasts, swim.timers(), drops, events::userEvent);
     queries = new Queries(swim, config, directory, broadcasts, random, drops, keys, events::query);
-    localState = new LocalState(directory, intents, userEvents, queries);
-    keyOperations = new KeyOperations(queries, directory);
+
     reconnects = new Reconnects(directory, swim, random, memory.reconnectInterval());
-    reaper = new Reaper(memory, localName, directory, states, recent, swim.timers());
+
     leaving =
         new LeaveSequence(
             config.leaving(),
@@ -126,7 +135,7 @@ public final class SerfProtocol implements SwimDelegate {
 
   /** Starts this layer, before or after the SWIM layer. */
   public void start(long nowNanos) {
-    reaper.start(nowNanos);
+    scheduleReaping(nowNanos);
     reconnects.start(nowNanos);
   }
 
@@ -172,7 +181,7 @@ public final class SerfProtocol implements SwimDelegate {
    * @throws IllegalArgumentException if it is too large; the caller may respond again
    */
   public boolean respond(long nowNanos, long query, Bytes payload) {
-    return queries.incoming().respond(nowNanos, query, payload);
+    return queries.respond(nowNanos, query, payload);
   }
 
   /**
@@ -184,7 +193,7 @@ public final class SerfProtocol implements SwimDelegate {
    */
   public void operateKeys(
       long nowNanos, KeyOperation operation, Bytes key, Consumer<KeyResponses> out) {
-    keyOperations.run(nowNanos, operation, key, out);
+    queries.keyQueries().run(nowNanos, operation, key, out);
   }
 
   /**
@@ -274,7 +283,7 @@ public final class SerfProtocol implements SwimDelegate {
       case USER_EVENT -> userEvents.onEvent(nowNanos, (UserEventMessage) message, body);
       case QUERY -> queries.onQuery(nowNanos, (QueryMessage) message, body);
       case QUERY_RESPONSE -> queries.onResponse(nowNanos, (QueryResponse) message);
-      case RELAY -> queries.replies().onRelay((Relay) message);
+      case RELAY -> queries.onRelay((Relay) message);
       case STATE -> drops.increment(SerfDrop.MALFORMED); // only valid in a push/pull
     }
   }
@@ -308,9 +317,46 @@ public final class SerfProtocol implements SwimDelegate {
 
   // ---- push/pull ----
 
+  /**
+   * The encoding is cached, because it lists every member and rarely changes between push/pulls.
+   */
   @Override
   public Bytes localState(long nowNanos, boolean join) {
-    return localState.encoded();
+    List<Object> current =
+        List.of(
+            directory.changes(),
+            intents.lTime(),
+            userEvents.lTime(),
+            userEvents.events(),
+            queries.lTime());
+    if (!current.equals(stateKey)) {
+      stateKey = current;
+      encodedState = encodeState();
+    }
+    return encodedState;
+  }
+
+  private Bytes encodeState() {
+    return SerfCodec.encode(
+        new SerfState(
+            intents.lTime(),
+            intents.statusLTimes(),
+            intents.leftMembers(),
+            userEvents.lTime(),
+            userEvents.events(),
+            queries.lTime()));
+  }
+
+  /**
+   * Whether a peer's state equals the last local one, so that there is nothing to merge. If so, its
+   * bytes replace ours, which lets a thousand simulated engines share one copy.
+   */
+  private boolean isLocalState(Bytes state) {
+    if (!state.equals(encodedState)) {
+      return false;
+    }
+    encodedState = state;
+    return true;
   }
 
   @Override
@@ -318,7 +364,7 @@ public final class SerfProtocol implements SwimDelegate {
     if (state.isEmpty()) {
       return; // a memberlist peer without a Serf layer
     }
-    if (!join && localState.isShownBy(state)) {
+    if (!join && isLocalState(state)) {
       return; // the common case in a converged cluster
     }
     if (decode(state) instanceof SerfState decoded) {
@@ -367,7 +413,7 @@ public final class SerfProtocol implements SwimDelegate {
     states.onDown(nowNanos, member);
   }
 
-  /** This layer remembers longer: see {@link Reaper}. */
+  /** This layer remembers longer: until it reaps the member. */
   @Override
   public void onPurged(long nowNanos, SwimMember member) {}
 
@@ -381,4 +427,40 @@ public final class SerfProtocol implements SwimDelegate {
   public void onNameLost(long nowNanos, PeerAddress winner) {
     events.nameLost(winner);
   }
+
+  // ---- reaping ----
+
+  // Failed and left members are removed after their timeouts, as are intents about unknown members.
+
+  private void scheduleReaping(long nowNanos) {
+    swim.timers()
+        .at(
+            nowNanos + config.memory().reapInterval().toNanos(),
+            now -> {
+              reap(now);
+              scheduleReaping(now);
+            });
+  }
+
+  private void reap(long nowNanos) {
+    recent.expire(nowNanos - config.memory().intentTimeout().toNanos());
+    reap(directory.failed(), nowNanos - config.memory().reconnectTimeout().toNanos());
+    reap(directory.left(), nowNanos - config.memory().tombstoneTimeout().toNanos());
+  }
+
+  private void reap(NavigableSet<MemberEntry> departed, long beforeNanos) {
+    List<MemberEntry> overdue =
+        departed.stream()
+            .takeWhile(entry -> entry.departedAtNanos() - beforeNanos < 0)
+            .filter(entry -> !entry.name().equals(localName))
+            .toList();
+    overdue.forEach(states::forget);
+  }
+
+  /**
+   * A member that failed or left.
+   *
+   * @param departedAtNanos engine time at which it was declared dead or said that it left
+   */
+  public record FormerMember(String name, long departedAtNanos) {}
 }

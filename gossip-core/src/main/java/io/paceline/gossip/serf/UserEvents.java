@@ -2,33 +2,56 @@ package io.paceline.gossip.serf;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.UserEvent;
-import io.paceline.gossip.message.SerfState;
-import io.paceline.gossip.message.SerfState.EventsAt;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.SerfMessage.SerfState;
+import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.swim.Counters;
+import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.gossip.swim.DeadlineQueue.Timer;
 import io.paceline.gossip.wire.SerfCodec;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * User events: each is delivered once, at every member, and passed on byte for byte. Their order is
  * that of the event clock only roughly; nothing here puts them in order.
  */
 final class UserEvents {
+
+  /** The limit on pending names; exceeding it flushes all of them. */
+  static final int NAMES_MAX = 1024;
+
+  /** Events of one name and one Lamport time: none of them is later, so all are kept. */
+  private static final int EVENTS_PER_NAME_MAX = 64;
+
   private final SerfConfig.Events config;
   private final SerfBroadcasts broadcasts;
-  private final EventCoalescer coalescer;
+
   private final Counters<SerfDrop> drops;
   private final EventBuffer buffer = new EventBuffer();
   private final LamportClock clock = new LamportClock();
 
+  private final DeadlineQueue timers;
+  private final Consumer<UserEvent> out;
+  private final Map<String, List<UserEvent>> latest = new LinkedHashMap<>();
+
+  private @Nullable Timer period;
+  private @Nullable Timer quiescent;
+
   UserEvents(
       SerfConfig.Events config,
       SerfBroadcasts broadcasts,
-      EventCoalescer coalescer,
-      Counters<SerfDrop> drops) {
+      DeadlineQueue timers,
+      Counters<SerfDrop> drops,
+      Consumer<UserEvent> out) {
     this.config = config;
     this.broadcasts = broadcasts;
-    this.coalescer = coalescer;
+    this.timers = timers;
+    this.out = out;
     this.drops = drops;
   }
 
@@ -84,7 +107,7 @@ final class UserEvents {
     }
     switch (buffer.offer(event, clock.time())) {
       case NEW -> {
-        coalescer.onEvent(
+        deliver(
             nowNanos, UserEvent.of(event.lTime(), event.name(), event.payload(), event.coalesce()));
         return true;
       }
@@ -101,5 +124,61 @@ final class UserEvents {
 
   List<EventsAt> events() {
     return buffer.events();
+  }
+
+  // ---- coalescing ----
+
+  /*
+   * Of a burst with one name, only the latest is delivered, after the quiescent period or the
+   * coalesce period. Events without the coalesce flag are delivered immediately.
+   */
+
+  private void deliver(long nowNanos, UserEvent event) {
+    if (!event.coalesce() || config.coalescePeriod().isZero()) {
+      out.accept(event);
+      return;
+    }
+    keep(event);
+    if (latest.size() > NAMES_MAX) {
+      flush();
+    } else {
+      rearm(nowNanos);
+    }
+  }
+
+  private void keep(UserEvent event) {
+    List<UserEvent> kept = latest.computeIfAbsent(event.name(), name -> new ArrayList<>(1));
+    if (!kept.isEmpty() && event.lTime() > kept.get(0).lTime()) {
+      kept.clear();
+    }
+    boolean older = !kept.isEmpty() && event.lTime() < kept.get(0).lTime();
+    if (!older && kept.size() < EVENTS_PER_NAME_MAX) {
+      kept.add(event);
+    }
+  }
+
+  private void rearm(long nowNanos) {
+    if (period == null) {
+      period = timers.at(nowNanos + config.coalescePeriod().toNanos(), now -> flush());
+    }
+    if (quiescent != null) {
+      quiescent.cancel();
+    }
+    quiescent = timers.at(nowNanos + config.quiescentPeriod().toNanos(), now -> flush());
+  }
+
+  private void flush() {
+    List<UserEvent> due = new ArrayList<>();
+    latest.values().forEach(due::addAll);
+    latest.clear();
+    if (period != null) {
+      period.cancel();
+      period = null;
+    }
+    if (quiescent != null) {
+      quiescent.cancel();
+      quiescent = null;
+    }
+    due.forEach(out);
   }
 }

@@ -1,6 +1,6 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Ack;
+import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Alive;
+import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.PushPullNode;
 import java.util.List;
 

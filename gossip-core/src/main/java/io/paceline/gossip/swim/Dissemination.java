@@ -1,7 +1,7 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
@@ -32,17 +32,17 @@ final class Dissemination {
 
   Dissemination(SwimCore core) {
     this.core = core;
-    this.queue = new BroadcastQueue(core.sizer(), broadcastsMax(core));
-    Duration interval = core.config().gossip().interval();
+    this.queue = new BroadcastQueue(core.sizer, broadcastsMax(core));
+    Duration interval = core.config.gossip().interval();
     this.intervalNanos = interval.toNanos();
   }
 
   private static int broadcastsMax(SwimCore core) {
-    return SwimLimits.BROADCASTS_PER_MEMBER_MAX * core.config().admission().membersMax();
+    return SwimLimits.BROADCASTS_PER_MEMBER_MAX * core.config.admission().membersMax();
   }
 
   void start(long nowNanos) {
-    nextTickNanos = nowNanos + (hasTicker() ? core.random().nextLong(intervalNanos) : 0);
+    nextTickNanos = nowNanos + (hasTicker() ? core.random.nextLong(intervalNanos) : 0);
   }
 
   /** Queues a broadcast about a member, replacing any older one about that member. */
@@ -62,32 +62,32 @@ final class Dissemination {
 
   /** Sends one message, with broadcasts beside it if an alive member has the address. */
   void sendWithBroadcasts(long nowNanos, PeerAddress to, Message message) {
-    SwimMember member = core.table().at(to);
+    SwimMember member = core.table.at(to);
     if (member != null && getsBroadcasts(member)) {
       sendWithBroadcasts(nowNanos, member, message);
     } else {
-      core.out().packet(to, List.of(message), false);
+      core.out.packet(to, List.of(message), false);
     }
   }
 
   /** Sends one message to an alive member, with as many broadcasts as fit beside it. */
   void sendWithBroadcasts(long nowNanos, SwimMember to, Message message) {
-    PacketBuilder packet = new PacketBuilder(to, to.address(), core.sizer());
+    PacketBuilder packet = new PacketBuilder(to, to.address(), core.sizer);
     packet.begin(message);
     fill(nowNanos, packet);
-    core.out().packet(packet.to(), packet.parts(), false);
+    core.out.packet(packet.to(), packet.parts(), false);
   }
 
   private void fill(long nowNanos, PacketBuilder packet) {
     if (!queue.isEmpty()) {
       queue.fill(packet, transmitsMax());
     }
-    core.delegate().fill(nowNanos, packet);
+    core.delegate.fill(nowNanos, packet);
   }
 
   private int transmitsMax() {
     return SwimMath.retransmitLimit(
-        core.config().gossip().retransmitMultiplier(), core.clusterSize());
+        core.config.gossip().retransmitMultiplier(), core.clusterSize());
   }
 
   /** The number of queued broadcasts. */
@@ -100,11 +100,11 @@ final class Dissemination {
    * there are no peers, so that the first broadcast to a seed is not delayed.
    */
   void arm(long nowNanos) {
-    boolean waiting = !queue.isEmpty() || core.delegate().hasBroadcasts();
-    if (waiting && (tick == null || !tick.isPending()) && core.table().size() > 1) {
+    boolean waiting = !queue.isEmpty() || core.delegate.hasBroadcasts();
+    if (waiting && (tick == null || !tick.isPending()) && core.table.size() > 1) {
       boolean silent = nextTickNanos - nowNanos <= 0;
       long waitNanos = hasTicker() ? Math.floorMod(nextTickNanos - nowNanos, intervalNanos) : 0;
-      tick = core.timers().at(silent ? nowNanos + waitNanos : nextTickNanos, this::onTick);
+      tick = core.timers.at(silent ? nowNanos + waitNanos : nextTickNanos, this::onTick);
     }
   }
 
@@ -115,7 +115,7 @@ final class Dissemination {
       // A member that was falsely declared dead can refute; later it finds out when it pings.
       // It is an extra target, or alive members would get little gossip after a mass failure.
       long recentNanos = INTERVALS_TO_THE_DEAD * intervalNanos;
-      SwimMember dead = core.table().randomDead(nowNanos - recentNanos);
+      SwimMember dead = core.table.randomDead(nowNanos - recentNanos);
       if (dead != null && core.drawsContact()) {
         gossip(nowNanos, dead);
       }
@@ -127,10 +127,10 @@ final class Dissemination {
   }
 
   private List<SwimMember> targets(Predicate<SwimMember> filter) {
-    int nodes = core.config().gossip().nodes();
+    int nodes = core.config.gossip().nodes();
     return core.uses(Mechanism.JOIN_BURSTS)
-        ? core.table().inTurn(nodes, filter)
-        : core.table().random(nodes, filter);
+        ? core.table.inTurn(nodes, filter)
+        : core.table.random(nodes, filter);
   }
 
   /**
@@ -138,15 +138,15 @@ final class Dissemination {
    * member of another cluster, which would merge both if it learned of a third member.
    */
   private void gossip(long nowNanos, SwimMember member) {
-    PacketBuilder packet = new PacketBuilder(member, member.address(), core.sizer());
+    PacketBuilder packet = new PacketBuilder(member, member.address(), core.sizer);
     if (getsBroadcasts(member)) {
       fill(nowNanos, packet);
     } else {
-      packet.begin(member.suspectOrDeadMessage(core.localName()));
+      packet.begin(member.suspectOrDeadMessage(core.localName));
     }
     if (!packet.parts().isEmpty()) {
       boolean checksum = member.versions().protocolMax() >= Versions.CRC;
-      core.out().packet(member.address(), packet.parts(), checksum);
+      core.out.packet(member.address(), packet.parts(), checksum);
     }
   }
 
@@ -156,7 +156,7 @@ final class Dissemination {
    * retransmissions internally before it knows the members of the other half.
    */
   private long nextIntervalNanos() {
-    return intervalNanos / 2 + core.random().nextLong(intervalNanos);
+    return intervalNanos / 2 + core.random.nextLong(intervalNanos);
   }
 
   private boolean hasTicker() {
@@ -169,7 +169,7 @@ final class Dissemination {
 
   private boolean isRecentlyDead(long nowNanos, SwimMember member) {
     return member.state() == SwimState.DEAD
-        && nowNanos - member.stateSinceNanos() <= core.config().gossip().toTheDead().toNanos();
+        && nowNanos - member.stateSinceNanos() <= core.config.gossip().toTheDead().toNanos();
   }
 
   private boolean isPeerUp(SwimMember member) {

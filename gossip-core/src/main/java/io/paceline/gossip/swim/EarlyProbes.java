@@ -27,9 +27,9 @@ final class EarlyProbes {
   /** A peer began to suspect a member; we have not probed it since. */
   void onSuspected(String member) {
     int n = core.clusterSize();
-    int confirmations = SwimMath.confirmationsExpected(core.config().suspicion().multiplier(), n);
+    int confirmations = SwimMath.confirmationsExpected(core.config.suspicion().multiplier(), n);
     if (core.uses(Mechanism.EARLY_PROBES)
-        && core.random().nextInt(n) < PROBERS_PER_CONFIRMATION * confirmations) {
+        && core.random.nextInt(n) < PROBERS_PER_CONFIRMATION * confirmations) {
       wanted = member; // replaces an older suspect: one slot is enough
     }
   }
@@ -42,7 +42,7 @@ final class EarlyProbes {
       return null;
     }
     wanted = null;
-    SwimMember member = core.table().get(name);
+    SwimMember member = core.table.get(name);
     justTaken = member != null && member.state() == SwimState.SUSPECT;
     return justTaken ? member : null;
   }

@@ -44,7 +44,7 @@ final class EarlyPushPulls {
   EarlyPushPulls(SwimCore core, DeadlineQueue.Action pushPull) {
     this.core = core;
     this.pushPull = pushPull;
-    long intervalNanos = core.config().gossip().interval().toNanos();
+    long intervalNanos = core.config.gossip().interval().toNanos();
     this.graceNanos = GRACE_GOSSIP_INTERVALS * intervalNanos;
     this.burstNanos = BURST_GOSSIP_INTERVALS * intervalNanos;
   }
@@ -63,7 +63,7 @@ final class EarlyPushPulls {
         && joins >= Math.max(2, core.clusterSize() / MEMBERS_PER_JOIN)) {
       pinger = null;
       if (!scheduled) { // jittered, because all members see the same burst
-        schedule(nowNanos, burstNanos / 2 + core.random().nextLong(burstNanos));
+        schedule(nowNanos, burstNanos / 2 + core.random.nextLong(burstNanos));
       }
     }
   }
@@ -74,7 +74,7 @@ final class EarlyPushPulls {
       pauseNanos = 0;
     }
     scheduled = true;
-    core.timers().at(nowNanos + Math.max(waitNanos, restNanos), this::onDue);
+    core.timers.at(nowNanos + Math.max(waitNanos, restNanos), this::onDue);
   }
 
   private void onDue(long nowNanos) {
@@ -84,7 +84,7 @@ final class EarlyPushPulls {
     } else if (!isPingerUnknown()) {
       return; // its broadcast has arrived
     }
-    long intervalNanos = core.config().pushPull().interval().toNanos();
+    long intervalNanos = core.config.pushPull().interval().toNanos();
     long regularNanos = SwimMath.pushPullIntervalNanos(intervalNanos, core.clusterSize());
     pauseNanos = Math.min(regularNanos, 2 * Math.max(graceNanos, pauseNanos));
     lastPushPullNanos = nowNanos;
@@ -92,6 +92,6 @@ final class EarlyPushPulls {
   }
 
   private boolean isPingerUnknown() {
-    return pinger != null && !core.table().isUp(pinger);
+    return pinger != null && !core.table.isUp(pinger);
   }
 }

@@ -2,10 +2,11 @@ package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.SuspicionEvent;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.message.Versions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,14 +34,14 @@ final class LocalMember {
     startNanos = nowNanos;
     SwimMember local =
         new SwimMember(
-            core.localName(), firstAddress, meta, core.versions(), 1, SwimState.ALIVE, nowNanos);
-    core.table().put(local);
+            core.localName, firstAddress, meta, Versions.SERF, 1, SwimState.ALIVE, nowNanos);
+    core.table.put(local);
     announce(local);
-    core.delegate().onJoined(nowNanos, local);
+    core.delegate.onJoined(nowNanos, local);
   }
 
   SwimMember member() {
-    SwimMember local = core.table().get(core.localName());
+    SwimMember local = core.table.get(core.localName);
     if (local == null) {
       throw new IllegalStateException("not started");
     }
@@ -61,9 +62,9 @@ final class LocalMember {
               + "); stop it until its peers have removed it, then start it again");
     }
     SwimMember local = claimed(before, before.incarnation() + 1, meta);
-    core.table().put(local);
+    core.table.put(local);
     announce(local);
-    core.delegate().onUpdated(nowNanos, before, local);
+    core.delegate.onUpdated(nowNanos, before, local);
   }
 
   /** How long this process has been a member, if only of a cluster of one; at least 1. */
@@ -89,9 +90,9 @@ final class LocalMember {
             Math.min(before.incarnation() + 1, SwimLimits.INCARNATION_MAX),
             before.state(),
             before.stateSinceNanos());
-    core.table().put(local);
+    core.table.put(local);
     announce(local);
-    core.delegate().onUpdated(nowNanos, before, local);
+    core.delegate.onUpdated(nowNanos, before, local);
   }
 
   /** Broadcasts that the local member leaves. */
@@ -100,10 +101,10 @@ final class LocalMember {
       return;
     }
     SwimMember left = member().withState(SwimState.LEFT, member().incarnation(), nowNanos);
-    core.table().put(left);
+    core.table.put(left);
     leaveBroadcast =
         gossip.broadcast(left.name(), new Dead(left.incarnation(), left.name(), left.name()));
-    core.delegate().onDown(nowNanos, left);
+    core.delegate.onDown(nowNanos, left);
   }
 
   boolean isLeaving() {
@@ -113,7 +114,7 @@ final class LocalMember {
   /** Whether the leave broadcast has finished, or there is no peer to receive it. */
   boolean isLeaveSpread() {
     return leaveBroadcast != null
-        && (leaveBroadcast.isFinished() || !core.table().anyLiveExcept(core.localName()));
+        && (leaveBroadcast.isFinished() || !core.table.anyLiveExcept(core.localName));
   }
 
   /**
@@ -132,8 +133,8 @@ final class LocalMember {
       SwimMember local = member();
       note(nowNanos, SuspicionEvent.Kind.SUSPECTED, accusedIncarnation, by, what);
       note(nowNanos, SuspicionEvent.Kind.REFUTED, local.incarnation(), local.name(), "");
-      core.health().apply(1);
-      core.counters().increment(SwimCounter.REFUTATIONS);
+      core.health.apply(1);
+      core.counters.increment(SwimCounter.REFUTATIONS);
     }
   }
 
@@ -145,19 +146,19 @@ final class LocalMember {
     SwimMember before = member();
     long incarnation = Math.max(before.incarnation(), claimedIncarnation) + 1;
     if (incarnation > SwimLimits.INCARNATION_MAX) {
-      core.counters().increment(SwimCounter.UNREFUTABLE_CLAIMS);
+      core.counters.increment(SwimCounter.UNREFUTABLE_CLAIMS);
       return false;
     }
     SwimMember local = claimed(before, incarnation, before.meta());
-    core.table().put(local);
+    core.table.put(local);
     announce(local);
     return true;
   }
 
   private void note(
       long nowNanos, SuspicionEvent.Kind kind, long incarnation, String by, String detail) {
-    core.suspicionHistory()
-        .add(core.localName(), new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
+    core.suspicionHistory.add(
+        core.localName, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
   }
 
   private static SwimMember claimed(SwimMember local, long incarnation, Bytes meta) {

@@ -1,7 +1,7 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.Alive;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
@@ -121,29 +121,28 @@ final class LocalNameConflict {
 
   /** Returns false if nothing was done, because too many pings are under way. */
   private boolean ping(long nowNanos, PeerAddress other, AddressChallenges.Outcome outcome) {
-    long waitNanos = core.config().probe().interval().toNanos();
-    return challenges.begin(nowNanos, core.localName(), other, true, waitNanos, outcome);
+    long waitNanos = core.config.probe().interval().toNanos();
+    return challenges.begin(nowNanos, core.localName, other, true, waitNanos, outcome);
   }
 
   private void askMembers(long nowNanos, PeerAddress other, Ack ack) {
-    core.counters().increment(SwimCounter.CONFLICTS);
+    core.counters.increment(SwimCounter.CONFLICTS);
     Round asked = new Round(other, isFirst(nowNanos, other, ack.uptimeMillis()));
     round = asked;
     List<SwimMember> members =
-        core.table()
-            .random(
-                MEMBERS_ASKED_MAX,
-                m ->
-                    m.state() == SwimState.ALIVE
-                        && !core.isLocal(m.name())
-                        && !m.address().equals(other));
+        core.table.random(
+            MEMBERS_ASKED_MAX,
+            m ->
+                m.state() == SwimState.ALIVE
+                    && !core.isLocal(m.name())
+                    && !m.address().equals(other));
     asked.expected = members.size();
     if (members.isEmpty()) {
       decide(nowNanos, asked);
       return;
     }
     members.forEach(m -> inspector.inspect(m.address(), (nodes, now) -> count(now, asked, nodes)));
-    core.timers().at(nowNanos + ANSWERS_NANOS, now -> decide(now, asked));
+    core.timers.at(nowNanos + ANSWERS_NANOS, now -> decide(now, asked));
   }
 
   private boolean isFirst(long nowNanos, PeerAddress other, long uptimeMillis) {
@@ -181,7 +180,7 @@ final class LocalNameConflict {
     if (asked.isWon()) {
       keep(nowNanos, asked);
     } else if (isLower(asked.other)) {
-      core.timers().at(nowNanos + SECOND_PING_NANOS, now -> pingAgain(now, asked));
+      core.timers.at(nowNanos + SECOND_PING_NANOS, now -> pingAgain(now, asked));
     } else {
       giveUp(nowNanos, asked);
     }
@@ -191,7 +190,7 @@ final class LocalNameConflict {
     LOG.warn(
         "the process at {} also has the name \"{}\"; this node keeps the name because {}",
         asked.other,
-        core.localName(),
+        core.localName,
         asked.isUndecided()
             ? "that process is not known to be older"
             : "the members know it by that name");
@@ -200,7 +199,7 @@ final class LocalNameConflict {
 
   private void end(long nowNanos) {
     round = null;
-    pause = core.timers().at(nowNanos + PAUSE_NANOS, now -> {});
+    pause = core.timers.at(nowNanos + PAUSE_NANOS, now -> {});
   }
 
   private void pingAgain(long nowNanos, Round asked) {
@@ -222,6 +221,6 @@ final class LocalNameConflict {
 
   /** {@link #round} stays, so that later claims are ignored. */
   private void giveUp(long nowNanos, Round asked) {
-    core.delegate().onNameLost(nowNanos, asked.other);
+    core.delegate.onNameLost(nowNanos, asked.other);
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberIndex {
   static final MemberIndex EMPTY = new MemberIndex(SortedTree.empty(), SortedTree.empty());
 
-  /** A member and its number in each {@link SlotOrder}, which survives changes of its state. */
+  /** A member and its number in each order of the table, which survives changes of its state. */
   record Slot(int number, SwimMember member) {}
 
   final SortedTree<String, Slot> byName;

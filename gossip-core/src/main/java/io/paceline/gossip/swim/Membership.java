@@ -1,13 +1,18 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.gossip.cluster.SuspicionEvent.Kind;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.message.Versions;
+import io.paceline.ratelimit.TokenBucket;
+import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies alive, suspect and dead messages to the member table and the suspicion timers
@@ -18,15 +23,26 @@ import org.jspecify.annotations.Nullable;
  * dropped: see {@link SwimLimits}.
  */
 final class Membership {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+  /** Enough for all suspicions that cross a refutation in transit; further ones get no reply. */
+  private static final int STALE_REPLIES_PER_SECOND = 128;
+
   private final SwimCore core;
   private final LocalMember local;
   private final Dissemination gossip;
   private final UnverifiedMembers unverified;
-  private final NameConflicts conflicts;
+
   private final EarlyProbes early;
-  private final StaleSuspicionReplies staleSuspicions;
+
   private final Suspicions suspicions;
   private final LongConsumer joined;
+
+  private final LocalNameConflict localName;
+  private final AddressChallenges challenges;
+
+  private final TokenBucket staleReplies = new TokenBucket(STALE_REPLIES_PER_SECOND);
 
   Membership(
       SwimCore core,
@@ -42,10 +58,10 @@ final class Membership {
     this.local = local;
     this.gossip = gossip;
     this.unverified = new UnverifiedMembers(core, pings);
-    this.conflicts =
-        new NameConflicts(core, localName, challenges, unverified, this::accept, this::onConfirmed);
+    this.localName = localName;
+    this.challenges = challenges;
     this.early = early;
-    this.staleSuspicions = new StaleSuspicionReplies(core);
+
     this.suspicions = new Suspicions(core, this::onSuspicionExpired);
   }
 
@@ -57,7 +73,7 @@ final class Membership {
    * @param sender as with {@link #onSuspect}
    */
   void onAlive(long nowNanos, @Nullable PeerAddress sender, Alive claim) {
-    onAlive(nowNanos, sender, claim, core.admission().isAuthenticated());
+    onAlive(nowNanos, sender, claim, core.admission.isAuthenticated());
   }
 
   /**
@@ -70,7 +86,7 @@ final class Membership {
 
   /** Like {@link #onTrustedAlive}, but a new member is not broadcast: the peers know it. */
   void onEstablishedAlive(long nowNanos, Alive claim) {
-    boolean isNew = core.table().get(claim.node()) == null;
+    boolean isNew = core.table.get(claim.node()) == null;
     onTrustedAlive(nowNanos, claim);
     if (isNew) {
       gossip.cancel(claim.node());
@@ -79,19 +95,18 @@ final class Membership {
 
   private void onAlive(long nowNanos, @Nullable PeerAddress sender, Alive claim, boolean trusted) {
     Alive alive = withAddress(claim);
-    SwimMember known = core.table().get(alive.node());
+    SwimMember known = core.table.get(alive.node());
     if (known != null && isStale(alive, known)) {
       return; // the common case, and the cheapest check
     }
     boolean elsewhere = known != null && !known.address().equals(alive.address());
     boolean joins = known == null || (known.state().isDown() && !core.isLocal(known.name()));
-    if (!SwimLimits.isPlausible(alive, core.versions())) {
-      core.counters().increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
+    if (!SwimLimits.isPlausible(alive, Versions.SERF)) {
+      core.counters.increment(SwimCounter.IMPLAUSIBLE_CLAIMS);
     } else if (core.isLocal(alive.node()) && !elsewhere) {
       onAliveAboutLocal(nowNanos, alive);
-    } else if (!core.admission()
-        .admits(alive)) { // it can change nothing, not even cause a conflict
-      core.counters().increment(SwimCounter.CLAIMS_REFUSED);
+    } else if (!core.admission.admits(alive)) { // it can change nothing, not even cause a conflict
+      core.counters.increment(SwimCounter.CLAIMS_REFUSED);
     } else if (joins && unverified.acceptsForwarded(nowNanos, sender, alive)) {
       onConfirmed(nowNanos, alive);
     } else {
@@ -106,10 +121,10 @@ final class Membership {
    */
   private void onAdmitted(long nowNanos, @Nullable SwimMember known, Alive alive, boolean trusted) {
     if (known == null) {
-      boolean wasDead = core.delegate().isRememberedDead(alive.node());
+      boolean wasDead = core.delegate.isRememberedDead(alive.node());
       onNewMember(nowNanos, alive, trusted && !wasDead);
     } else if (!known.address().equals(alive.address())) {
-      conflicts.onAliveElsewhere(nowNanos, known, alive);
+      onAliveElsewhere(nowNanos, known, alive);
     } else if (known.state() == SwimState.DEAD && core.uses(Mechanism.VERIFIED_RETURN)) {
       unverified.verify(nowNanos, alive, this::onConfirmed);
     } else {
@@ -120,7 +135,7 @@ final class Membership {
   private boolean isStale(Alive alive, SwimMember known) {
     return known.address().equals(alive.address())
         && !core.isLocal(alive.node())
-        && !Supersedes.alive(alive.incarnation(), known);
+        && !aliveOverrides(alive.incarnation(), known);
   }
 
   /** Port 0 in a message stands for our own. */
@@ -133,14 +148,14 @@ final class Membership {
   }
 
   private void onAliveAboutLocal(long nowNanos, Alive alive) {
-    if (Supersedes.needsRefutation(alive, local.member())) {
+    if (needsRefutation(alive, local.member())) {
       local.refute(nowNanos, alive.incarnation(), "", "a conflicting alive message");
     }
   }
 
   private void onNewMember(long nowNanos, Alive alive, boolean trusted) {
     if (!hasRoom(nowNanos)) {
-      core.counters().increment(SwimCounter.MEMBERS_REFUSED);
+      core.counters.increment(SwimCounter.MEMBERS_REFUSED);
     } else if (trusted) {
       accept(nowNanos, null, alive);
     } else {
@@ -154,23 +169,23 @@ final class Membership {
 
   /** Former members make room: the limit is one on members that are alive or suspect. */
   private boolean hasRoom(long nowNanos) {
-    if (core.table().size() < core.config().admission().membersMax()) {
+    if (core.table.size() < core.config.admission().membersMax()) {
       return true;
     }
-    SwimMember purged = core.table().purgeLongestDown();
+    SwimMember purged = core.table.purgeLongestDown();
     if (purged != null) {
-      core.delegate().onPurged(nowNanos, purged);
+      core.delegate.onPurged(nowNanos, purged);
     }
     return purged != null;
   }
 
   /** It is certain that the claim is true, but the table may have changed since it was made. */
   private void onConfirmed(long nowNanos, Alive alive) {
-    SwimMember known = core.table().get(alive.node());
+    SwimMember known = core.table.get(alive.node());
     if (known == null) {
       onNewMember(nowNanos, alive, true);
     } else if (known.address().equals(alive.address())
-        ? Supersedes.alive(alive.incarnation(), known)
+        ? aliveOverrides(alive.incarnation(), known)
         : known.state().isDown()) {
       accept(nowNanos, known, alive);
     }
@@ -194,14 +209,14 @@ final class Membership {
             alive.incarnation(),
             SwimState.ALIVE,
             sinceNanos);
-    core.table().put(member);
+    core.table.put(member);
     gossip.broadcast(alive.node(), alive);
     noteAlive(nowNanos, known, alive);
     if (known == null || known.state().isDown()) {
-      core.delegate().onJoined(nowNanos, member);
+      core.delegate.onJoined(nowNanos, member);
       joined.accept(nowNanos);
     } else {
-      core.delegate().onUpdated(nowNanos, known, member);
+      core.delegate.onUpdated(nowNanos, known, member);
     }
   }
 
@@ -217,7 +232,7 @@ final class Membership {
 
   private void noteAlive(long nowNanos, @Nullable SwimMember known, Alive alive) {
     if (known != null && known.state() == SwimState.SUSPECT) {
-      core.counters().increment(SwimCounter.SUSPICIONS_REFUTED);
+      core.counters.increment(SwimCounter.SUSPICIONS_REFUTED);
       note(nowNanos, alive.node(), Kind.REFUTED, alive.incarnation(), alive.node(), "");
     } else if (known != null && known.state().isDown()) {
       String where = "at " + alive.address();
@@ -227,8 +242,64 @@ final class Membership {
 
   private void note(
       long nowNanos, String member, Kind kind, long incarnation, String by, String detail) {
-    core.suspicionHistory()
-        .add(member, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
+    core.suspicionHistory.add(member, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
+  }
+
+  // ---- a known name at another address ----
+
+  /*
+   * Either the member has moved, or two processes have one name. A ping to the old address tells.
+   * If the name is the local member's, LocalNameConflict decides.
+   */
+
+  private void onAliveElsewhere(long nowNanos, SwimMember known, Alive alive) {
+    if (core.isLocal(known.name())) {
+      localName.onClaim(nowNanos, alive);
+      return;
+    }
+    challenges.begin(
+        nowNanos,
+        known.name(),
+        known.address(),
+        known.versions().protocolMax() >= Versions.TCP_PING,
+        challengeNanos(known.state()),
+        (now, ack) -> onOldAddressPinged(now, known, alive, ack != null));
+  }
+
+  /** An alive member gets the duration of a full probe, because an error would displace it. */
+  private long challengeNanos(SwimState state) {
+    SwimConfig.Probe probe = core.config.probe();
+    return (state.isUp() ? probe.interval() : probe.timeout()).toNanos();
+  }
+
+  private void onOldAddressPinged(long nowNanos, SwimMember pinged, Alive alive, boolean acked) {
+    SwimMember known = core.table.get(alive.node());
+    if (acked) {
+      if (known != null && known.state().isUp()) {
+        core.counters.increment(SwimCounter.CONFLICTS);
+        LOG.debug(
+            "name conflict for {}: keeping the member at {}, ignoring the process at {}",
+            known.name(),
+            known.address(),
+            alive.address());
+      }
+    } else if (core.admission.isAuthenticated() && pinged.state() != SwimState.DEAD) {
+      onMoved(nowNanos, pinged, alive);
+    } else { // verified like a new name, or like any return from the dead (ADR 26)
+      unverified.verify(nowNanos, alive, (now, claim) -> onMoved(now, pinged, claim));
+    }
+  }
+
+  /** Applies the move, unless the member was updated since the ping. */
+  private void onMoved(long nowNanos, SwimMember pinged, Alive alive) {
+    SwimMember known = core.table.get(alive.node());
+    if (known != null
+        && known.address().equals(pinged.address())
+        && known.incarnation() == pinged.incarnation()) {
+      accept(nowNanos, known, alive);
+    } else {
+      onConfirmed(nowNanos, alive);
+    }
   }
 
   // ---- suspect ----
@@ -239,8 +310,8 @@ final class Membership {
    * @param sender where the packet came from; null if it came in a push/pull
    */
   void onSuspect(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
-    SwimMember known = core.table().get(suspect.node());
-    if (known == null || !Supersedes.isCurrent(suspect.incarnation(), known)) {
+    SwimMember known = core.table.get(suspect.node());
+    if (known == null || !isCurrent(suspect.incarnation(), known)) {
       replyToStaleSuspicion(nowNanos, sender, suspect.node(), suspect.incarnation());
     } else if (!core.isLocal(suspect.node())) {
       applySuspect(nowNanos, known, suspect);
@@ -250,47 +321,38 @@ final class Membership {
     }
   }
 
-  /** Replies to the sender of a suspicion that has already been refuted. */
-  private void replyToStaleSuspicion(
-      long nowNanos, @Nullable PeerAddress sender, String node, long accused) {
-    SwimMember known = core.table().get(node);
-    if (known != null && known.state() == SwimState.ALIVE && accused < known.incarnation()) {
-      staleSuspicions.answer(nowNanos, sender, known);
-    }
-  }
-
   /**
    * A local probe failed. This counts even if the target has no incarnation left to refute with.
    * Otherwise a forged maximum incarnation would keep it from ever being declared dead.
    */
   void onProbeFailed(long nowNanos, SwimMember target) {
-    SwimMember known = core.table().get(target.name());
+    SwimMember known = core.table.get(target.name());
     if (known != null && target.incarnation() >= known.incarnation()) {
       applySuspect(
-          nowNanos, known, new Suspect(target.incarnation(), target.name(), core.localName()));
+          nowNanos, known, new Suspect(target.incarnation(), target.name(), core.localName));
     }
   }
 
   private void applySuspect(long nowNanos, SwimMember known, Suspect suspect) {
-    SuspicionTimer running = suspicions.of(suspect.node());
-    if (Supersedes.suspect(suspect.incarnation(), known)) {
+    Suspicions.Timer running = suspicions.of(suspect.node());
+    if (suspectOverrides(suspect.incarnation(), known)) {
       beginSuspicion(nowNanos, known, suspect);
     } else if (running != null && core.uses(Mechanism.LHA_SUSPICION)) {
       confirm(nowNanos, known, running, suspect);
     } else {
-      core.table().raiseIncarnation(known, suspect.incarnation());
+      core.table.raiseIncarnation(known, suspect.incarnation());
     }
   }
 
   private void beginSuspicion(long nowNanos, SwimMember known, Suspect suspect) {
     suspicions.drop(suspect.node());
     SwimMember member = known.withState(SwimState.SUSPECT, suspect.incarnation(), nowNanos);
-    core.table().put(member);
+    core.table.put(member);
     gossip.broadcast(suspect.node(), suspect);
     suspicions.begin(nowNanos, suspect);
-    core.counters().increment(SwimCounter.SUSPICIONS_RAISED);
+    core.counters.increment(SwimCounter.SUSPICIONS_RAISED);
     note(nowNanos, suspect.node(), Kind.SUSPECTED, suspect.incarnation(), suspect.from(), "");
-    core.delegate().onUpdated(nowNanos, known, member);
+    core.delegate.onUpdated(nowNanos, known, member);
     if (!core.isLocal(suspect.from())) {
       early.onSuspected(suspect.node());
     }
@@ -299,7 +361,7 @@ final class Membership {
   /**
    * The first confirmation is broadcast even if none is expected, because it is visible to users.
    */
-  private void confirm(long nowNanos, SwimMember known, SuspicionTimer running, Suspect suspect) {
+  private void confirm(long nowNanos, SwimMember known, Suspicions.Timer running, Suspect suspect) {
     String node = suspect.node();
     boolean counts = running.confirm(nowNanos, suspect.from());
     boolean firstConfirmation = running.isFirstConfirmation(suspect.from());
@@ -309,14 +371,44 @@ final class Membership {
       note(nowNanos, node, Kind.CONFIRMED, suspect.incarnation(), suspect.from(), count);
     }
     if (firstConfirmation) {
-      core.delegate().onSuspicionConfirmed(nowNanos, known);
+      core.delegate.onSuspicionConfirmed(nowNanos, known);
     }
   }
 
   private void onSuspicionExpired(String node, long nowNanos) {
-    SwimMember member = core.table().get(node);
+    SwimMember member = core.table.get(node);
     if (member != null && member.state() == SwimState.SUSPECT) {
-      markDeadOrLeft(nowNanos, member, new Dead(member.incarnation(), node, core.localName()));
+      markDeadOrLeft(nowNanos, member, new Dead(member.incarnation(), node, core.localName));
+    }
+  }
+
+  // ---- stale suspicions ----
+
+  /*
+   * The sender of a stale suspicion immediately gets a packet with the refuting incarnation.
+   *
+   * memberlist drops a stale suspicion silently. All transmissions of the refutation to one peer
+   * may be lost. That peer then declares a member dead that the rest of the cluster knows to be
+   * alive. With six members and 30 % loss, this happens about once a minute.
+   */
+
+  /** A sender that is null, or no alive or suspect member, gets no reply. */
+  private void replyToStaleSuspicion(
+      long nowNanos, @Nullable PeerAddress sender, String node, long accused) {
+    SwimMember known = core.table.get(node);
+    if (known == null || known.state() != SwimState.ALIVE || accused >= known.incarnation()) {
+      return;
+    }
+    SwimMember peer = sender == null ? null : core.table.at(sender);
+    if (peer != null
+        && core.uses(Mechanism.SUSPICION_REMINDERS)
+        && peer.state().isUp()
+        && !core.isLocal(peer.name())
+        && staleReplies.tryTake(nowNanos)) {
+      Alive alive =
+          new Alive(
+              known.incarnation(), known.name(), known.address(), known.meta(), known.versions());
+      core.out.packet(peer.address(), List.of(alive), false);
     }
   }
 
@@ -328,8 +420,8 @@ final class Membership {
    * @param sender as with {@link #onSuspect}
    */
   void onDead(long nowNanos, @Nullable PeerAddress sender, Dead dead) {
-    SwimMember known = core.table().get(dead.node());
-    if (known == null || !Supersedes.isCurrent(dead.incarnation(), known)) {
+    SwimMember known = core.table.get(dead.node());
+    if (known == null || !isCurrent(dead.incarnation(), known)) {
       replyToStaleSuspicion(nowNanos, sender, dead.node(), dead.incarnation());
     } else if (!core.isLocal(dead.node())) {
       applyDead(nowNanos, known, dead);
@@ -344,10 +436,10 @@ final class Membership {
    * that is older than the latest of them can then revive the member.
    */
   private void applyDead(long nowNanos, SwimMember known, Dead dead) {
-    if (Supersedes.dead(dead.incarnation(), known)) {
+    if (deadOverrides(dead.incarnation(), known)) {
       markDeadOrLeft(nowNanos, known, dead);
     } else {
-      core.table().raiseIncarnation(known, dead.incarnation());
+      core.table.raiseIncarnation(known, dead.incarnation());
     }
   }
 
@@ -355,23 +447,70 @@ final class Membership {
     suspicions.drop(dead.node());
     SwimState state = dead.left() ? SwimState.LEFT : SwimState.DEAD;
     SwimMember member = known.withState(state, dead.incarnation(), nowNanos);
-    core.table().put(member);
+    core.table.put(member);
     gossip.broadcast(dead.node(), dead);
     noteDown(nowNanos, dead);
-    core.delegate().onDown(nowNanos, member);
+    core.delegate.onDown(nowNanos, member);
   }
 
   private void noteDown(long nowNanos, Dead dead) {
-    core.counters().increment(dead.left() ? SwimCounter.LEAVES : SwimCounter.DEATHS);
+    core.counters.increment(dead.left() ? SwimCounter.LEAVES : SwimCounter.DEATHS);
     Kind kind = dead.left() ? Kind.LEFT : Kind.DECLARED_DEAD;
     note(nowNanos, dead.node(), kind, dead.incarnation(), dead.from(), "");
   }
 
   /** Removes members that have been dead or left for long enough. */
   void purge(long nowNanos) {
-    long toTheDeadNanos = core.config().gossip().toTheDead().toNanos();
-    for (SwimMember member : core.table().purge(nowNanos - toTheDeadNanos)) {
-      core.delegate().onPurged(nowNanos, member);
+    long toTheDeadNanos = core.config.gossip().toTheDead().toNanos();
+    for (SwimMember member : core.table.purge(nowNanos - toTheDeadNanos)) {
+      core.delegate.onPurged(nowNanos, member);
     }
+  }
+
+  // ---- precedence ----
+
+  /*
+   * SWIM's precedence rules (paper section 4.2): which claim about a member overrides what is known
+   * of it.
+   */
+
+  /** Alive needs a strictly higher incarnation, whatever the known state is. */
+  private static boolean aliveOverrides(long incarnation, SwimMember known) {
+    return incarnation > known.incarnation();
+  }
+
+  /**
+   * Whether a peer's suspect or dead message counts. It must refer to the known incarnation or a
+   * later one, and the member must have an incarnation left to refute it with.
+   */
+  private static boolean isCurrent(long accused, SwimMember known) {
+    return accused >= known.incarnation() && accused <= SwimLimits.ACCUSED_INCARNATION_MAX;
+  }
+
+  /**
+   * A suspect message with the known incarnation or a later one makes an alive member suspect. For
+   * a suspect, a later incarnation starts a new suspicion: it must have refuted the previous one.
+   */
+  private static boolean suspectOverrides(long incarnation, SwimMember known) {
+    return switch (known.state()) {
+      case ALIVE -> incarnation >= known.incarnation();
+      case SUSPECT -> incarnation > known.incarnation();
+      case DEAD, LEFT -> false;
+    };
+  }
+
+  /** Death overrides alive and suspect of the same or an earlier incarnation, and is final. */
+  private static boolean deadOverrides(long incarnation, SwimMember known) {
+    return incarnation >= known.incarnation() && known.state().isUp();
+  }
+
+  /**
+   * Whether a claim about the local member must be refuted, because it differs from our state and
+   * peers would keep it. An older incarnation is stale, and an equal one may be our own echo.
+   */
+  private static boolean needsRefutation(Alive claim, SwimMember local) {
+    return claim.incarnation() > local.incarnation()
+        || (claim.incarnation() == local.incarnation()
+            && !(claim.meta().equals(local.meta()) && claim.versions().equals(local.versions())));
   }
 }

@@ -70,13 +70,13 @@ final class PeerPaths {
   }
 
   private void begin(long nowNanos, PeerAddress peer) {
-    SwimMember member = core.table().at(peer);
+    SwimMember member = core.table.at(peer);
     if (member == null || !isChecked(member)) {
       forget(peer);
       return;
     }
     known.add(peer);
-    long waitNanos = TCP_PROBE_INTERVALS * core.config().probe().interval().toNanos();
+    long waitNanos = TCP_PROBE_INTERVALS * core.config.probe().interval().toNanos();
     Check check = new Check(peer, pings.addForAddress(member.name(), peer), nowNanos + waitNanos);
     running++;
     check.ping.whenAcked((now, from, ack) -> onAck(now, check, from == null));
@@ -89,7 +89,7 @@ final class PeerPaths {
     return member.state().isUp()
         && !core.isLocal(member.name())
         && member.versions().protocolMax() >= Versions.TCP_PING
-        && core.config().probe().tcpFallback();
+        && core.config.probe().tcpFallback();
   }
 
   private void pingAgain(long nowNanos, Check check) {
@@ -102,7 +102,7 @@ final class PeerPaths {
       if (!check.udpAcked) {
         check.ping.sendUdp();
       }
-      long waitNanos = core.config().probe().timeout().toNanos() / 2;
+      long waitNanos = core.config.probe().timeout().toNanos() / 2;
       check.ping.timeoutAt(nowNanos + waitNanos, now -> pingAgain(now, check));
     }
   }
@@ -122,8 +122,8 @@ final class PeerPaths {
   /** The peer may just be starting, so another stream is opened. */
   private void onStreamEnded(long nowNanos, Check check) {
     if (!check.tcpAcked) {
-      long waitNanos = core.config().probe().interval().toNanos();
-      core.timers().at(nowNanos + waitNanos, now -> check.ping.sendTcp());
+      long waitNanos = core.config.probe().interval().toNanos();
+      core.timers.at(nowNanos + waitNanos, now -> check.ping.sendTcp());
     }
   }
 
@@ -137,8 +137,8 @@ final class PeerPaths {
       checkAgain(nowNanos, check.peer);
     } else {
       fallback.unblock(check.peer);
-      long pauseNanos = PAUSE_PROBE_INTERVALS * core.config().probe().interval().toNanos();
-      core.timers().at(nowNanos + pauseNanos, now -> forget(check.peer));
+      long pauseNanos = PAUSE_PROBE_INTERVALS * core.config.probe().interval().toNanos();
+      core.timers.at(nowNanos + pauseNanos, now -> forget(check.peer));
     }
   }
 
@@ -146,22 +146,22 @@ final class PeerPaths {
     boolean isNew = !fallback.isBlocked(peer, transport);
     fallback.block(peer, transport);
     checkAgain(nowNanos, peer);
-    SwimMember member = core.table().at(peer);
+    SwimMember member = core.table.at(peer);
     if (member != null) {
-      core.delegate().onTransportBlocked(nowNanos, member, transport);
+      core.delegate.onTransportBlocked(nowNanos, member, transport);
     }
     if (isNew) {
-      core.table()
+      core.table
           .random(OTHERS_CHECKED, other -> isChecked(other) && !known.contains(other.address()))
           .forEach(other -> check(nowNanos, other.address()));
     }
   }
 
   private void checkAgain(long nowNanos, PeerAddress peer) {
-    long interval = core.config().pushPull().interval().toNanos();
+    long interval = core.config.pushPull().interval().toNanos();
     long pause = SwimMath.pushPullIntervalNanos(interval, core.clusterSize());
-    long wait = pause / 2 + core.random().nextLong(pause);
-    core.timers().at(nowNanos + wait, now -> onCheckDue(now, peer));
+    long wait = pause / 2 + core.random.nextLong(pause);
+    core.timers.at(nowNanos + wait, now -> onCheckDue(now, peer));
   }
 
   /**
@@ -170,7 +170,7 @@ final class PeerPaths {
   private void onCheckDue(long nowNanos, PeerAddress peer) {
     if (fallback.hasDiverted(peer) || core.drawsContact()) {
       begin(nowNanos, peer);
-    } else if (core.table().at(peer) == null) {
+    } else if (core.table.at(peer) == null) {
       forget(peer);
     } else {
       checkAgain(nowNanos, peer);

@@ -1,10 +1,10 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.IndirectPing;
-import io.paceline.gossip.message.Nack;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.IndirectPing;
+import io.paceline.gossip.message.Message.Nack;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +28,12 @@ final class PendingPings {
   }
 
   private final SwimCore core;
-  private final Streams streams;
+  private final OutgoingStreams streams;
   private final Map<Long, PendingPing> bySeqNo = new HashMap<>(); // looked up, never iterated
   private final Map<StreamId, PendingPing> byStream = new HashMap<>(); // looked up, never iterated
   private int lastSeqNo;
 
-  PendingPings(SwimCore core, Streams streams) {
+  PendingPings(SwimCore core, OutgoingStreams streams) {
     this.core = core;
     this.streams = streams;
   }
@@ -60,13 +60,13 @@ final class PendingPings {
   private long freeSeqNo(boolean random) {
     long seqNo;
     do {
-      seqNo = Integer.toUnsignedLong(random ? core.random().nextInt() : ++lastSeqNo);
+      seqNo = Integer.toUnsignedLong(random ? core.random.nextInt() : ++lastSeqNo);
     } while (seqNo == 0 || bySeqNo.containsKey(seqNo));
     return seqNo;
   }
 
   private PendingPing put(long seqNo, String name, PeerAddress to, @Nullable PeerAddress target) {
-    Ping message = new Ping(seqNo, name, core.localName(), core.localAddress(), target);
+    Ping message = new Ping(seqNo, name, core.localName, core.localAddress(), target);
     PendingPing ping = new PendingPing(message, to);
     bySeqNo.put(seqNo, ping);
     return ping;
@@ -128,7 +128,7 @@ final class PendingPings {
     /** The request to a peer to send this ping in place of the local member. */
     IndirectPing indirect(boolean nack) {
       return new IndirectPing(
-          message.seqNo(), to, message.node(), nack, core.localName(), core.localAddress());
+          message.seqNo(), to, message.node(), nack, core.localName, core.localAddress());
     }
 
     int nacks() {
@@ -146,12 +146,12 @@ final class PendingPings {
     /** Replaces the timer. */
     void timeoutAt(long atNanos, DeadlineQueue.Action action) {
       cancelTimer();
-      timer = core.timers().at(atNanos, action);
+      timer = core.timers.at(atNanos, action);
     }
 
     /** Without broadcasts: a member of another cluster may have the address. */
     void sendUdp() {
-      core.out().packet(to, List.of(message), false);
+      core.out.packet(to, List.of(message), false);
     }
 
     /** Does nothing while a stream is open, or after the end. */

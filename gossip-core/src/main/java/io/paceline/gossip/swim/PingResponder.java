@@ -1,11 +1,14 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.IndirectPing;
+import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.IndirectPing;
+import io.paceline.gossip.message.Message.Nack;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.swim.PendingPings.PendingPing;
 import io.paceline.ratelimit.TokenBucket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,25 +17,32 @@ import org.jspecify.annotations.Nullable;
 final class PingResponder {
   private static final int DEAD_MESSAGES_PER_SECOND = 16;
 
+  private static final int NACK_PERCENT = 80;
+
   private final SwimCore core;
   private final LocalMember local;
   private final Dissemination gossip;
-  private final IndirectPings indirectPings;
+
   private final PeerPaths paths;
   private final EarlyPushPulls earlyPushPulls;
   private final TokenBucket deadMessages = new TokenBucket(DEAD_MESSAGES_PER_SECOND);
+
+  private final PendingPings pings;
+  private final TokenBucket nonMembers =
+      new TokenBucket(SwimLimits.NON_MEMBER_INDIRECT_PINGS_PER_SECOND);
+  private int indirectPingsRunning;
 
   PingResponder(
       SwimCore core,
       LocalMember local,
       Dissemination gossip,
-      IndirectPings indirectPings,
+      PendingPings pings,
       PeerPaths paths,
       EarlyPushPulls earlyPushPulls) {
     this.core = core;
     this.local = local;
     this.gossip = gossip;
-    this.indirectPings = indirectPings;
+    this.pings = pings;
     this.paths = paths;
     this.earlyPushPulls = earlyPushPulls;
   }
@@ -52,8 +62,8 @@ final class PingResponder {
     // sender.
     boolean postponesProbe =
         isItself && ping.target() == null && core.uses(Mechanism.LONGEST_SILENT_FIRST);
-    SwimMember member = postponesProbe ? core.table().recordContact(to) : core.table().at(to);
-    Bytes payload = member == null ? Bytes.EMPTY : core.delegate().ackPayload();
+    SwimMember member = postponesProbe ? core.table.recordContact(to) : core.table.at(to);
+    Bytes payload = member == null ? Bytes.EMPTY : core.delegate.ackPayload();
     Ack ack =
         new Ack(ping.seqNo(), payload, seenElsewhere(from, ping), uptimeMillis(nowNanos, ping));
     if (member != null
@@ -61,10 +71,10 @@ final class PingResponder {
         && (isSentBy(member, ping) || !core.uses(Mechanism.ADDRESS_REUSE_GUARD))) {
       gossip.sendWithBroadcasts(nowNanos, member, ack);
     } else {
-      core.out().packet(to, List.of(ack), false);
+      core.out.packet(to, List.of(ack), false);
     }
     if (!isItself) { // it may not be reachable at the address that it advertises
-      core.out().packet(from, List.of(withoutPayload(ack)), false);
+      core.out.packet(from, List.of(withoutPayload(ack)), false);
     }
     // Most pings come from alive members: they cost no look-up by name.
     if (member == null || member.state().isDown() || !member.name().equals(ping.sourceNode())) {
@@ -77,13 +87,13 @@ final class PingResponder {
     String name = ping.sourceNode();
     if (ping.node().isEmpty()
         || name.isEmpty()
-        || core.table().isUp(name)
+        || core.table.isUp(name)
         || !core.uses(Mechanism.UNKNOWN_PINGERS)) {
       return;
     }
-    SwimMember former = core.table().get(name);
+    SwimMember former = core.table.get(name);
     if (former != null && former.address().equals(from) && deadMessages.tryTake(nowNanos)) {
-      core.out().packet(from, List.of(former.suspectOrDeadMessage(core.localName())), false);
+      core.out.packet(from, List.of(former.suspectOrDeadMessage(core.localName)), false);
     }
     earlyPushPulls.onUnknownPinger(nowNanos, name);
   }
@@ -91,19 +101,15 @@ final class PingResponder {
   /** A ping on a stream that a peer opened. */
   void onTcpPing(long nowNanos, StreamId stream, Ping ping) {
     if (isForUs(ping)) {
-      core.out()
-          .reply(stream, new Ack(ping.seqNo(), Bytes.EMPTY, null, uptimeMillis(nowNanos, ping)));
-      SwimMember sender = core.table().get(ping.sourceNode());
+      core.out.reply(
+          stream, new Ack(ping.seqNo(), Bytes.EMPTY, null, uptimeMillis(nowNanos, ping)));
+      SwimMember sender = core.table.get(ping.sourceNode());
       if (sender != null && !core.isLocal(sender.name())) { // it got no ack over UDP
         paths.check(nowNanos, sender.address());
       }
     } else {
-      core.out().closeStream(stream);
+      core.out.closeStream(stream);
     }
-  }
-
-  void onIndirectPing(long nowNanos, PeerAddress from, IndirectPing request) {
-    indirectPings.onIndirectPing(nowNanos, from, replyAddress(from, request.source()), request);
   }
 
   /** Whether the ping names the member that we know at its address; old versions name none. */
@@ -126,7 +132,7 @@ final class PingResponder {
     if (!ping.advertisesOtherIp(from)) {
       return null;
     }
-    SwimMember sender = core.table().get(ping.sourceNode());
+    SwimMember sender = core.table.get(ping.sourceNode());
     return sender != null && sender.state().isUp() ? null : from;
   }
 
@@ -143,9 +149,77 @@ final class PingResponder {
    * Otherwise to the datagram's sender, so that a non-member cannot aim acks at a third party.
    */
   private PeerAddress replyAddress(PeerAddress from, @Nullable PeerAddress source) {
-    if (source == null || source.equals(from) || core.table().at(source) == null) {
+    if (source == null || source.equals(from) || core.table.at(source) == null) {
       return from;
     }
     return source;
+  }
+
+  // ---- indirect pings ----
+
+  /*
+   * This node pings a target on behalf of a peer (SWIM's ping-req). A timely ack is forwarded.
+   * Otherwise a nack is sent, so that the requester can distinguish a dead target from a fault in
+   * its own network.
+   *
+   * Requests between members are bounded by the number of concurrent pings. If the requester or the
+   * target is unknown, the request may be a reflection attack, or a join broadcast may be in
+   * transit. Such requests are rate-limited, and their acks carry no broadcasts.
+   *
+   * The nack is sent at 80 % of the probe timeout, as in Lifeguard. The requester's round ends one
+   * timeout after its request. memberlist waits the full timeout, so its nacks arrive too late and
+   * every failed probe degrades the requester's local health. An ack that arrives after the nack is
+   * still forwarded.
+   */
+
+  private record Task(
+      IndirectPing request, PeerAddress requester, boolean amongMembers, PendingPing ping) {}
+
+  /** Carries out a request, if there is room. */
+  void onIndirectPing(long nowNanos, PeerAddress from, IndirectPing request) {
+    PeerAddress requester = replyAddress(from, request.source());
+    PeerAddress target = request.target().withDefaultPort(core.localAddress().port());
+    boolean amongMembers = core.table.at(from) != null && core.table.at(target) != null;
+    if (!SwimLimits.isHost(target.ip()) || !hasRoom(nowNanos, amongMembers)) {
+      core.counters.increment(SwimCounter.INDIRECT_PINGS_REFUSED);
+      return;
+    }
+    long timeoutNanos = core.config.probe().timeout().toNanos();
+    long nackNanos = timeoutNanos * NACK_PERCENT / 100;
+    Task task = new Task(request, requester, amongMembers, pings.add(request.node(), target));
+    indirectPingsRunning++;
+    task.ping.whenAcked((now, sender, ack) -> onAck(now, task));
+    task.ping.timeoutAt(nowNanos + nackNanos, now -> onLate(now, task, timeoutNanos - nackNanos));
+    task.ping.sendUdp();
+  }
+
+  private boolean hasRoom(long nowNanos, boolean amongMembers) {
+    return indirectPingsRunning < SwimLimits.INDIRECT_PINGS_MAX
+        && (amongMembers || nonMembers.tryTake(nowNanos));
+  }
+
+  private void respond(long nowNanos, Task task, Message message) {
+    if (task.amongMembers) {
+      gossip.sendWithBroadcasts(nowNanos, task.requester, message);
+    } else {
+      core.out.packet(task.requester, List.of(message), false);
+    }
+  }
+
+  private void onLate(long nowNanos, Task task, long restNanos) {
+    task.ping.timeoutAt(nowNanos + restNanos, now -> end(task));
+    if (task.request.nack()) {
+      respond(nowNanos, task, new Nack(task.request.seqNo()));
+    }
+  }
+
+  private void onAck(long nowNanos, Task task) {
+    end(task);
+    respond(nowNanos, task, new Ack(task.request.seqNo(), Bytes.EMPTY));
+  }
+
+  private void end(Task task) {
+    task.ping.end();
+    indirectPingsRunning--;
   }
 }

@@ -1,10 +1,13 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Ack;
+import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
+import io.paceline.gossip.swim.PendingPings.PendingPing;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,7 @@ final class ProbeCycle {
 
   private final long intervalNanos;
   private final long timeoutNanos;
-  private @Nullable ProbeRound round;
+  private @Nullable Round round;
   private boolean tickMissed;
   private int ticksSincePurge;
 
@@ -49,16 +52,16 @@ final class ProbeCycle {
     this.early = early;
     this.paths = paths;
     this.unreachable = new UnreachableAddress(core);
-    this.intervalNanos = core.config().probe().interval().toNanos();
-    this.timeoutNanos = core.config().probe().timeout().toNanos();
+    this.intervalNanos = core.config.probe().interval().toNanos();
+    this.timeoutNanos = core.config.probe().timeout().toNanos();
   }
 
   void start(long nowNanos) {
-    scheduleTick(nowNanos + core.random().nextLong(intervalNanos));
+    scheduleTick(nowNanos + core.random.nextLong(intervalNanos));
   }
 
   private void scheduleTick(long atNanos) {
-    core.timers().at(atNanos, now -> onTick(now, atNanos));
+    core.timers.at(atNanos, now -> onTick(now, atNanos));
   }
 
   private void onTick(long nowNanos, long tickNanos) {
@@ -86,7 +89,7 @@ final class ProbeCycle {
     tickMissed = false;
     SwimMember target = early.take();
     if (target == null) {
-      target = core.table().nextToProbe(this::isProbed);
+      target = core.table.nextToProbe(this::isProbed);
     }
     if (target != null) {
       begin(nowNanos, target);
@@ -101,9 +104,9 @@ final class ProbeCycle {
 
   private void begin(long nowNanos, SwimMember target) {
     long lengthNanos =
-        core.uses(Mechanism.LHA_PROBE) ? core.health().scale(intervalNanos) : intervalNanos;
-    ProbeRound begun =
-        new ProbeRound(
+        core.uses(Mechanism.LHA_PROBE) ? core.health.scale(intervalNanos) : intervalNanos;
+    Round begun =
+        new Round(
             pings.add(target.name(), target.address()), target, nowNanos, nowNanos + lengthNanos);
     round = begun;
     begun.ping.whenAcked((now, from, ack) -> onAck(now, begun, from, ack));
@@ -121,14 +124,13 @@ final class ProbeCycle {
    * with its ack.
    */
   private void sendWithSuspect(SwimMember target, Ping ping) {
-    core.out()
-        .packet(
-            target.address(),
-            List.of(ping, target.suspectOrDeadMessage(core.localName())),
-            target.versions().protocolMax() >= Versions.CRC);
+    core.out.packet(
+        target.address(),
+        List.of(ping, target.suspectOrDeadMessage(core.localName)),
+        target.versions().protocolMax() >= Versions.CRC);
   }
 
-  private void goIndirect(long nowNanos, ProbeRound of) {
+  private void goIndirect(long nowNanos, Round of) {
     of.indirect = true;
     of.ping.timeoutAt(of.deadlineNanos, now -> onRoundOver(now, of));
     for (SwimMember helper : helpers(of.target)) {
@@ -138,7 +140,7 @@ final class ProbeCycle {
       of.helpers.add(helper.name());
       gossip.sendWithBroadcasts(nowNanos, helper, of.ping.indirect(nack));
     }
-    if (core.config().probe().tcpFallback()
+    if (core.config.probe().tcpFallback()
         && of.target.versions().protocolMax() >= Versions.TCP_PING) {
       of.tcpPinged = true;
       of.ping.sendTcp();
@@ -146,13 +148,12 @@ final class ProbeCycle {
   }
 
   private List<SwimMember> helpers(SwimMember target) {
-    return core.table()
-        .random(
-            core.config().probe().indirectChecks(),
-            m -> m.state() == SwimState.ALIVE && isProbed(m) && !m.name().equals(target.name()));
+    return core.table.random(
+        core.config.probe().indirectChecks(),
+        m -> m.state() == SwimState.ALIVE && isProbed(m) && !m.name().equals(target.name()));
   }
 
-  private void onRoundOver(long nowNanos, ProbeRound of) {
+  private void onRoundOver(long nowNanos, Round of) {
     finish(of);
     conclude(nowNanos, of);
     if (tickMissed && !local.isLeaving()) {
@@ -160,23 +161,23 @@ final class ProbeCycle {
     }
   }
 
-  private void conclude(long nowNanos, ProbeRound of) {
+  private void conclude(long nowNanos, Round of) {
     if (of.tcpAcked) {
-      core.health().apply(-1); // reachable, though datagrams get lost
-      core.counters().increment(SwimCounter.PROBES_ACKED_BY_TCP);
+      core.health.apply(-1); // reachable, though datagrams get lost
+      core.counters.increment(SwimCounter.PROBES_ACKED_BY_TCP);
       paths.check(nowNanos, of.target.address());
       return;
     }
-    core.health().apply(of.healthDelta());
+    core.health.apply(of.healthDelta());
     if (of.isUnanswered()) {
-      core.health().onProbeUnanswered();
+      core.health.onProbeUnanswered();
     }
-    core.counters().increment(SwimCounter.PROBES_FAILED);
-    core.suspicionHistory().add(of.target.name(), of.failure(nowNanos));
+    core.counters.increment(SwimCounter.PROBES_FAILED);
+    core.suspicionHistory.add(of.target.name(), of.failure(nowNanos));
     membership.onProbeFailed(nowNanos, of.target);
   }
 
-  private void finish(ProbeRound of) {
+  private void finish(Round of) {
     round = null;
     of.ping.end();
   }
@@ -186,17 +187,17 @@ final class ProbeCycle {
   /**
    * An ack over UDP ends the round. After one over TCP it goes on, to find out whether UDP works.
    */
-  private void onAck(long nowNanos, ProbeRound of, @Nullable PeerAddress from, Ack ack) {
+  private void onAck(long nowNanos, Round of, @Nullable PeerAddress from, Ack ack) {
     if (from == null) {
       of.tcpAcked = true;
       return;
     }
     finish(of);
-    core.health().apply(-1);
-    core.counters()
-        .increment(of.indirect ? SwimCounter.PROBES_ACKED_INDIRECTLY : SwimCounter.PROBES_ACKED);
+    core.health.apply(-1);
+    core.counters.increment(
+        of.indirect ? SwimCounter.PROBES_ACKED_INDIRECTLY : SwimCounter.PROBES_ACKED);
     if (!of.indirect) { // a forwarded or late ack tells nothing about the round trip
-      core.delegate().onPingAcked(nowNanos, of.target, nowNanos - of.startNanos, ack.payload());
+      core.delegate.onPingAcked(nowNanos, of.target, nowNanos - of.startNanos, ack.payload());
     } else if (!from.equals(of.target.address())) {
       paths.check(nowNanos, of.target.address());
     }
@@ -205,9 +206,59 @@ final class ProbeCycle {
 
   /** The operating system reports the target as unreachable, so the direct ack is not awaited. */
   void onSendFailed(long nowNanos, PeerAddress to) {
-    ProbeRound of = round;
+    Round of = round;
     if (of != null && !of.indirect && of.target.address().equals(to)) {
       goIndirect(nowNanos, of);
+    }
+  }
+
+  /** One member being probed: from the direct ping to the first ack or to the round's end. */
+  private static final class Round {
+    final PendingPing ping;
+    final SwimMember target;
+    final long startNanos;
+    final long deadlineNanos;
+
+    boolean indirect;
+    final List<String> helpers = new ArrayList<>();
+    int nacksExpected;
+    boolean tcpPinged;
+    boolean tcpAcked;
+
+    Round(PendingPing ping, SwimMember target, long startNanos, long deadlineNanos) {
+      this.ping = ping;
+      this.target = target;
+      this.startNanos = startNanos;
+      this.deadlineNanos = deadlineNanos;
+    }
+
+    /**
+     * The effect of a failed round on local health (Lifeguard). Missing nacks count against it. If
+     * no nack was expected, the failure itself does.
+     */
+    int healthDelta() {
+      return nacksExpected > 0 ? Math.max(0, nacksExpected - ping.nacks()) : 1;
+    }
+
+    /** Whether a failed round got none of the nacks that were due. */
+    boolean isUnanswered() {
+      return nacksExpected > 0 && ping.nacks() == 0;
+    }
+
+    /** Which acks are missing, for the history of the suspicion. */
+    SuspicionRecord failure(long nowNanos) {
+      String detail =
+          "no direct ack"
+              + (helpers.isEmpty()
+                  ? ", no peer for an indirect probe"
+                  : ", none through " + helpers)
+              + (tcpPinged ? ", none over TCP" : "")
+              + "; nacks "
+              + ping.nacks()
+              + " of "
+              + nacksExpected;
+      return new SuspicionRecord(
+          nowNanos, SuspicionEvent.Kind.PROBE_FAILED, target.incarnation(), "", detail);
     }
   }
 }

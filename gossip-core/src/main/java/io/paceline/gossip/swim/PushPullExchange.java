@@ -2,14 +2,14 @@ package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Transport;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
-import io.paceline.gossip.message.ErrorMessage;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.ErrorMessage;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;
-import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ final class PushPullExchange {
   private final SwimCore core;
   private final LocalMember local;
   private final Membership membership;
-  private final Streams streams;
+  private final OutgoingStreams streams;
   private final TcpFallbackOutbox fallback;
   private final PeerPaths paths;
   private final long intervalNanos;
@@ -59,7 +59,7 @@ final class PushPullExchange {
       SwimCore core,
       LocalMember local,
       Membership membership,
-      Streams streams,
+      OutgoingStreams streams,
       TcpFallbackOutbox fallback,
       PeerPaths paths) {
     this.core = core;
@@ -68,12 +68,12 @@ final class PushPullExchange {
     this.streams = streams;
     this.fallback = fallback;
     this.paths = paths;
-    this.intervalNanos = core.config().pushPull().interval().toNanos();
+    this.intervalNanos = core.config.pushPull().interval().toNanos();
   }
 
   void start(long nowNanos) {
-    lastCatchUpNanos = nowNanos - core.config().probe().interval().toNanos();
-    schedule(nowNanos + core.random().nextLong(scaledIntervalNanos()));
+    lastCatchUpNanos = nowNanos - core.config.probe().interval().toNanos();
+    schedule(nowNanos + core.random.nextLong(scaledIntervalNanos()));
   }
 
   private long scaledIntervalNanos() {
@@ -81,7 +81,7 @@ final class PushPullExchange {
   }
 
   private void schedule(long atNanos) {
-    core.timers().at(atNanos, this::onTick);
+    core.timers.at(atNanos, this::onTick);
   }
 
   private void onTick(long nowNanos) {
@@ -95,7 +95,7 @@ final class PushPullExchange {
   /** Starts a push/pull with a random alive member, if there is one. */
   void openToRandom(long nowNanos) {
     for (SwimMember peer :
-        core.table().random(1, MemberTable.othersIn(SwimState.ALIVE, core.localName()))) {
+        core.table.random(1, MemberTable.othersIn(SwimState.ALIVE, core.localName))) {
       if (fallback.diverts(peer.address(), Transport.TCP)) {
         gossipMembers(peer);
       } else {
@@ -109,20 +109,20 @@ final class PushPullExchange {
    * have left. The peer does the same when it is its turn.
    */
   private void gossipMembers(SwimMember peer) {
-    PacketBuilder packet = new PacketBuilder(peer, peer.address(), core.sizer());
-    for (PushPullNode node : core.table().shown()) {
+    PacketBuilder packet = new PacketBuilder(peer, peer.address(), core.sizer);
+    for (PushPullNode node : core.table.shown()) {
       if (node.state() == SwimState.SUSPECT || node.state() == SwimState.DEAD) {
         continue; // only a member that has probed it may suspect it
       }
       Message message = node.state() == SwimState.LEFT ? left(node) : alive(node);
       if (!packet.offer(message)) {
-        core.out().packet(peer.address(), packet.parts(), false);
-        packet = new PacketBuilder(peer, peer.address(), core.sizer());
+        core.out.packet(peer.address(), packet.parts(), false);
+        packet = new PacketBuilder(peer, peer.address(), core.sizer);
         packet.offer(message);
       }
     }
     if (!packet.parts().isEmpty()) {
-      core.out().packet(peer.address(), packet.parts(), false);
+      core.out.packet(peer.address(), packet.parts(), false);
     }
   }
 
@@ -137,8 +137,8 @@ final class PushPullExchange {
   void open(long nowNanos, PeerAddress peer, boolean join) {
     StreamId stream = streams.open(peer, localState(nowNanos, join));
     opened.put(stream, new Opened(peer, join));
-    long waitNanos = WAIT_PROBE_INTERVALS * core.config().probe().interval().toNanos();
-    core.timers().at(nowNanos + waitNanos, now -> checkIfOpen(now, stream));
+    long waitNanos = WAIT_PROBE_INTERVALS * core.config.probe().interval().toNanos();
+    core.timers.at(nowNanos + waitNanos, now -> checkIfOpen(now, stream));
   }
 
   boolean isAnyOpen() {
@@ -156,16 +156,16 @@ final class PushPullExchange {
   /** Called after every input: peers that gossip does not reach get the whole state instead. */
   void arm(long nowNanos) {
     if (fallback.isAnyBehind() && (catchUp == null || !catchUp.isPending())) {
-      long earliest = lastCatchUpNanos + core.config().probe().interval().toNanos();
+      long earliest = lastCatchUpNanos + core.config.probe().interval().toNanos();
       long atNanos = earliest - nowNanos > 0 ? earliest : nowNanos;
-      catchUp = core.timers().at(atNanos, this::catchUp);
+      catchUp = core.timers.at(atNanos, this::catchUp);
     }
   }
 
   private void catchUp(long nowNanos) {
     lastCatchUpNanos = nowNanos;
-    for (PeerAddress address : fallback.takeBehind(core.config().gossip().nodes())) {
-      SwimMember peer = core.table().at(address);
+    for (PeerAddress address : fallback.takeBehind(core.config.gossip().nodes())) {
+      SwimMember peer = core.table.at(address);
       if (peer != null && peer.state() == SwimState.ALIVE) {
         open(nowNanos, address, false);
       } else if (peer != null) {
@@ -188,7 +188,7 @@ final class PushPullExchange {
   }
 
   private PushPull localState(long nowNanos, boolean join) {
-    return new PushPull(join, core.table().shown(), core.delegate().localState(nowNanos, join));
+    return new PushPull(join, core.table.shown(), core.delegate.localState(nowNanos, join));
   }
 
   /**
@@ -214,7 +214,7 @@ final class PushPullExchange {
         merge(nowNanos, state, quiet ? membership::onEstablishedAlive : membership::onTrustedAlive);
       }
       String error = refused ? "refused by this node's merge hook" : "";
-      core.delegate().onPushPullDone(nowNanos, exchange.peer, exchange.join, error);
+      core.delegate.onPushPullDone(nowNanos, exchange.peer, exchange.join, error);
     }
   }
 
@@ -224,17 +224,17 @@ final class PushPullExchange {
    */
   private void onOpened(long nowNanos, StreamId stream, PushPull state) {
     if (isRefused(state.join(), state)) {
-      core.out().reply(stream, new ErrorMessage("join refused by the merge hook"));
+      core.out.reply(stream, new ErrorMessage("join refused by the merge hook"));
     } else {
-      core.out().reply(stream, localState(nowNanos, state.join()));
+      core.out.reply(stream, localState(nowNanos, state.join()));
       merge(nowNanos, state, (now, alive) -> membership.onAlive(now, null, alive));
     }
   }
 
   private boolean isRefused(boolean join, PushPull state) {
-    boolean refused = join && !core.admission().admitsMerge(state.nodes());
+    boolean refused = join && !core.admission.admitsMerge(state.nodes());
     if (refused) {
-      core.counters().increment(SwimCounter.MERGES_REFUSED);
+      core.counters.increment(SwimCounter.MERGES_REFUSED);
     }
     return refused;
   }
@@ -247,7 +247,7 @@ final class PushPullExchange {
     }
     Opened exchange = opened.remove(stream);
     if (exchange != null) {
-      core.delegate().onPushPullDone(nowNanos, exchange.peer, exchange.join, error);
+      core.delegate.onPushPullDone(nowNanos, exchange.peer, exchange.join, error);
     }
   }
 
@@ -256,7 +256,7 @@ final class PushPullExchange {
       state.nodes().forEach(node -> mergeNode(nowNanos, node, onAlive));
     }
     if (!state.userState().isEmpty()) {
-      core.delegate().mergeState(nowNanos, state.userState(), state.join());
+      core.delegate.mergeState(nowNanos, state.userState(), state.join());
     }
   }
 
@@ -265,7 +265,7 @@ final class PushPullExchange {
    * member is suspect, because the peer's suspicion counts as a confirmation.
    */
   private boolean isKnown(List<PushPullNode> nodes) {
-    return nodes.equals(core.table().shown())
+    return nodes.equals(core.table.shown())
         && nodes.stream().noneMatch(node -> node.state() == SwimState.SUSPECT);
   }
 
@@ -276,7 +276,7 @@ final class PushPullExchange {
       case LEFT -> membership.onDead(nowNanos, null, left(node));
       case SUSPECT, DEAD ->
           membership.onSuspect(
-              nowNanos, null, new Suspect(node.incarnation(), node.name(), core.localName()));
+              nowNanos, null, new Suspect(node.incarnation(), node.name(), core.localName));
     }
   }
 }

@@ -1,85 +1,186 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The running suspicions, at most one for each member. */
+/**
+ * The running suspicions, at most one for each member, with Lifeguard's dynamic timeout. It starts
+ * at the maximum, and each independent confirmation shortens it. The member that raised the
+ * suspicion does not count.
+ *
+ * <p>In each of the last {@value #REMINDERS} gossip intervals before it expires, a suspicion is
+ * resent to the suspect and a few random members. An alive suspect refutes it, and a peer that has
+ * the refutation replies with it. This keeps lost broadcasts from causing false failures, and does
+ * not delay the detection of real ones. It costs each member a few packets per failure, evenly
+ * spread. Sending them all to the suspect would flood it.
+ */
 final class Suspicions {
+  static final int REMINDERS = 10;
+
+  /** A late confirmation could expire the timer immediately, so time for these is always left. */
+  private static final int REMINDERS_MIN = 5;
+
   private final SwimCore core;
-  private final SuspicionReminders reminders;
   private final ObjLongConsumer<String> onExpired;
-  private final Map<String, SuspicionTimer> running = new HashMap<>(); // looked up, never iterated
+  private final long reminderIntervalNanos;
+  private final Map<String, Timer> running = new HashMap<>(); // looked up, never iterated
 
   /**
    * @param onExpired gets the suspect and the time
    */
   Suspicions(SwimCore core, ObjLongConsumer<String> onExpired) {
     this.core = core;
-    this.reminders = new SuspicionReminders(core);
     this.onExpired = onExpired;
+    this.reminderIntervalNanos = core.config.gossip().interval().toNanos();
   }
 
-  @Nullable SuspicionTimer of(String node) {
+  @Nullable Timer of(String node) {
     return running.get(node);
   }
 
   void begin(long nowNanos, Suspect suspect) {
-    int n = core.clusterSize();
-    SwimConfig.Suspicion config = core.config().suspicion();
-    long minNanos =
-        SwimMath.suspicionMinNanos(
-            config.multiplier(), n, core.config().probe().interval().toNanos());
-    String node = suspect.node();
-    BooleanSupplier lagged = core.health().watchForLag();
-    SuspicionTimer suspicion =
-        new SuspicionTimer(
-            suspect.from(),
-            core.uses(Mechanism.LHA_SUSPICION)
-                ? SwimMath.confirmationsExpected(config.multiplier(), n)
-                : 0,
-            minNanos,
-            config.timeoutMaxMultiplier() * minNanos,
-            nowNanos,
-            core.timers(),
-            now -> onTimeout(now, suspect, lagged.getAsBoolean()),
-            reminders,
-            firstAccuser -> onReminder(node, firstAccuser));
-    running.put(node, suspicion);
-  }
-
-  /**
-   * The refutation may be waiting in the input of a lagging member, so it starts over (ADR 50).
-   * That ends at the latest when all peers are suspect, because then no nack is due.
-   */
-  private void onTimeout(long nowNanos, Suspect suspect, boolean lagged) {
-    SuspicionTimer suspicion = running.get(suspect.node());
-    boolean unconfirmed = suspicion != null && suspicion.isUnconfirmed();
-    if (lagged && unconfirmed && core.uses(Mechanism.LAG_AWARE_SUSPICION)) {
-      drop(suspect.node());
-      begin(nowNanos, suspect);
-    } else {
-      onExpired.accept(suspect.node(), nowNanos);
-    }
-  }
-
-  private void onReminder(String node, String firstAccuser) {
-    SwimMember member = core.table().get(node);
-    if (member != null
-        && member.state() == SwimState.SUSPECT
-        && core.uses(Mechanism.SUSPICION_REMINDERS)) {
-      reminders.remind(member, firstAccuser);
-    }
+    running.put(suspect.node(), new Timer(nowNanos, suspect));
   }
 
   void drop(String node) {
-    SuspicionTimer suspicion = running.remove(node);
+    Timer suspicion = running.remove(node);
     if (suspicion != null) {
       suspicion.cancel();
+    }
+  }
+
+  /** The timer of one suspect. */
+  final class Timer {
+    private final Suspect raised;
+    private final long startNanos;
+    private final int confirmationsExpected;
+    private final long minNanos;
+    private final long maxNanos;
+    private final BooleanSupplier lagged = core.health.watchForLag();
+    private final List<String> accusers = new ArrayList<>();
+    private DeadlineQueue.Timer expiry;
+    private DeadlineQueue.Timer reminder;
+    private boolean confirmedOnce;
+
+    private Timer(long nowNanos, Suspect raised) {
+      int n = core.clusterSize();
+      SwimConfig.Suspicion config = core.config.suspicion();
+      this.raised = raised;
+      startNanos = nowNanos;
+      confirmationsExpected =
+          core.uses(Mechanism.LHA_SUSPICION)
+              ? SwimMath.confirmationsExpected(config.multiplier(), n)
+              : 0;
+      minNanos =
+          SwimMath.suspicionMinNanos(
+              config.multiplier(), n, core.config.probe().interval().toNanos());
+      maxNanos = config.timeoutMaxMultiplier() * minNanos;
+      accusers.add(raised.from());
+      expiry = core.timers.at(deadlineNanos(), this::onTimeout);
+      reminder = core.timers.at(firstReminderNanos(), this::onReminderDue);
+    }
+
+    /** Counts a confirmation; false if it is a duplicate or no more are needed. */
+    boolean confirm(long nowNanos, String accuser) {
+      if (confirmations() >= confirmationsExpected || accusers.contains(accuser)) {
+        return false;
+      }
+      accusers.add(accuser);
+      cancel();
+      boolean reminds = core.uses(Mechanism.SUSPICION_REMINDERS);
+      long earliestNanos = nowNanos + (reminds ? REMINDERS_MIN * reminderIntervalNanos : 0);
+      long deadlineNanos = deadlineNanos();
+      expiry =
+          core.timers.at(
+              deadlineNanos - earliestNanos < 0 ? earliestNanos : deadlineNanos, this::onTimeout);
+      // A timer in the past would be counted as a stall.
+      long waitNanos = Math.max(0, firstReminderNanos() - nowNanos);
+      reminder = core.timers.at(nowNanos + waitNanos, this::onReminderDue);
+      return true;
+    }
+
+    /**
+     * Whether this is the first confirmation by another member. It is reported even in a cluster
+     * that is too small for confirmations to shorten the timeout.
+     */
+    boolean isFirstConfirmation(String accuser) {
+      boolean first = !confirmedOnce && !accuser.equals(raised.from());
+      confirmedOnce |= first;
+      return first;
+    }
+
+    /** The received and expected confirmations, as human-readable text. */
+    String progress() {
+      return "confirmation " + confirmations() + " of " + confirmationsExpected;
+    }
+
+    /**
+     * The refutation may be waiting in the input of a lagging member, so it starts over (ADR 50).
+     * That ends at the latest when all peers are suspect, because then no nack is due.
+     */
+    private void onTimeout(long nowNanos) {
+      boolean unconfirmed = confirmationsExpected > 0 && confirmations() == 0;
+      if (lagged.getAsBoolean() && unconfirmed && core.uses(Mechanism.LAG_AWARE_SUSPICION)) {
+        drop(raised.node());
+        begin(nowNanos, raised);
+      } else {
+        onExpired.accept(raised.node(), nowNanos);
+      }
+    }
+
+    private void onReminderDue(long nowNanos) {
+      SwimMember member = core.table.get(raised.node());
+      if (member != null
+          && member.state() == SwimState.SUSPECT
+          && core.uses(Mechanism.SUSPICION_REMINDERS)) {
+        remind(member);
+      }
+      reminder = core.timers.at(nowNanos + reminderIntervalNanos, this::onReminderDue);
+    }
+
+    /** Peers get the name of the first accuser: the local name would count as a confirmation. */
+    private void remind(SwimMember suspect) {
+      Suspect original = new Suspect(suspect.incarnation(), suspect.name(), raised.from());
+      List<SwimMember> asked =
+          core.table.random(
+              core.config.gossip().nodes(),
+              m ->
+                  m.state() == SwimState.ALIVE
+                      && !core.isLocal(m.name())
+                      && !m.name().equals(suspect.name()));
+      for (SwimMember member : asked) {
+        core.out.packet(member.address(), List.of(original), false);
+      }
+      if (core.drawsContact()) {
+        core.out.packet(
+            suspect.address(), List.of(suspect.suspectOrDeadMessage(core.localName)), false);
+      }
+    }
+
+    private void cancel() {
+      expiry.cancel();
+      reminder.cancel();
+    }
+
+    private long firstReminderNanos() {
+      return deadlineNanos() - REMINDERS * reminderIntervalNanos;
+    }
+
+    private int confirmations() {
+      return accusers.size() - 1;
+    }
+
+    private long deadlineNanos() {
+      return startNanos
+          + SwimMath.suspicionTimeoutNanos(
+              confirmations(), confirmationsExpected, minNanos, maxNanos);
     }
   }
 }

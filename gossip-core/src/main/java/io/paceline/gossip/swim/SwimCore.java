@@ -1,29 +1,42 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Versions;
 import java.util.random.RandomGenerator;
 
-/**
- * State shared by the parts of one engine.
- *
- * @param localName the local member's name
- * @param versions its protocol versions
- */
-record SwimCore(
-    String localName,
-    Versions versions,
-    SwimConfig config,
-    RandomGenerator random,
-    MessageSizer sizer,
-    SwimOutbox out,
-    SwimDelegate delegate,
-    AdmissionPolicy admission,
-    DeadlineQueue timers,
-    MemberTable table,
-    LocalHealth health,
-    Counters<SwimCounter> counters,
-    SuspicionHistory suspicionHistory) {
+/** The state that all parts of one engine share, and the facts that they derive from it. */
+final class SwimCore {
+  final String localName;
+  final SwimConfig config;
+  final RandomGenerator random;
+  final MessageSizer sizer;
+  final SwimOutbox out;
+  final SwimDelegate delegate;
+  final AdmissionPolicy admission;
+  final MemberTable table;
+  final LocalHealth health;
+  final SuspicionHistory suspicionHistory;
+  final DeadlineQueue timers = new DeadlineQueue();
+  final Counters<SwimCounter> counters = new Counters<>(SwimCounter.class);
+
+  SwimCore(
+      String localName,
+      SwimConfig config,
+      RandomGenerator random,
+      MessageSizer sizer,
+      SwimOutbox out,
+      SwimDelegate delegate,
+      AdmissionPolicy admission) {
+    this.localName = localName;
+    this.config = config;
+    this.random = random;
+    this.sizer = sizer;
+    this.out = out;
+    this.delegate = delegate;
+    this.admission = admission;
+    this.table = new MemberTable(random);
+    this.health = new LocalHealth(config.probe().healthMultiplierMax());
+    this.suspicionHistory = new SuspicionHistory(table::isUp);
+  }
 
   boolean uses(Mechanism mechanism) {
     return config.mechanisms().contains(mechanism);

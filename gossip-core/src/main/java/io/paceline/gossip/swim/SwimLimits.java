@@ -1,6 +1,6 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Alive;
+import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Versions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

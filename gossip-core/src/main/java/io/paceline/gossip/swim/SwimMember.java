@@ -1,11 +1,11 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
-import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 

@@ -2,20 +2,19 @@ package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.Transport;
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
-import io.paceline.gossip.message.ErrorMessage;
-import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Nack;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.ErrorMessage;
+import io.paceline.gossip.message.Message.IndirectPing;
+import io.paceline.gossip.message.Message.Nack;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.Suspect;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;
-import io.paceline.gossip.message.Suspect;
-import io.paceline.gossip.message.UserMessage;
-import io.paceline.gossip.message.Versions;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
@@ -31,15 +30,14 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link Membership}: what alive, suspect and dead messages do, {@link LocalMember}: what
  *       they do to the local member;
- *   <li>{@link ProbeCycle}: how a failure is detected, {@link SuspicionTimer}: the suspicion
- *       timeout;
+ *   <li>{@link ProbeCycle}: how a failure is detected, {@link Suspicions}: the suspicion timeout;
  *   <li>{@link Dissemination} and {@link BroadcastQueue}: how broadcasts spread;
  *   <li>{@link PushPullExchange}: how full state is exchanged;
  *   <li>{@link PendingPings}: the pings that await an ack, {@link PingResponder}: the pings of
  *       peers;
  *   <li>{@link PeerPaths}: whether UDP or TCP is blocked, {@link TcpFallbackOutbox}: the fallback;
- *   <li>{@link UnverifiedMembers}: verification of new members, {@link NameConflicts}: names at two
- *       addresses;
+ *   <li>{@link UnverifiedMembers}: verification of new members, {@link LocalNameConflict}: two
+ *       processes with the local name;
  *   <li>{@link EarlyPushPulls}: recovery from missed broadcasts.
  * </ul>
  *
@@ -57,7 +55,7 @@ public final class SwimProtocol implements SwimView {
   private final AddressChallenges formerMembers;
   private final PushPullExchange pushPulls;
   private final EarlyPushPulls earlyPushPulls;
-  private final Streams streams;
+  private final OutgoingStreams streams;
   private final TcpFallbackOutbox fallback;
   private final PeerPaths paths;
 
@@ -74,24 +72,10 @@ public final class SwimProtocol implements SwimView {
       throw new IllegalArgumentException(
           "node names have 1 to 255 bytes and no control characters: \"" + localName + "\"");
     }
-    MemberTable table = new MemberTable(random);
-    streams = new Streams(out);
+
+    streams = new OutgoingStreams(out);
     fallback = new TcpFallbackOutbox(out, streams);
-    core =
-        new SwimCore(
-            localName,
-            Versions.SERF,
-            config,
-            random,
-            sizer,
-            fallback,
-            delegate,
-            admission,
-            new DeadlineQueue(),
-            table,
-            new LocalHealth(config.probe().healthMultiplierMax()),
-            new Counters<>(SwimCounter.class),
-            new SuspicionHistory(table::isUp));
+    core = new SwimCore(localName, config, random, sizer, fallback, delegate, admission);
     gossip = new Dissemination(core);
     pings = new PendingPings(core, streams);
     paths = new PeerPaths(core, pings, fallback);
@@ -105,10 +89,10 @@ public final class SwimProtocol implements SwimView {
         new Membership(
             core, local, localNameConflict, gossip, challenges, pings, early, this::onJoined);
     probes = new ProbeCycle(core, local, membership, gossip, pings, early, paths);
-    IndirectPings indirectPings = new IndirectPings(core, gossip, pings);
+
     pushPulls = new PushPullExchange(core, local, membership, streams, fallback, paths);
     earlyPushPulls = new EarlyPushPulls(core, pushPulls::openToRandom);
-    responder = new PingResponder(core, local, gossip, indirectPings, paths, earlyPushPulls);
+    responder = new PingResponder(core, local, gossip, pings, paths, earlyPushPulls);
   }
 
   private void onJoined(long nowNanos) {
@@ -132,12 +116,12 @@ public final class SwimProtocol implements SwimView {
 
   /** Before the start: adds members without verifying, broadcasting or reporting them. */
   public void preload(MemberIndex members) {
-    core.table().preload(members);
+    core.table.preload(members);
   }
 
   /** One message of a packet; {@code from} is where the datagram came from. */
   public void onMessage(long nowNanos, PeerAddress from, Message message) {
-    core.health().onMessage();
+    core.health.onMessage();
     switch (message.type()) {
       case PING -> responder.onPing(nowNanos, from, (Ping) message);
       case INDIRECT_PING -> responder.onIndirectPing(nowNanos, from, (IndirectPing) message);
@@ -201,9 +185,9 @@ public final class SwimProtocol implements SwimView {
   /** Runs the timers that are due. A late call is safe; an early call does nothing. */
   public void onDeadline(long nowNanos) {
     countStall(nowNanos);
-    core.timers().run(nowNanos);
+    core.timers.run(nowNanos);
     afterInput(nowNanos);
-    core.timers().run(nowNanos); // new broadcasts may be sent immediately
+    core.timers.run(nowNanos); // new broadcasts may be sent immediately
   }
 
   /**
@@ -211,15 +195,15 @@ public final class SwimProtocol implements SwimView {
    * (garbage collection, or a suspended machine). It does not affect local health (ADR 50).
    */
   private void countStall(long nowNanos) {
-    long due = core.timers().next();
-    if (due != DeadlineQueue.NONE && nowNanos - due >= core.config().probe().timeout().toNanos()) {
-      core.counters().increment(SwimCounter.STALLS);
+    long due = core.timers.next();
+    if (due != DeadlineQueue.NONE && nowNanos - due >= core.config.probe().timeout().toNanos()) {
+      core.counters.increment(SwimCounter.STALLS);
     }
   }
 
   /** When {@link #onDeadline} is next due, {@link DeadlineQueue#NONE} if never. */
   public long nextDeadline() {
-    return core.timers().next();
+    return core.timers.next();
   }
 
   // ---- requests from the layer above ----
@@ -231,7 +215,7 @@ public final class SwimProtocol implements SwimView {
 
   @Override
   public boolean pingFormer(long nowNanos, String name, PeerAddress address, PingOutcome outcome) {
-    long timeoutNanos = core.config().probe().interval().toNanos();
+    long timeoutNanos = core.config.probe().interval().toNanos();
     return formerMembers.begin(
         nowNanos,
         name,
@@ -293,7 +277,7 @@ public final class SwimProtocol implements SwimView {
 
   @Override
   public void sendUser(PeerAddress to, Bytes body) {
-    core.out().packet(to, List.of(new UserMessage(body)), false);
+    core.out.packet(to, List.of(new UserMessage(body)), false);
   }
 
   /** Sends one message of the layer above over a stream; there is no answer. */
@@ -308,17 +292,17 @@ public final class SwimProtocol implements SwimView {
 
   @Override
   public @Nullable SwimMember member(String name) {
-    return core.table().get(name);
+    return core.table.get(name);
   }
 
   /** The member that listens at an address, if one is known. */
   public @Nullable SwimMember memberAt(PeerAddress address) {
-    return core.table().at(address);
+    return core.table.at(address);
   }
 
   /** How many members are known, in any state. */
   public int size() {
-    return core.table().size();
+    return core.table.size();
   }
 
   /** The number of queued membership broadcasts. */
@@ -328,21 +312,21 @@ public final class SwimProtocol implements SwimView {
 
   /** The local health score (memberlist: awareness); 0 is healthy. */
   public int healthScore() {
-    return core.health().score();
+    return core.health.score();
   }
 
   /** The suspicion history of a member, oldest first. */
   public List<SuspicionRecord> suspicionHistory(String member) {
-    return core.suspicionHistory().of(member);
+    return core.suspicionHistory.of(member);
   }
 
   public Counters<SwimCounter> counters() {
-    return core.counters();
+    return core.counters;
   }
 
   @Override
   public DeadlineQueue timers() {
-    return core.timers();
+    return core.timers;
   }
 
   private static void requireMeta(Bytes meta) {

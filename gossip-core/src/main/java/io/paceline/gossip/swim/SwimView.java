@@ -38,4 +38,15 @@ public interface SwimView {
 
   /** Timers on the engine's own queue, for the layer above. */
   DeadlineQueue timers();
+
+  /** Called once, to report whether a process acked a ping by its name. */
+  @FunctionalInterface
+  interface PingOutcome {
+    /**
+     * The ping is over.
+     *
+     * @param acked false if no ack came in time
+     */
+    void accept(long nowNanos, boolean acked);
+  }
 }

@@ -27,12 +27,12 @@ final class TcpFallbackOutbox implements SwimOutbox {
   static final int STREAMS_PER_PEER_MAX = 32;
 
   private final SwimOutbox out;
-  private final Streams streams;
+  private final OutgoingStreams streams;
   private final Map<PeerAddress, Transport> blocked = new HashMap<>(); // looked up, never iterated
   private final Set<PeerAddress> diverted = new HashSet<>(); // looked up, never iterated
   private final Set<PeerAddress> behind = new LinkedHashSet<>();
 
-  TcpFallbackOutbox(SwimOutbox out, Streams streams) {
+  TcpFallbackOutbox(SwimOutbox out, OutgoingStreams streams) {
     this.out = out;
     this.streams = streams;
   }

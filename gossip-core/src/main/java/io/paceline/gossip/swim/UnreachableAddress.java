@@ -1,6 +1,6 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Ack;
+import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.PeerAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +44,9 @@ final class UnreachableAddress {
     } else {
       over.cancel();
     }
-    over = core.timers().at(nowNanos + OVER_NANOS, now -> {});
+    over = core.timers.at(nowNanos + OVER_NANOS, now -> {});
     if (nowNanos - sinceNanos >= PERSISTS_NANOS && (logged == null || !logged.isPending())) {
-      logged = core.timers().at(nowNanos + REPEAT_NANOS, now -> {});
+      logged = core.timers.at(nowNanos + REPEAT_NANOS, now -> {});
       LOG.warn(
           "this node advertises an address at which other members cannot reach it, {}; they receive"
               + " its packets from {}: advertise an address that they can reach",

@@ -1,7 +1,7 @@
 package io.paceline.gossip.swim;
 
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.IndirectPing;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.IndirectPing;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
@@ -70,11 +70,11 @@ final class UnverifiedMembers {
     if (sender == null || sender.equals(claim.address()) || core.isSmallCluster()) {
       return false;
     }
-    SwimMember peer = core.table().at(sender);
+    SwimMember peer = core.table.at(sender);
     return peer != null
         && peer.state() == SwimState.ALIVE
-        && core.delegate().verifiesMembers(peer)
-        && (core.admission().isAuthenticated() || forwarded.tryTake(nowNanos));
+        && core.delegate.verifiesMembers(peer)
+        && (core.admission.isAuthenticated() || forwarded.tryTake(nowNanos));
   }
 
   boolean isEmpty() {
@@ -88,7 +88,7 @@ final class UnverifiedMembers {
     if (known != null) {
       known.claim = claim.incarnation() > known.claim.incarnation() ? claim : known.claim;
     } else if (asked.size() >= SwimLimits.UNVERIFIED_MEMBERS_MAX || !isWithinRate(nowNanos)) {
-      core.counters().increment(SwimCounter.UNVERIFIED_MEMBERS_REFUSED);
+      core.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_REFUSED);
     } else {
       Candidate candidate =
           new Candidate(key, pings.addUnguessable(key.name, key.address), onConfirmed, claim);
@@ -102,18 +102,18 @@ final class UnverifiedMembers {
    * With a key no non-member can name members; then all of a healed partition are pinged at once.
    */
   private boolean isWithinRate(long nowNanos) {
-    return core.admission().isAuthenticated() || names.tryTake(nowNanos);
+    return core.admission.isAuthenticated() || names.tryTake(nowNanos);
   }
 
   private void attempt(long nowNanos, Candidate of) {
     if (of.attempts == ATTEMPTS_MAX) {
       end(of);
-      core.counters().increment(SwimCounter.UNVERIFIED_MEMBERS_EXPIRED);
+      core.counters.increment(SwimCounter.UNVERIFIED_MEMBERS_EXPIRED);
       return;
     }
     of.attempts++;
     of.ping.sendUdp();
-    long timeoutNanos = core.config().probe().timeout().toNanos();
+    long timeoutNanos = core.config.probe().timeout().toNanos();
     of.ping.timeoutAt(nowNanos + timeoutNanos, now -> onDirectTimeout(now, of));
   }
 
@@ -121,7 +121,7 @@ final class UnverifiedMembers {
     if (fallbacks.tryTake(nowNanos)) {
       fallback(of);
     }
-    SwimConfig.Probe probe = core.config().probe();
+    SwimConfig.Probe probe = core.config.probe();
     long restNanos = probe.interval().toNanos() - probe.timeout().toNanos();
     of.ping.timeoutAt(nowNanos + restNanos, now -> attempt(now, of));
   }
@@ -129,14 +129,13 @@ final class UnverifiedMembers {
   private void fallback(Candidate of) {
     IndirectPing request = of.ping.indirect(false);
     for (SwimMember helper :
-        core.table()
-            .random(
-                core.config().probe().indirectChecks(),
-                MemberTable.othersIn(SwimState.ALIVE, core.localName()))) {
-      core.out().packet(helper.address(), List.of(request), false);
+        core.table.random(
+            core.config.probe().indirectChecks(),
+            MemberTable.othersIn(SwimState.ALIVE, core.localName))) {
+      core.out.packet(helper.address(), List.of(request), false);
     }
     boolean tcp = of.claim.versions().protocolMax() >= Versions.TCP_PING;
-    if (tcp && core.config().probe().tcpFallback()) {
+    if (tcp && core.config.probe().tcpFallback()) {
       of.ping.sendTcp();
     }
   }

@@ -3,10 +3,15 @@ package io.paceline.gossip.transport;
 import io.netty.channel.Channel;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.Outbox;
+import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.swim.MessageSizer;
+import io.paceline.gossip.swim.StreamId;
 import io.paceline.gossip.wan.transport.WanDriver;
+import io.paceline.gossip.wire.MessageCodec;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.StreamCodec;
 import io.paceline.gossip.wire.WireOptions;
@@ -138,9 +143,7 @@ public final class NettyDriver implements AutoCloseable {
         new PacketSender(packets, packetCodec, faults, engineLoop, traffic.sent());
     sender = started;
     GossipEngine engine =
-        factory.engine(
-            new LoopOutbox(engineLoop, started, streams, resolver, faults),
-            new WireSizer(packetCodec.overheadBytes()));
+        factory.engine(new LoopOutbox(started), new WireSizer(packetCodec.overheadBytes()));
     packets.pipeline().addLast(sources, packetHandler());
     loops.engine().submit(() -> engineLoop.start(engine, started::flush)).syncUninterruptibly();
   }
@@ -307,6 +310,78 @@ public final class NettyDriver implements AutoCloseable {
       sockets.close();
       loops.close();
       resolver.close();
+    }
+  }
+
+  /** Routes the engine's output to the parts of the driver. Confined to the engine's event loop. */
+  private final class LoopOutbox implements Outbox {
+    private final PacketSender packets;
+
+    LoopOutbox(PacketSender packets) {
+      this.packets = packets;
+    }
+
+    @Override
+    public void packet(PeerAddress to, List<Message> parts, boolean checksum) {
+      packets.send(to, parts, checksum);
+    }
+
+    @Override
+    public void openStream(StreamId stream, PeerAddress to, Message first) {
+      streams.open(stream, to, first);
+    }
+
+    @Override
+    public void reply(StreamId stream, Message message) {
+      streams.reply(stream, message);
+    }
+
+    @Override
+    public void closeStream(StreamId stream) {
+      streams.close(stream);
+    }
+
+    @Override
+    public void event(EngineEvent event) {
+      engineLoop.onEvent(event);
+    }
+
+    @Override
+    public void resolve(String seed) {
+      resolver.resolve(
+          seed,
+          found ->
+              engineLoop.submit(
+                  (engine, nowNanos) ->
+                      engine.onResolved(
+                          nowNanos,
+                          seed,
+                          found.addresses(PeerAddress.of(engine.localMember().address())))));
+    }
+
+    @Override
+    public void fault(String kind, PeerAddress peer, String detail) {
+      faults.count(kind, peer, detail);
+    }
+  }
+
+  /**
+   * Message sizes under this node's wire options.
+   *
+   * @param overheadBytes what label and encryption add to a datagram
+   */
+  private record WireSizer(int overheadBytes) implements MessageSizer {
+    /** memberlist's budget. A checksum comes on top of it, as it does there. */
+    private static final int BUDGET_BYTES = 1_400;
+
+    @Override
+    public int bytes(Message message) {
+      return MessageCodec.encodedBytes(message);
+    }
+
+    @Override
+    public int packetBytesMax() {
+      return BUDGET_BYTES - overheadBytes;
     }
   }
 }

@@ -5,9 +5,13 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.unix.Errors;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.PacketCodec;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.PortUnreachableException;
 import java.util.List;
 
 /**
@@ -15,6 +19,11 @@ import java.util.List;
  * leaves before {@link #flush}. Confined to the engine's event loop.
  */
 final class PacketSender {
+
+  // Linux errno values: epoll is Linux-only
+  private static final int ENETUNREACH = 101;
+  private static final int ECONNREFUSED = 111;
+  private static final int EHOSTUNREACH = 113;
   private final PacketCodec codec;
   private final Faults faults;
   private final EngineLoop engineLoop;
@@ -54,7 +63,7 @@ final class PacketSender {
     Throwable cause = written.cause();
     if (cause != null && channel.isOpen()) {
       faults.count("sending a packet failed", to, String.valueOf(cause));
-      if (SendFailure.namesThePeer(cause)) {
+      if (namesThePeer(cause)) {
         engineLoop.submit((engine, nowNanos) -> engine.onSendFailed(nowNanos, to));
       }
     }
@@ -71,5 +80,19 @@ final class PacketSender {
       pending = false;
       channel.flush();
     }
+  }
+
+  /**
+   * Whether the operating system reports the peer as unreachable: connection refused, or no route
+   * to host. A message that is too long or a forbidden operation says nothing about the peer.
+   */
+  private static boolean namesThePeer(Throwable cause) {
+    if (cause instanceof Errors.NativeIoException failed) {
+      int error = -failed.expectedErr();
+      return error == ECONNREFUSED || error == EHOSTUNREACH || error == ENETUNREACH;
+    }
+    return cause instanceof PortUnreachableException
+        || cause instanceof NoRouteToHostException
+        || cause instanceof ConnectException;
   }
 }

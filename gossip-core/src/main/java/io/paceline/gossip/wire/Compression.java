@@ -15,8 +15,8 @@ final class Compression {
   private static final int ALGORITHM_LZW = 0;
   private static final FieldNames FIELDS = FieldNames.of("Algo", "Buf");
 
-  private final LzwDecoder decoder = new LzwDecoder();
-  private final LzwEncoder encoder = new LzwEncoder();
+  private final Lzw.Decoder decoder = new Lzw.Decoder();
+  private final Lzw.Encoder encoder = new Lzw.Encoder();
 
   /** Writes type byte and envelope. */
   void compress(byte[] plain, int offset, int length, MsgpackWriter out) {

@@ -1,5 +1,8 @@
 package io.paceline.gossip.wire;
 
+import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.util.Arrays;
+
 /**
  * The variant of LZW that memberlist uses (Go's {@code compress/lzw} with the least significant
  * bits first and literals of 8 bits). Codes 0 to 255 are literals, two are commands, and strings
@@ -18,4 +21,273 @@ final class Lzw {
   static final int CODES = 1 << WIDTH_MAX;
 
   private Lzw() {}
+
+  /** Compresses into exactly the bytes that Go's encoder makes. Reusable; not thread-safe. */
+  static final class Encoder {
+    private static final int CODE_MASK = CODES - 1;
+
+    /** The counter at which the table is cleared. */
+    private static final int COUNTER_MAX = CODES - 1;
+
+    /**
+     * Known strings: code of all but the last byte (12 bits), last byte (8), code of the string
+     * (12). An empty slot is 0, which no string has, because codes of strings are above 0.
+     */
+    private int[] table = {};
+
+    /** Only so much of the table is used and cleared: the whole is 64 kB, and a ping needs 1 kB. */
+    private int tableBits;
+
+    private int counter;
+    private int width;
+
+    private byte[] out = {};
+    private int size;
+    private int bits;
+    private int bitCount;
+
+    byte[] encode(byte[] plain, int offset, int length) {
+      out = new byte[length / 2 + 16];
+      size = 0;
+      bits = 0;
+      bitCount = 0;
+      width = WIDTH_MIN;
+      sizeTable(length);
+      clear();
+      if (length > 0) {
+        appendAll(plain, offset, offset + length);
+      }
+      put(END);
+      if (bitCount > 0) {
+        write(bits);
+      }
+      byte[] compressed = Arrays.copyOf(out, size);
+      out = new byte[0]; // hold no large array longer than needed
+      return compressed;
+    }
+
+    /** Each byte adds at most one string, and the table stays at most a quarter full. */
+    private void sizeTable(int length) {
+      tableBits = 2 + Integer.SIZE - Integer.numberOfLeadingZeros(Math.min(length, COUNTER_MAX));
+      if (table.length < 1 << tableBits) {
+        table = new int[1 << tableBits];
+      }
+    }
+
+    private void appendAll(byte[] plain, int from, int to) {
+      int code = plain[from] & 0xff;
+      for (int i = from + 1; i < to; i++) {
+        int next = plain[i] & 0xff;
+        int slot = find(code, next);
+        if (table[slot] != 0) {
+          code = table[slot] & CODE_MASK;
+          continue;
+        }
+        put(code);
+        if (count()) {
+          table[slot] = (((code << 8) | next) << WIDTH_MAX) | counter;
+        }
+        code = next;
+      }
+      put(code);
+      count();
+    }
+
+    /** The slot of the string that extends the code's by a byte, or the empty one where it goes. */
+    private int find(int code, int next) {
+      int key = (code << 8) | next;
+      int slot = (key * 0x9E3779B1) >>> (Integer.SIZE - tableBits);
+      while (table[slot] != 0 && table[slot] >>> WIDTH_MAX != key) {
+        slot = (slot + 1) & ((1 << tableBits) - 1);
+      }
+      return slot;
+    }
+
+    /** Counts one code; false if that cleared the table, so that the string gets no number. */
+    private boolean count() {
+      counter++;
+      if (counter == 1 << width) {
+        width++;
+      }
+      if (counter == COUNTER_MAX) {
+        clear();
+        return false;
+      }
+      return true;
+    }
+
+    /** The command itself still goes out in the old width. */
+    private void clear() {
+      put(CLEAR);
+      width = WIDTH_MIN;
+      counter = END;
+      Arrays.fill(table, 0, 1 << tableBits, 0);
+    }
+
+    private void put(int code) {
+      bits |= code << bitCount;
+      bitCount += width;
+      while (bitCount >= 8) {
+        write(bits);
+        bits >>>= 8;
+        bitCount -= 8;
+      }
+    }
+
+    private void write(int value) {
+      if (size == out.length) {
+        out = Arrays.copyOf(out, 2 * out.length);
+      }
+      out[size++] = (byte) value;
+    }
+  }
+
+  /**
+   * Decompresses up to a limit. Reusable; not thread-safe.
+   *
+   * <p>The strings are not stored. Each is the previous string plus the next byte of the output. So
+   * it is already in the output, and only its position is recorded. The special case of a code that
+   * refers to the string being built works because bytes are copied from low to high.
+   */
+  static final class Decoder {
+    /** Where the strings by their code lie in the output. */
+    private final int[] starts = new int[CODES];
+
+    private final int[] lengths = new int[CODES];
+
+    /** The lowest code without a string. */
+    private int undefined;
+
+    private int counter;
+    private int width;
+
+    /** The string of the code before, or -1 if the next one makes no string. */
+    private int previousStart;
+
+    private int previousLength;
+
+    private byte[] in = {};
+    private int at;
+    private int end;
+    private int bits;
+    private int bitCount;
+
+    private byte[] out = {};
+    private int size;
+    private int limit;
+
+    /** How much was produced since the last {@link #forget}, also by a decoding that failed. */
+    int produced() {
+      return size;
+    }
+
+    void forget() {
+      size = 0;
+    }
+
+    byte[] decode(byte[] compressed, int offset, int length, int limit) throws WireFormatException {
+      in = compressed;
+      at = offset;
+      end = offset + length;
+      bits = 0;
+      bitCount = 0;
+      out = new byte[Math.min(limit, 2 * Math.min(length, 1 << 20) + 16)];
+      size = 0;
+      this.limit = limit;
+      clear();
+      try {
+        while (step()) {}
+        return size == out.length ? out : Arrays.copyOf(out, size);
+      } finally {
+        in = new byte[0]; // hold no large array longer than needed
+        out = in;
+      }
+    }
+
+    /** Takes one code; false at the end. */
+    private boolean step() throws WireFormatException {
+      int code = nextCode();
+      switch (code) {
+        case END -> {
+          return false;
+        }
+        case CLEAR -> clear();
+        default -> append(code);
+      }
+      return true;
+    }
+
+    private void clear() {
+      undefined = END + 1;
+      counter = END;
+      width = WIDTH_MIN;
+      previousStart = -1;
+    }
+
+    private int nextCode() throws WireFormatException {
+      while (bitCount < width) {
+        if (at == end) {
+          throw new WireFormatException(Reason.TRUNCATED, "compressed bytes end too early");
+        }
+        bits |= (in[at++] & 0xff) << bitCount;
+        bitCount += 8;
+      }
+      int code = bits & ((1 << width) - 1);
+      bits >>>= width;
+      bitCount -= width;
+      return code;
+    }
+
+    private void append(int code) throws WireFormatException {
+      if (previousStart >= 0) {
+        starts[counter] = previousStart;
+        lengths[counter] = previousLength + 1;
+        undefined = counter + 1;
+      }
+      previousStart = size;
+      previousLength = code < CLEAR ? appendLiteral(code) : appendString(code);
+      count();
+    }
+
+    private int appendLiteral(int code) throws WireFormatException {
+      ensure(1);
+      out[size++] = (byte) code;
+      return 1;
+    }
+
+    private int appendString(int code) throws WireFormatException {
+      if (code >= undefined) {
+        throw new WireFormatException(Reason.BAD_COMPRESSION, "undefined LZW code");
+      }
+      int length = lengths[code];
+      ensure(length);
+      int from = starts[code];
+      for (int i = 0; i < length; i++) {
+        out[size++] = out[from + i];
+      }
+      return length;
+    }
+
+    private void count() {
+      counter++;
+      if (counter < 1 << width) {
+        return;
+      }
+      if (width < WIDTH_MAX) {
+        width++;
+      } else { // the table is full: no new strings until it is cleared
+        counter--;
+        previousStart = -1;
+      }
+    }
+
+    private void ensure(int bytes) throws WireFormatException {
+      if (bytes > limit - size) {
+        throw new WireFormatException(Reason.TOO_LARGE, "decompresses to more than " + limit);
+      }
+      if (bytes > out.length - size) {
+        out = Arrays.copyOf(out, (int) Math.min(limit, Math.max(size + bytes, 2L * out.length)));
+      }
+    }
+  }
 }

@@ -1,24 +1,48 @@
 package io.paceline.gossip.wire;
 
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
-import io.paceline.gossip.message.IndirectPing;
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.IndirectPing;
+import io.paceline.gossip.message.Message.Nack;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.Suspect;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.MessageType;
-import io.paceline.gossip.message.Nack;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.Suspect;
-import io.paceline.gossip.message.UserMessage;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One message of a datagram: its type byte and a msgpack map, or for a user message the bare bytes
  * of the layer above. What follows the map is ignored, as the Go peers do. They also accept an
  * array of the values in declaration order instead of the map. No peer sends one, and it is
- * rejected here. Stateless.
+ * rejected here. Keys are written in order. Stateless.
  */
 public final class MessageCodec {
+
+  private static final @Nullable MessageType[] BY_CODE = typesByCode();
+
+  private static final FieldNames PROBE_FIELDS =
+      FieldNames.of(
+          "Nack",
+          "Node",
+          "Payload",
+          "Port",
+          "SeqNo",
+          "SourceAddr",
+          "SourceNode",
+          "SourcePort",
+          "Target",
+          "Uptime");
+
+  private static final FieldNames STATE_FIELDS =
+      FieldNames.of("Addr", "From", "Incarnation", "Meta", "Node", "Port", "Vsn");
+
   private MessageCodec() {}
 
   /**
@@ -35,13 +59,13 @@ public final class MessageCodec {
   static void write(MsgpackWriter out, Message message) {
     out.rawByte(message.type().code());
     switch (message.type()) {
-      case PING -> ProbeCodec.write(out, (Ping) message);
-      case INDIRECT_PING -> ProbeCodec.write(out, (IndirectPing) message);
-      case ACK -> ProbeCodec.write(out, (Ack) message);
-      case NACK -> ProbeCodec.write(out, (Nack) message);
-      case SUSPECT -> StateCodec.write(out, (Suspect) message);
-      case ALIVE -> StateCodec.write(out, (Alive) message);
-      case DEAD -> StateCodec.write(out, (Dead) message);
+      case PING -> writeBody(out, (Ping) message);
+      case INDIRECT_PING -> writeBody(out, (IndirectPing) message);
+      case ACK -> writeBody(out, (Ack) message);
+      case NACK -> writeBody(out, (Nack) message);
+      case SUSPECT -> writeBody(out, (Suspect) message);
+      case ALIVE -> writeBody(out, (Alive) message);
+      case DEAD -> writeBody(out, (Dead) message);
       case USER -> out.rawBytes(((UserMessage) message).body());
       case PUSH_PULL, ERROR ->
           throw new IllegalArgumentException(message.type() + " must be sent on a stream");
@@ -51,18 +75,237 @@ public final class MessageCodec {
   /** Reads one message that takes all of the reader's bytes. */
   static Message read(MsgpackReader in) throws WireFormatException {
     int code = in.rawByte();
-    MessageType type = MessageTypes.of(code);
+    MessageType type = type(code);
     return switch (type) {
-      case PING -> ProbeCodec.readPing(in);
-      case INDIRECT_PING -> ProbeCodec.readIndirectPing(in);
-      case ACK -> ProbeCodec.readAck(in);
-      case NACK -> ProbeCodec.readNack(in);
-      case SUSPECT -> StateCodec.readSuspect(in);
-      case ALIVE -> StateCodec.readAlive(in);
-      case DEAD -> StateCodec.readDead(in);
+      case PING -> readPing(in);
+      case INDIRECT_PING -> readIndirectPing(in);
+      case ACK -> readAck(in);
+      case NACK -> readNack(in);
+      case SUSPECT -> readSuspect(in);
+      case ALIVE -> readAlive(in);
+      case DEAD -> readDead(in);
       case USER -> new UserMessage(in.rawBytes(in.remaining()));
       case PUSH_PULL, ERROR ->
           throw new WireFormatException(Reason.UNKNOWN_TYPE, type + " in a datagram");
     };
+  }
+
+  static MessageType type(int code) throws WireFormatException {
+    @Nullable MessageType type = BY_CODE[code];
+    if (type == null) {
+      throw new WireFormatException(Reason.UNKNOWN_TYPE, "message type " + code);
+    }
+    return type;
+  }
+
+  private static @Nullable MessageType[] typesByCode() {
+    @Nullable MessageType[] types = new @Nullable MessageType[256];
+    for (MessageType type : MessageType.values()) {
+      types[type.code()] = type;
+    }
+    return types;
+  }
+
+  // ---- probes ----
+
+  static void writeBody(MsgpackWriter out, Ping ping) {
+    PeerAddress target = ping.target();
+    int fields = 2 + SharedFields.sourceFields(ping.sourceNode(), ping.source());
+    out.mapHeader(target == null ? fields : fields + 2);
+    out.string("Node").string(ping.node());
+    if (target != null) {
+      out.string("Port").uint64(target.port());
+    }
+    out.string("SeqNo").uint64(ping.seqNo());
+    SharedFields.writeSource(out, ping.sourceNode(), ping.source());
+    if (target != null) {
+      SharedFields.writeIp(out, "Target", target);
+    }
+  }
+
+  static Ping readPing(MsgpackReader in) throws WireFormatException {
+    long seqNo = 0;
+    String node = "";
+    String sourceNode = "";
+    @Nullable InetAddress sourceIp = null;
+    int sourcePort = 0;
+    @Nullable InetAddress targetIp = null;
+    int targetPort = 0;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(PROBE_FIELDS)) {
+        case "SeqNo" -> seqNo = in.uint32();
+        case "Node" -> node = MemberNames.readOptional(in);
+        case "SourceNode" -> sourceNode = MemberNames.readOptional(in);
+        case "SourceAddr" -> sourceIp = SharedFields.ip(in);
+        case "SourcePort" -> sourcePort = in.uint16();
+        case "Target" -> targetIp = SharedFields.ip(in);
+        case "Port" -> targetPort = in.uint16();
+        default -> in.skip();
+      }
+    }
+    return new Ping(
+        seqNo,
+        node,
+        sourceNode,
+        SharedFields.source(sourceIp, sourcePort),
+        SharedFields.source(targetIp, targetPort));
+  }
+
+  private static void writeBody(MsgpackWriter out, IndirectPing ping) {
+    out.mapHeader(5 + SharedFields.sourceFields(ping.sourceNode(), ping.source()));
+    out.string("Nack").bool(ping.nack());
+    out.string("Node").string(ping.node());
+    out.string("Port").uint64(ping.target().port());
+    out.string("SeqNo").uint64(ping.seqNo());
+    SharedFields.writeSource(out, ping.sourceNode(), ping.source());
+    SharedFields.writeIp(out, "Target", ping.target());
+  }
+
+  private static IndirectPing readIndirectPing(MsgpackReader in) throws WireFormatException {
+    long seqNo = 0;
+    String node = "";
+    boolean nack = false;
+    @Nullable InetAddress targetIp = null;
+    int targetPort = 0;
+    String sourceNode = "";
+    @Nullable InetAddress sourceIp = null;
+    int sourcePort = 0;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(PROBE_FIELDS)) {
+        case "SeqNo" -> seqNo = in.uint32();
+        case "Node" -> node = MemberNames.readOptional(in);
+        case "Nack" -> nack = in.bool();
+        case "Target" -> targetIp = SharedFields.ip(in);
+        case "Port" -> targetPort = in.uint16();
+        case "SourceNode" -> sourceNode = MemberNames.readOptional(in);
+        case "SourceAddr" -> sourceIp = SharedFields.ip(in);
+        case "SourcePort" -> sourcePort = in.uint16();
+        default -> in.skip();
+      }
+    }
+    return new IndirectPing(
+        seqNo,
+        SharedFields.address(targetIp, targetPort),
+        node,
+        nack,
+        sourceNode,
+        SharedFields.source(sourceIp, sourcePort));
+  }
+
+  static void writeBody(MsgpackWriter out, Ack ack) {
+    boolean timed = ack.uptimeMillis() > 0;
+    out.mapHeader(2 + SharedFields.sourceFields("", ack.seen()) + (timed ? 1 : 0));
+    out.string("Payload").bytesOrNil(ack.payload());
+    out.string("SeqNo").uint64(ack.seqNo());
+    SharedFields.writeSource(out, "", ack.seen());
+    if (timed) {
+      out.string("Uptime").uint64(ack.uptimeMillis());
+    }
+  }
+
+  static Ack readAck(MsgpackReader in) throws WireFormatException {
+    long seqNo = 0;
+    Bytes payload = Bytes.EMPTY;
+    @Nullable InetAddress seenIp = null;
+    int seenPort = 0;
+    long uptimeMillis = 0;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(PROBE_FIELDS)) {
+        case "SeqNo" -> seqNo = in.uint32();
+        case "Payload" -> payload = in.bytes();
+        case "SourceAddr" -> seenIp = SharedFields.ip(in);
+        case "SourcePort" -> seenPort = in.uint16();
+        case "Uptime" -> uptimeMillis = in.uint(Long.MAX_VALUE);
+        default -> in.skip();
+      }
+    }
+    return new Ack(seqNo, payload, SharedFields.source(seenIp, seenPort), uptimeMillis);
+  }
+
+  private static void writeBody(MsgpackWriter out, Nack nack) {
+    out.mapHeader(1);
+    out.string("SeqNo").uint64(nack.seqNo());
+  }
+
+  private static Nack readNack(MsgpackReader in) throws WireFormatException {
+    long seqNo = 0;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(PROBE_FIELDS)) {
+        case "SeqNo" -> seqNo = in.uint32();
+        default -> in.skip();
+      }
+    }
+    return new Nack(seqNo);
+  }
+
+  // ---- the state of a member ----
+
+  private static void writeBody(MsgpackWriter out, Alive alive) {
+    out.mapHeader(6);
+    SharedFields.writeIp(out, "Addr", alive.address());
+    out.string("Incarnation").uint64(alive.incarnation());
+    out.string("Meta").bytes(alive.meta());
+    out.string("Node").string(alive.node());
+    out.string("Port").uint64(alive.address().port());
+    SharedFields.writeVersions(out, alive.versions());
+  }
+
+  private static Alive readAlive(MsgpackReader in) throws WireFormatException {
+    long incarnation = 0;
+    String node = "";
+    @Nullable InetAddress ip = null;
+    int port = 0;
+    Bytes meta = Bytes.EMPTY;
+    Versions versions = Versions.UNKNOWN;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(STATE_FIELDS)) {
+        case "Incarnation" -> incarnation = in.uint32();
+        case "Node" -> node = MemberNames.read(in);
+        case "Addr" -> ip = SharedFields.ip(in);
+        case "Port" -> port = in.uint16();
+        case "Meta" -> meta = SharedFields.meta(in);
+        case "Vsn" -> versions = SharedFields.versions(in);
+        default -> in.skip();
+      }
+    }
+    return new Alive(
+        incarnation, MemberNames.required(node), SharedFields.address(ip, port), meta, versions);
+  }
+
+  private static void writeBody(MsgpackWriter out, Suspect suspect) {
+    writeSuspectOrDead(out, suspect.from(), suspect.incarnation(), suspect.node());
+  }
+
+  private static void writeBody(MsgpackWriter out, Dead dead) {
+    writeSuspectOrDead(out, dead.from(), dead.incarnation(), dead.node());
+  }
+
+  private static void writeSuspectOrDead(
+      MsgpackWriter out, String from, long incarnation, String node) {
+    out.mapHeader(3);
+    out.string("From").string(from);
+    out.string("Incarnation").uint64(incarnation);
+    out.string("Node").string(node);
+  }
+
+  private static Suspect readSuspect(MsgpackReader in) throws WireFormatException {
+    long incarnation = 0;
+    String node = "";
+    String from = "";
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(STATE_FIELDS)) {
+        case "Incarnation" -> incarnation = in.uint32();
+        case "Node" -> node = MemberNames.read(in);
+        case "From" -> from = MemberNames.read(in);
+        default -> in.skip();
+      }
+    }
+    return new Suspect(incarnation, MemberNames.required(node), MemberNames.required(from));
+  }
+
+  /** A dead message has the same form as a suspect message. */
+  private static Dead readDead(MsgpackReader in) throws WireFormatException {
+    Suspect suspectOrDead = readSuspect(in);
+    return new Dead(suspectOrDead.incarnation(), suspectOrDead.node(), suspectOrDead.from());
   }
 }

@@ -1,29 +1,121 @@
 package io.paceline.gossip.wire;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.Coordinate;
-import io.paceline.gossip.message.JoinIntent;
 import io.paceline.gossip.message.KeyRequest;
 import io.paceline.gossip.message.KeyResponse;
-import io.paceline.gossip.message.LeaveIntent;
+import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.QueryFilter;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.QueryResponse;
-import io.paceline.gossip.message.Relay;
 import io.paceline.gossip.message.SerfMessage;
+import io.paceline.gossip.message.SerfMessage.JoinIntent;
+import io.paceline.gossip.message.SerfMessage.LeaveIntent;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryResponse;
+import io.paceline.gossip.message.SerfMessage.Relay;
+import io.paceline.gossip.message.SerfMessage.SerfState;
+import io.paceline.gossip.message.SerfMessage.SerfState.Event;
+import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.message.SerfMessageType;
-import io.paceline.gossip.message.SerfState;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.Vector;
+import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Messages of the Serf layer and the payloads inside them, to bytes and back; the type byte in
- * front is part of the bytes. Maps keep the order that they have on the wire. Stateless.
+ * front is part of the bytes. Maps keep the order that they have on the wire. Keys are written in
+ * order. Stateless.
  */
 public final class SerfCodec {
+
+  /** In front of the tags in a member's meta. */
+  private static final int TAGS = 0xff;
+
+  /** In front of the coordinate in an ack's payload. */
+  private static final int COORDINATE = 1;
+
+  /** In front of the payloads of answers to the conflict query, key queries and their answers. */
+  static final int CONFLICT_RESPONSE = 6;
+
+  static final int KEY_REQUEST = 7;
+  static final int KEY_RESPONSE = 8;
+
+  /** In front of the filters of a query. */
+  private static final int FILTER_NODES = 0;
+
+  private static final int FILTER_TAG = 1;
+
+  private static final @Nullable SerfMessageType[] BY_CODE = typesByCode();
+
+  private static final FieldNames INTENT_FIELDS = FieldNames.of("LTime", "Node", "Prune");
+
+  private static final FieldNames USER_EVENT_FIELDS =
+      FieldNames.of("CC", "LTime", "Name", "Payload");
+
+  private static final FieldNames QUERY_FIELDS =
+      FieldNames.of(
+          "Addr",
+          "Filters",
+          "Flags",
+          "From",
+          "ID",
+          "LTime",
+          "Name",
+          "Payload",
+          "Port",
+          "RelayFactor",
+          "SourceNode",
+          "Timeout");
+
+  private static final FieldNames RELAY_FIELDS =
+      FieldNames.of("DestAddr", "DestName", "IP", "Port");
+
+  private static final FieldNames STATE_FIELDS =
+      FieldNames.of(
+          "EventLTime",
+          "Events",
+          "LTime",
+          "LeftMembers",
+          "Name",
+          "Payload",
+          "QueryLTime",
+          "StatusLTimes");
+
+  private static final FieldNames FILTER_FIELDS = FieldNames.of("Expr", "Tag");
+
+  private static final FieldNames KEY_FIELDS =
+      FieldNames.of("Key", "Keys", "Message", "PrimaryKey", "Result");
+
+  private static final FieldNames CONFLICT_FIELDS =
+      FieldNames.of(
+          "Addr",
+          "DelegateCur",
+          "DelegateMax",
+          "DelegateMin",
+          "Name",
+          "Port",
+          "ProtocolCur",
+          "ProtocolMax",
+          "ProtocolMin",
+          "Status",
+          "Tags");
+
+  private static final String ROLE = "role";
+
+  private static final FieldNames COORDINATE_FIELDS =
+      FieldNames.of("Adjustment", "Error", "Height", "Vec");
+
+  private static final Vector NO_VECTOR = Vector.of();
+
   private SerfCodec() {}
 
   public static Bytes encode(SerfMessage message) {
@@ -42,88 +134,723 @@ public final class SerfCodec {
   private static void write(MsgpackWriter out, SerfMessage message) {
     out.rawByte(message.type().code());
     switch (message.type()) {
-      case LEAVE_INTENT -> IntentCodec.write(out, (LeaveIntent) message);
-      case JOIN_INTENT -> IntentCodec.write(out, (JoinIntent) message);
-      case STATE -> SerfStateCodec.write(out, (SerfState) message);
-      case USER_EVENT -> UserEventCodec.write(out, (UserEventMessage) message);
-      case QUERY -> QueryCodec.write(out, (QueryMessage) message);
-      case QUERY_RESPONSE -> QueryCodec.write(out, (QueryResponse) message);
-      case RELAY -> RelayCodec.write(out, (Relay) message);
+      case LEAVE_INTENT -> writeBody(out, (LeaveIntent) message);
+      case JOIN_INTENT -> writeBody(out, (JoinIntent) message);
+      case STATE -> writeBody(out, (SerfState) message);
+      case USER_EVENT -> writeBody(out, (UserEventMessage) message);
+      case QUERY -> writeBody(out, (QueryMessage) message);
+      case QUERY_RESPONSE -> writeBody(out, (QueryResponse) message);
+      case RELAY -> writeBody(out, (Relay) message);
     }
   }
 
   /** Reads the body of a user message, or the user state of a push/pull. */
   public static SerfMessage decode(Bytes body) throws WireFormatException {
     MsgpackReader in = reader(body);
-    SerfMessageType type = SerfTypes.of(in.rawByte());
+    SerfMessageType type = type(in.rawByte());
     if (type != SerfMessageType.STATE && body.size() > WireLimits.SERF_MESSAGE_BYTES) {
       throw new WireFormatException(Reason.TOO_LARGE, type + " of " + body.size() + " bytes");
     }
     return switch (type) {
-      case LEAVE_INTENT -> IntentCodec.readLeave(in);
-      case JOIN_INTENT -> IntentCodec.readJoin(in);
-      case STATE -> SerfStateCodec.read(in);
-      case USER_EVENT -> UserEventCodec.read(in);
-      case QUERY -> QueryCodec.readQuery(in);
-      case QUERY_RESPONSE -> QueryCodec.readResponse(in);
-      case RELAY -> RelayCodec.read(in);
+      case LEAVE_INTENT -> readLeave(in);
+      case JOIN_INTENT -> readJoin(in);
+      case STATE -> readState(in);
+      case USER_EVENT -> readUserEvent(in);
+      case QUERY -> readQuery(in);
+      case QUERY_RESPONSE -> readResponse(in);
+      case RELAY -> readRelay(in);
     };
-  }
-
-  /** A member's tags as its meta. */
-  public static Bytes encodeTags(Map<String, String> tags) {
-    return TagsCodec.encode(tags);
-  }
-
-  /** A member's meta as its tags; one that is not in the form of tags is the text of its role. */
-  public static Map<String, String> decodeTags(Bytes meta) throws WireFormatException {
-    return TagsCodec.decode(meta);
-  }
-
-  /** The payload of an ack. */
-  public static Bytes encodeCoordinate(Coordinate coordinate) {
-    return CoordinateCodec.encode(coordinate);
-  }
-
-  public static Coordinate decodeCoordinate(Bytes payload) throws WireFormatException {
-    return CoordinateCodec.read(reader(payload));
-  }
-
-  public static Bytes encodeFilter(QueryFilter filter) {
-    return QueryFilterCodec.encode(filter);
-  }
-
-  public static QueryFilter decodeFilter(Bytes filter) throws WireFormatException {
-    return QueryFilterCodec.read(reader(filter));
-  }
-
-  public static Bytes encodeKeyRequest(KeyRequest request) {
-    return KeyQueryCodec.encode(request);
-  }
-
-  public static KeyRequest decodeKeyRequest(Bytes payload) throws WireFormatException {
-    return KeyQueryCodec.readRequest(reader(payload));
-  }
-
-  public static Bytes encodeKeyResponse(KeyResponse response) {
-    return KeyQueryCodec.encode(response);
-  }
-
-  public static KeyResponse decodeKeyResponse(Bytes payload) throws WireFormatException {
-    return KeyQueryCodec.readResponse(reader(payload));
-  }
-
-  /** An answer to the conflict query; empty if the member in question is not known. */
-  public static Bytes encodeConflictResponse(Optional<ConflictResponse> response) {
-    return ConflictCodec.encode(response);
-  }
-
-  public static Optional<ConflictResponse> decodeConflictResponse(Bytes payload)
-      throws WireFormatException {
-    return ConflictCodec.read(reader(payload));
   }
 
   private static MsgpackReader reader(Bytes bytes) {
     return new MsgpackReader(bytes.toByteArray());
+  }
+
+  private static SerfMessageType type(int code) throws WireFormatException {
+    @Nullable SerfMessageType type = BY_CODE[code];
+    if (type == null) {
+      throw new WireFormatException(Reason.UNKNOWN_TYPE, "Serf message type " + code);
+    }
+    return type;
+  }
+
+  private static @Nullable SerfMessageType[] typesByCode() {
+    @Nullable SerfMessageType[] types = new @Nullable SerfMessageType[256];
+    for (SerfMessageType type : SerfMessageType.values()) {
+      types[type.code()] = type;
+    }
+    return types;
+  }
+
+  /** Takes the first byte of a payload, which must be the expected one. */
+  private static void expect(MsgpackReader in, int code) throws WireFormatException {
+    int found = in.rawByte();
+    if (found != code) {
+      throw new WireFormatException(Reason.UNKNOWN_TYPE, "first byte " + found + ", not " + code);
+    }
+  }
+
+  // ---- intents ----
+
+  private static void writeBody(MsgpackWriter out, JoinIntent intent) {
+    out.mapHeader(2);
+    out.string("LTime").uint64(intent.lTime());
+    out.string("Node").string(intent.node());
+  }
+
+  private static void writeBody(MsgpackWriter out, LeaveIntent intent) {
+    out.mapHeader(3);
+    out.string("LTime").uint64(intent.lTime());
+    out.string("Node").string(intent.node());
+    out.string("Prune").bool(intent.prune());
+  }
+
+  private static LeaveIntent readLeave(MsgpackReader in) throws WireFormatException {
+    long lTime = 0;
+    String node = "";
+    boolean prune = false;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(INTENT_FIELDS)) {
+        case "LTime" -> lTime = in.uint64();
+        case "Node" -> node = MemberNames.read(in);
+        case "Prune" -> prune = in.bool();
+        default -> in.skip();
+      }
+    }
+    return new LeaveIntent(lTime, MemberNames.required(node), prune);
+  }
+
+  /** A join intent has the form of a leave intent without pruning. */
+  private static JoinIntent readJoin(MsgpackReader in) throws WireFormatException {
+    LeaveIntent intent = readLeave(in);
+    return new JoinIntent(intent.lTime(), intent.node());
+  }
+
+  // ---- user events ----
+
+  private static void writeBody(MsgpackWriter out, UserEventMessage event) {
+    out.mapHeader(4);
+    out.string("CC").bool(event.coalesce());
+    out.string("LTime").uint64(event.lTime());
+    out.string("Name").string(event.name());
+    out.string("Payload").bytesOrNil(event.payload());
+  }
+
+  private static UserEventMessage readUserEvent(MsgpackReader in) throws WireFormatException {
+    long lTime = 0;
+    String name = "";
+    Bytes payload = Bytes.EMPTY;
+    boolean coalesce = false;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(USER_EVENT_FIELDS)) {
+        case "CC" -> coalesce = in.bool();
+        case "LTime" -> lTime = in.uint64();
+        case "Name" -> name = in.string();
+        case "Payload" -> payload = in.bytes();
+        default -> in.skip();
+      }
+    }
+    return new UserEventMessage(lTime, name, payload, coalesce);
+  }
+
+  // ---- queries ----
+
+  private static void writeBody(MsgpackWriter out, QueryMessage query) {
+    out.mapHeader(11);
+    SharedFields.writeIp(out, "Addr", query.source());
+    writeFilters(out.string("Filters"), query.filters());
+    out.string("Flags").uint64(query.flags());
+    out.string("ID").uint64(query.id());
+    out.string("LTime").uint64(query.lTime());
+    out.string("Name").string(query.name());
+    out.string("Payload").bytesOrNil(query.payload());
+    out.string("Port").uint64(query.source().port());
+    out.string("RelayFactor").uint64(query.relayFactor());
+    out.string("SourceNode").string(query.sourceNode());
+    out.string("Timeout").int64(query.timeoutNanos());
+  }
+
+  private static void writeFilters(MsgpackWriter out, List<Bytes> filters) {
+    if (filters.isEmpty()) {
+      out.nil();
+      return;
+    }
+    out.arrayHeader(filters.size());
+    for (Bytes filter : filters) {
+      out.bytes(filter);
+    }
+  }
+
+  private static QueryMessage readQuery(MsgpackReader in) throws WireFormatException {
+    long lTime = 0;
+    long id = 0;
+    @Nullable InetAddress ip = null;
+    int port = 0;
+    String sourceNode = "";
+    List<Bytes> filters = List.of();
+    long flags = 0;
+    int relayFactor = 0;
+    long timeoutNanos = 0;
+    String name = "";
+    Bytes payload = Bytes.EMPTY;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(QUERY_FIELDS)) {
+        case "LTime" -> lTime = in.uint64();
+        case "ID" -> id = in.uint32();
+        case "Addr" -> ip = SharedFields.ip(in);
+        case "Port" -> port = in.uint16();
+        case "SourceNode" -> sourceNode = MemberNames.readOptional(in);
+        case "Filters" -> filters = readFilters(in);
+        case "Flags" -> flags = in.uint32();
+        case "RelayFactor" -> relayFactor = in.uint8();
+        case "Timeout" -> timeoutNanos = in.int64();
+        case "Name" -> name = in.string();
+        case "Payload" -> payload = in.bytes();
+        default -> in.skip();
+      }
+    }
+    return new QueryMessage(
+        lTime,
+        id,
+        SharedFields.address(ip, port),
+        sourceNode,
+        filters,
+        flags,
+        relayFactor,
+        timeoutNanos,
+        name,
+        payload);
+  }
+
+  /** A filter without even a type byte would crash the Go peers that the query is passed on to. */
+  private static List<Bytes> readFilters(MsgpackReader in) throws WireFormatException {
+    int count = in.arrayHeader(WireLimits.QUERY_FILTERS);
+    List<Bytes> filters = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      Bytes filter = in.bytes();
+      if (filter.isEmpty()) {
+        throw SharedFields.invalid("empty filter");
+      }
+      filters.add(filter);
+    }
+    return filters;
+  }
+
+  private static void writeBody(MsgpackWriter out, QueryResponse response) {
+    out.mapHeader(5);
+    out.string("Flags").uint64(response.flags());
+    out.string("From").string(response.from());
+    out.string("ID").uint64(response.id());
+    out.string("LTime").uint64(response.lTime());
+    out.string("Payload").bytesOrNil(response.payload());
+  }
+
+  private static QueryResponse readResponse(MsgpackReader in) throws WireFormatException {
+    long lTime = 0;
+    long id = 0;
+    String from = "";
+    long flags = 0;
+    Bytes payload = Bytes.EMPTY;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(QUERY_FIELDS)) {
+        case "LTime" -> lTime = in.uint64();
+        case "ID" -> id = in.uint32();
+        case "From" -> from = MemberNames.read(in);
+        case "Flags" -> flags = in.uint32();
+        case "Payload" -> payload = in.bytes();
+        default -> in.skip();
+      }
+    }
+    return new QueryResponse(lTime, id, MemberNames.required(from), flags, payload);
+  }
+
+  // ---- relays ----
+
+  /*
+   * A message to pass on: a header map, and behind it a complete Serf message.
+   *
+   * {DestAddr: {IP, Port, Zone}, DestName} | type | body
+   */
+
+  private static void writeBody(MsgpackWriter out, Relay relay) {
+    out.mapHeader(2);
+    out.string("DestAddr").mapHeader(3);
+    SharedFields.writeIp(out, "IP", relay.destination());
+    out.string("Port").uint64(relay.destination().port());
+    out.string("Zone").string("");
+    out.string("DestName").string(relay.destinationName());
+    out.rawBytes(relay.message());
+  }
+
+  private static Relay readRelay(MsgpackReader in) throws WireFormatException {
+    @Nullable PeerAddress destination = null;
+    String name = "";
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(RELAY_FIELDS)) {
+        case "DestAddr" -> destination = readAddress(in);
+        case "DestName" -> name = MemberNames.readOptional(in);
+        default -> in.skip();
+      }
+    }
+    if (destination == null) {
+      throw SharedFields.invalid("no address");
+    }
+    return new Relay(destination, name, readRelayed(in));
+  }
+
+  private static PeerAddress readAddress(MsgpackReader in) throws WireFormatException {
+    @Nullable InetAddress ip = null;
+    int port = 0;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(RELAY_FIELDS)) {
+        case "IP" -> ip = SharedFields.ip(in);
+        case "Port" -> port = in.uint16();
+        default -> in.skip(); // the zone of a link-local address means nothing to others
+      }
+    }
+    return SharedFields.address(ip, port);
+  }
+
+  private static Bytes readRelayed(MsgpackReader in) throws WireFormatException {
+    if (in.remaining() == 0) {
+      throw new WireFormatException(Reason.EMPTY, "nothing to relay");
+    }
+    return in.rawBytes(in.remaining());
+  }
+
+  // ---- the state in a push/pull ----
+
+  /*
+   * Serf's part of a push/pull. Serf's agents send their whole ring of recent events, 512 slots
+   * most of which are nil; only the used ones are kept here and written again, which they accept.
+   */
+
+  private static void writeBody(MsgpackWriter out, SerfState state) {
+    out.mapHeader(6);
+    out.string("EventLTime").uint64(state.eventLTime());
+    out.string("Events").arrayHeader(state.events().size());
+    for (EventsAt events : state.events()) {
+      writeBody(out, events);
+    }
+    out.string("LTime").uint64(state.lTime());
+    out.string("LeftMembers").arrayHeader(state.leftMembers().size());
+    state.leftMembers().forEach(out::string);
+    out.string("QueryLTime").uint64(state.queryLTime());
+    out.string("StatusLTimes").mapHeader(state.statusLTimes().size());
+    state.statusLTimes().forEach((name, lTime) -> out.string(name).uint64(lTime));
+  }
+
+  private static void writeBody(MsgpackWriter out, EventsAt events) {
+    out.mapHeader(2);
+    out.string("Events").arrayHeader(events.events().size());
+    for (Event event : events.events()) {
+      out.mapHeader(2);
+      out.string("Name").string(event.name());
+      out.string("Payload").bytesOrNil(event.payload());
+    }
+    out.string("LTime").uint64(events.lTime());
+  }
+
+  private static SerfState readState(MsgpackReader in) throws WireFormatException {
+    long lTime = 0;
+    Map<String, Long> statusLTimes = Map.of();
+    List<String> leftMembers = List.of();
+    long eventLTime = 0;
+    List<EventsAt> events = List.of();
+    long queryLTime = 0;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(STATE_FIELDS)) {
+        case "LTime" -> lTime = in.uint64();
+        case "StatusLTimes" -> statusLTimes = readStatusLTimes(in);
+        case "LeftMembers" -> leftMembers = readLeftMembers(in);
+        case "EventLTime" -> eventLTime = in.uint64();
+        case "Events" -> events = readRing(in);
+        case "QueryLTime" -> queryLTime = in.uint64();
+        default -> in.skip();
+      }
+    }
+    return new SerfState(lTime, statusLTimes, leftMembers, eventLTime, events, queryLTime);
+  }
+
+  private static Map<String, Long> readStatusLTimes(MsgpackReader in) throws WireFormatException {
+    Map<String, Long> statusLTimes = new LinkedHashMap<>();
+    int count = in.mapHeader(WireLimits.SERF_STATE_NAMES);
+    for (int entries = count; entries > 0; entries--) {
+      @Nullable String name = readName(in);
+      long lTime = in.uint64();
+      if (name != null) {
+        statusLTimes.put(name, lTime);
+      }
+    }
+    return statusLTimes;
+  }
+
+  private static List<String> readLeftMembers(MsgpackReader in) throws WireFormatException {
+    List<String> leftMembers = new ArrayList<>();
+    int names = in.arrayHeader(WireLimits.SERF_STATE_NAMES);
+    for (int count = names; count > 0; count--) {
+      @Nullable String name = readName(in);
+      if (name != null) {
+        leftMembers.add(name);
+      }
+    }
+    return leftMembers;
+  }
+
+  /**
+   * A name, or null if it is invalid. A Go peer may know such a member, and the rest of its state
+   * is still useful.
+   */
+  private static @Nullable String readName(MsgpackReader in) throws WireFormatException {
+    try {
+      return MemberNames.read(in);
+    } catch (WireFormatException e) {
+      if (e.reason() == Reason.INVALID_VALUE) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private static List<EventsAt> readRing(MsgpackReader in) throws WireFormatException {
+    List<EventsAt> ring = new ArrayList<>();
+    int left = WireLimits.SERF_STATE_EVENTS;
+    for (int slots = in.arrayHeader(); slots > 0; slots--) {
+      if (!in.tryNil()) {
+        EventsAt events = readEventsAt(in, left);
+        left -= Math.max(1, events.events().size()); // an empty slot takes memory as well
+        ring.add(events);
+        requireEventsLeft(left);
+      }
+    }
+    return ring;
+  }
+
+  private static void requireEventsLeft(int left) throws WireFormatException {
+    if (left < 0) {
+      throw new WireFormatException(
+          Reason.TOO_LARGE, "more than " + WireLimits.SERF_STATE_EVENTS + " events");
+    }
+  }
+
+  private static EventsAt readEventsAt(MsgpackReader in, int eventsMax) throws WireFormatException {
+    long lTime = 0;
+    List<Event> events = new ArrayList<>();
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(STATE_FIELDS)) {
+        case "LTime" -> lTime = in.uint64();
+        case "Events" -> {
+          events.clear(); // a repeated key replaces what it said before
+          for (int count = in.arrayHeader(eventsMax); count > 0; count--) {
+            events.add(readEvent(in));
+          }
+        }
+        default -> in.skip();
+      }
+    }
+    return new EventsAt(lTime, events);
+  }
+
+  private static Event readEvent(MsgpackReader in) throws WireFormatException {
+    String name = "";
+    Bytes payload = Bytes.EMPTY;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(STATE_FIELDS)) {
+        case "Name" -> name = in.string();
+        case "Payload" -> payload = in.bytes();
+        default -> in.skip();
+      }
+    }
+    return new Event(name, payload);
+  }
+
+  // ---- filters of queries ----
+
+  /*
+   * The filters of a query.
+   *
+   * 00 | [names]      01 | {Expr, Tag}
+   */
+
+  public static Bytes encodeFilter(QueryFilter filter) {
+    MsgpackWriter out = new MsgpackWriter();
+    if (filter instanceof QueryFilter.Nodes nodes) {
+      out.rawByte(FILTER_NODES).arrayHeader(nodes.names().size());
+      nodes.names().forEach(out::string);
+    } else if (filter instanceof QueryFilter.Tag tag) {
+      out.rawByte(FILTER_TAG).mapHeader(2);
+      out.string("Expr").string(tag.expression());
+      out.string("Tag").string(tag.name());
+    }
+    return out.toBytes();
+  }
+
+  public static QueryFilter decodeFilter(Bytes payload) throws WireFormatException {
+    MsgpackReader in = reader(payload);
+    int type = in.rawByte();
+    return switch (type) {
+      case FILTER_NODES -> readNodes(in);
+      case FILTER_TAG -> readTag(in);
+      default -> throw new WireFormatException(Reason.UNKNOWN_TYPE, "filter type " + type);
+    };
+  }
+
+  private static QueryFilter readNodes(MsgpackReader in) throws WireFormatException {
+    int count = in.arrayHeader();
+    List<String> names = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      names.add(in.string());
+    }
+    return new QueryFilter.Nodes(names);
+  }
+
+  private static QueryFilter readTag(MsgpackReader in) throws WireFormatException {
+    String tag = "";
+    String expression = "";
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(FILTER_FIELDS)) {
+        case "Tag" -> tag = in.string();
+        case "Expr" -> expression = in.string();
+        default -> in.skip();
+      }
+    }
+    return new QueryFilter.Tag(tag, expression);
+  }
+
+  // ---- key queries ----
+
+  /*
+   * The payloads of the internal key queries and of their answers.
+   *
+   * 07 | {Key}      08 | {Keys, Message, PrimaryKey, Result}
+   */
+
+  public static Bytes encodeKeyRequest(KeyRequest request) {
+    MsgpackWriter out = new MsgpackWriter();
+    out.rawByte(KEY_REQUEST).mapHeader(1);
+    out.string("Key").bytes(request.key());
+    return out.toBytes();
+  }
+
+  public static KeyRequest decodeKeyRequest(Bytes payload) throws WireFormatException {
+    MsgpackReader in = reader(payload);
+    expect(in, KEY_REQUEST);
+    Bytes key = Bytes.EMPTY;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(KEY_FIELDS)) {
+        case "Key" -> key = in.bytes();
+        default -> in.skip();
+      }
+    }
+    return new KeyRequest(key);
+  }
+
+  public static Bytes encodeKeyResponse(KeyResponse response) {
+    MsgpackWriter out = new MsgpackWriter();
+    out.rawByte(KEY_RESPONSE).mapHeader(4);
+    writeKeys(out.string("Keys"), response.keys());
+    out.string("Message").string(response.message());
+    out.string("PrimaryKey").string(response.primaryKey());
+    out.string("Result").bool(response.result());
+    return out.toBytes();
+  }
+
+  private static void writeKeys(MsgpackWriter out, List<String> keys) {
+    if (keys.isEmpty()) {
+      out.nil();
+      return;
+    }
+    out.arrayHeader(keys.size());
+    keys.forEach(out::string);
+  }
+
+  public static KeyResponse decodeKeyResponse(Bytes payload) throws WireFormatException {
+    MsgpackReader in = reader(payload);
+    expect(in, KEY_RESPONSE);
+    boolean result = false;
+    String message = "";
+    List<String> keys = List.of();
+    String primaryKey = "";
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(KEY_FIELDS)) {
+        case "Result" -> result = in.bool();
+        case "Message" -> message = in.string();
+        case "Keys" -> keys = readKeys(in);
+        case "PrimaryKey" -> primaryKey = in.string();
+        default -> in.skip();
+      }
+    }
+    return new KeyResponse(result, message, keys, primaryKey);
+  }
+
+  private static List<String> readKeys(MsgpackReader in) throws WireFormatException {
+    int count = in.arrayHeader();
+    List<String> keys = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      keys.add(in.string());
+    }
+    return keys;
+  }
+
+  // ---- the conflict query ----
+
+  /*
+   * An answer to the internal conflict query.
+   *
+   * 06 | {Addr, DelegateCur, … Tags}      06 | nil
+   */
+
+  /** An answer to the conflict query; empty if the member in question is not known. */
+  public static Bytes encodeConflictResponse(Optional<ConflictResponse> response) {
+    MsgpackWriter out = new MsgpackWriter();
+    out.rawByte(CONFLICT_RESPONSE);
+    response.ifPresentOrElse(member -> writeMember(out, member), out::nil);
+    return out.toBytes();
+  }
+
+  private static void writeMember(MsgpackWriter out, ConflictResponse member) {
+    Versions versions = member.versions();
+    out.mapHeader(11);
+    SharedFields.writeIp(out, "Addr", member.address());
+    out.string("DelegateCur").uint64(versions.delegateCurrent());
+    out.string("DelegateMax").uint64(versions.delegateMax());
+    out.string("DelegateMin").uint64(versions.delegateMin());
+    out.string("Name").string(member.name());
+    out.string("Port").uint64(member.address().port());
+    out.string("ProtocolCur").uint64(versions.protocolCurrent());
+    out.string("ProtocolMax").uint64(versions.protocolMax());
+    out.string("ProtocolMin").uint64(versions.protocolMin());
+    out.string("Status").uint64(member.status());
+    writeTags(out.string("Tags"), member.tags());
+  }
+
+  public static Optional<ConflictResponse> decodeConflictResponse(Bytes payload)
+      throws WireFormatException {
+    MsgpackReader in = reader(payload);
+    expect(in, CONFLICT_RESPONSE);
+    return in.tryNil() ? Optional.empty() : Optional.of(readMember(in));
+  }
+
+  private static ConflictResponse readMember(MsgpackReader in) throws WireFormatException {
+    String name = "";
+    @Nullable InetAddress ip = null;
+    int port = 0;
+    Map<String, String> tags = Map.of();
+    int status = 0;
+    int[] versions = new int[6]; // in the order of Versions
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(CONFLICT_FIELDS)) {
+        case "Name" -> name = MemberNames.read(in);
+        case "Addr" -> ip = SharedFields.ip(in);
+        case "Port" -> port = in.uint16();
+        case "Tags" -> tags = readTags(in);
+        case "Status" -> status = in.uint8();
+        case "ProtocolMin" -> versions[0] = in.uint8();
+        case "ProtocolMax" -> versions[1] = in.uint8();
+        case "ProtocolCur" -> versions[2] = in.uint8();
+        case "DelegateMin" -> versions[3] = in.uint8();
+        case "DelegateMax" -> versions[4] = in.uint8();
+        case "DelegateCur" -> versions[5] = in.uint8();
+        default -> in.skip();
+      }
+    }
+    return new ConflictResponse(
+        MemberNames.required(name),
+        SharedFields.address(ip, port),
+        tags,
+        status,
+        new Versions(versions[0], versions[1], versions[2], versions[3], versions[4], versions[5]));
+  }
+
+  // ---- tags ----
+
+  /*
+   * A member's tags as its meta. The oldest Serf agents sent the bare text of the role, and so an
+   * empty meta is an empty role.
+   *
+   * ff | {text: text}
+   */
+
+  /** A member's tags as its meta. */
+  public static Bytes encodeTags(Map<String, String> tags) {
+    MsgpackWriter out = new MsgpackWriter();
+    out.rawByte(TAGS);
+    writeTags(out, tags);
+    return out.toBytes();
+  }
+
+  /** The tags as a plain map. */
+  private static void writeTags(MsgpackWriter out, Map<String, String> tags) {
+    out.mapHeader(tags.size());
+    tags.forEach((name, value) -> out.string(name).string(value));
+  }
+
+  /** A member's meta as its tags; one that is not in the form of tags is the text of its role. */
+  public static Map<String, String> decodeTags(Bytes meta) throws WireFormatException {
+    if (meta.isEmpty() || meta.at(0) != TAGS) {
+      return OrderedMap.copyOf(Map.of(ROLE, meta.utf8()));
+    }
+    MsgpackReader in = new MsgpackReader(meta.toByteArray());
+    expect(in, TAGS);
+    return OrderedMap.copyOf(readTags(in));
+  }
+
+  private static Map<String, String> readTags(MsgpackReader in) throws WireFormatException {
+    Map<String, String> tags = new LinkedHashMap<>();
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      String name = in.string();
+      tags.put(name, in.string());
+    }
+    return tags;
+  }
+
+  // ---- coordinates ----
+
+  /*
+   * The network coordinate in an ack's payload.
+   *
+   * 01 | {Adjustment, Error, Height, Vec: [8 numbers]}
+   */
+
+  /** The payload of an ack. */
+  public static Bytes encodeCoordinate(Coordinate coordinate) {
+    MsgpackWriter out = new MsgpackWriter(160);
+    out.rawByte(COORDINATE).mapHeader(4);
+    out.string("Adjustment").float64(coordinate.adjustment());
+    out.string("Error").float64(coordinate.error());
+    out.string("Height").float64(coordinate.height());
+    Vector vector = coordinate.vector();
+    out.string("Vec").arrayHeader(vector.size());
+    for (int i = 0; i < vector.size(); i++) {
+      out.float64(vector.at(i));
+    }
+    return out.toBytes();
+  }
+
+  public static Coordinate decodeCoordinate(Bytes payload) throws WireFormatException {
+    MsgpackReader in = reader(payload);
+    expect(in, COORDINATE);
+    Vector vector = NO_VECTOR;
+    double error = 0;
+    double adjustment = 0;
+    double height = 0;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(COORDINATE_FIELDS)) {
+        case "Vec" -> vector = readVector(in);
+        case "Error" -> error = in.float64();
+        case "Adjustment" -> adjustment = in.float64();
+        case "Height" -> height = in.float64();
+        default -> in.skip();
+      }
+    }
+    return new Coordinate(vector, error, adjustment, height);
+  }
+
+  private static Vector readVector(MsgpackReader in) throws WireFormatException {
+    double[] vector = new double[in.arrayHeader()];
+    for (int i = 0; i < vector.length; i++) {
+      vector[i] = in.float64();
+    }
+    return Vector.of(vector);
   }
 }

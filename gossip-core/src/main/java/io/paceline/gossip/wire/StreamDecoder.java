@@ -1,6 +1,7 @@
 package io.paceline.gossip.wire;
 
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.MessageType;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -27,7 +28,7 @@ public final class StreamDecoder {
   private int start = -1;
 
   /** Set once it is known that the stream is not encrypted. */
-  private @Nullable StreamBodyScanner scanner;
+  private @Nullable BodyScanner scanner;
 
   private boolean sealed;
   private boolean done;
@@ -117,7 +118,7 @@ public final class StreamDecoder {
     }
     sealed = codec.isSealed(buffer[start] & 0xff);
     if (!sealed) {
-      scanner = new StreamBodyScanner(start);
+      scanner = new BodyScanner(start);
     }
     return true;
   }
@@ -140,7 +141,7 @@ public final class StreamDecoder {
   }
 
   private @Nullable Message tryReadPlain(int limit) throws WireFormatException {
-    StreamBodyScanner body = scanner;
+    BodyScanner body = scanner;
     return body != null && body.isComplete(buffer, size)
         ? readBody(buffer, start, size - start, limit)
         : null;
@@ -156,5 +157,77 @@ public final class StreamDecoder {
   private static WireFormatException tooLarge() {
     return new WireFormatException(
         Reason.TOO_LARGE, "stream of more than " + WireLimits.STREAM_BYTES + " bytes");
+  }
+
+  /**
+   * Finds the end of a message on a stream that is not encrypted. It has no length prefix, and the
+   * opener keeps its side open while it waits for the answer, so only the structure marks the end.
+   * It starts with one map. In a push/pull, the announced number of maps follows. A push/pull or
+   * user message then has the announced number of bytes.
+   */
+  private static final class BodyScanner {
+    private enum Awaited {
+      TYPE,
+      HEADER,
+      NODES,
+      TAIL,
+      NOTHING
+    }
+
+    private final int start;
+    private final MsgpackScanner values = new MsgpackScanner();
+
+    private Awaited awaited = Awaited.TYPE;
+    private int tailBytes;
+
+    /** For a message whose type byte is at the index. */
+    BodyScanner(int start) {
+      this.start = start;
+    }
+
+    /** Whether the message is complete; the array holds at least what it held before. */
+    boolean isComplete(byte[] in, int end) throws WireFormatException {
+      while (awaited != Awaited.NOTHING && pass(in, end)) {}
+      return awaited == Awaited.NOTHING;
+    }
+
+    /** Takes one step; whether what was awaited is there. */
+    private boolean pass(byte[] in, int end) throws WireFormatException {
+      return switch (awaited) {
+        case TYPE -> end > start && passType(in);
+        case HEADER -> values.pass(in, end) && passHeader(in);
+        case NODES -> values.pass(in, end) && then(Awaited.TAIL);
+        case TAIL -> end - values.position() >= tailBytes && then(Awaited.NOTHING);
+        case NOTHING -> false;
+      };
+    }
+
+    private boolean passType(byte[] in) throws WireFormatException {
+      int type = in[start] & 0xff;
+      if (type != Compression.TYPE) {
+        StreamMessageCodec.type(type);
+      }
+      values.await(1, start + 1);
+      return then(Awaited.HEADER);
+    }
+
+    private boolean passHeader(byte[] in) throws WireFormatException {
+      int end = values.position();
+      MsgpackReader header = new MsgpackReader(in, start + 1, end - start - 1);
+      int type = in[start];
+      if (type == MessageType.PUSH_PULL.code()) {
+        StreamMessageCodec.PushPullHeader counts = StreamMessageCodec.readPushPullHeader(header);
+        values.await(counts.nodes(), end);
+        tailBytes = counts.userStateBytes();
+      } else if (type == MessageType.USER.code()) {
+        tailBytes = StreamMessageCodec.readUserHeader(header);
+      }
+      return then(Awaited.NODES);
+    }
+
+    private boolean then(Awaited next) {
+      awaited = next;
+      return true;
+    }
   }
 }

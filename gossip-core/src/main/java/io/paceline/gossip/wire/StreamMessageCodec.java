@@ -1,14 +1,22 @@
 package io.paceline.gossip.wire;
 
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.ErrorMessage;
+import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.ErrorMessage;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.MessageType;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.PushPull;
-import io.paceline.gossip.message.UserMessage;
+import io.paceline.gossip.message.PushPullNode;
+import io.paceline.gossip.message.SwimState;
+import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One message of a stream. A ping, an ack and an error have the same form as in a datagram; a user
@@ -17,14 +25,19 @@ import java.util.function.Consumer;
 final class StreamMessageCodec {
   private static final FieldNames FIELDS = FieldNames.of("Error", "UserMsgLen");
 
+  private static final FieldNames HEADER_FIELDS = FieldNames.of("Join", "Nodes", "UserStateLen");
+  private static final FieldNames NODE_FIELDS =
+      FieldNames.of("Addr", "Incarnation", "Meta", "Name", "Port", "State", "Vsn");
+  private static final SwimState[] STATES = SwimState.values();
+
   private StreamMessageCodec() {}
 
   static void write(MsgpackWriter out, Message message) {
     out.rawByte(message.type().code());
     switch (message.type()) {
-      case PING -> ProbeCodec.write(out, (Ping) message);
-      case ACK -> ProbeCodec.write(out, (Ack) message);
-      case PUSH_PULL -> PushPullCodec.write(out, (PushPull) message);
+      case PING -> MessageCodec.writeBody(out, (Ping) message);
+      case ACK -> MessageCodec.writeBody(out, (Ack) message);
+      case PUSH_PULL -> writePushPull(out, (PushPull) message);
       case USER -> writeUser(out, (UserMessage) message);
       case ERROR -> out.mapHeader(1).string("Error").string(((ErrorMessage) message).error());
       case INDIRECT_PING, NACK, SUSPECT, ALIVE, DEAD ->
@@ -41,9 +54,9 @@ final class StreamMessageCodec {
   static Message read(MsgpackReader in, Consumer<WireFormatException> problems)
       throws WireFormatException {
     return switch (type(in.rawByte())) {
-      case PING -> ProbeCodec.readPing(in);
-      case ACK -> ProbeCodec.readAck(in);
-      case PUSH_PULL -> PushPullCodec.read(in, problems);
+      case PING -> MessageCodec.readPing(in);
+      case ACK -> MessageCodec.readAck(in);
+      case PUSH_PULL -> readPushPull(in, problems);
       case USER -> new UserMessage(in.rawBytes(readUserHeader(in)));
       case ERROR -> readError(in);
       case INDIRECT_PING, NACK, SUSPECT, ALIVE, DEAD ->
@@ -53,7 +66,7 @@ final class StreamMessageCodec {
 
   /** The type of a message that may go by stream. */
   static MessageType type(int code) throws WireFormatException {
-    MessageType type = MessageTypes.of(code);
+    MessageType type = MessageCodec.type(code);
     return switch (type) {
       case PING, ACK, PUSH_PULL, USER, ERROR -> type;
       case INDIRECT_PING, NACK, SUSPECT, ALIVE, DEAD ->
@@ -82,5 +95,117 @@ final class StreamMessageCodec {
       }
     }
     return new ErrorMessage(error);
+  }
+
+  // ---- push/pull ----
+
+  /*
+   * One side of a push/pull: a header, that many members, and the bytes of the layer above. Keys
+   * are written in order.
+   *
+   * {Join, Nodes, UserStateLen} | Nodes x {Addr, … Vsn} | user state
+   */
+
+  /** What comes first and says how much follows. */
+  record PushPullHeader(boolean join, int nodes, int userStateBytes) {}
+
+  private static void writePushPull(MsgpackWriter out, PushPull state) {
+    out.mapHeader(3);
+    out.string("Join").bool(state.join());
+    out.string("Nodes").uint64(state.nodes().size());
+    out.string("UserStateLen").uint64(state.userState().size());
+    for (PushPullNode node : state.nodes()) {
+      writeNode(out, node);
+    }
+    out.rawBytes(state.userState());
+  }
+
+  private static void writeNode(MsgpackWriter out, PushPullNode node) {
+    out.mapHeader(7);
+    SharedFields.writeIp(out, "Addr", node.address());
+    out.string("Incarnation").uint64(node.incarnation());
+    out.string("Meta").bytes(node.meta());
+    out.string("Name").string(node.name());
+    out.string("Port").uint64(node.address().port());
+    out.string("State").uint64(node.state().code());
+    SharedFields.writeVersions(out, node.versions());
+  }
+
+  /**
+   * Reads a whole push/pull. An invalid member is reported and skipped, so that one entry that a Go
+   * peer admitted does not block all others.
+   */
+  private static PushPull readPushPull(MsgpackReader in, Consumer<WireFormatException> problems)
+      throws WireFormatException {
+    PushPullHeader header = readPushPullHeader(in);
+    List<PushPullNode> nodes = new ArrayList<>();
+    for (int i = 0; i < header.nodes(); i++) {
+      @Nullable PushPullNode node = readNodeOrSkip(in, problems);
+      if (node != null) {
+        nodes.add(node);
+      }
+    }
+    Bytes userState = in.rawBytes(header.userStateBytes());
+    return new PushPull(header.join(), nodes, userState);
+  }
+
+  static PushPullHeader readPushPullHeader(MsgpackReader in) throws WireFormatException {
+    boolean join = false;
+    int nodes = 0;
+    int userStateBytes = 0;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(HEADER_FIELDS)) {
+        case "Join" -> join = in.bool();
+        case "Nodes" -> nodes = in.size(WireLimits.PUSH_PULL_NODES);
+        case "UserStateLen" -> userStateBytes = in.size(WireLimits.STREAM_BYTES);
+        default -> in.skip();
+      }
+    }
+    return new PushPullHeader(join, nodes, userStateBytes);
+  }
+
+  private static @Nullable PushPullNode readNodeOrSkip(
+      MsgpackReader in, Consumer<WireFormatException> problems) throws WireFormatException {
+    int start = in.position();
+    try {
+      return readNode(in);
+    } catch (WireFormatException e) {
+      if (e.reason() != Reason.INVALID_VALUE && e.reason() != Reason.MALFORMED) {
+        throw e;
+      }
+      problems.accept(e);
+      in.rewind(start);
+      in.skip(); // fails for what is not even msgpack
+      return null;
+    }
+  }
+
+  private static PushPullNode readNode(MsgpackReader in) throws WireFormatException {
+    String name = "";
+    @Nullable InetAddress ip = null;
+    int port = 0;
+    Bytes meta = Bytes.EMPTY;
+    long incarnation = 0;
+    SwimState state = SwimState.ALIVE;
+    Versions versions = Versions.UNKNOWN;
+    for (int entries = in.mapHeader(); entries > 0; entries--) {
+      switch (in.fieldName(NODE_FIELDS)) {
+        case "Name" -> name = MemberNames.read(in);
+        case "Addr" -> ip = SharedFields.ip(in);
+        case "Port" -> port = in.uint16();
+        case "Meta" -> meta = SharedFields.meta(in);
+        case "Incarnation" -> incarnation = in.uint32();
+        case "State" -> state = STATES[(int) in.uint(STATES.length - 1)];
+        case "Vsn" -> versions = SharedFields.versions(in);
+        default -> in.skip();
+      }
+    }
+    return new PushPullNode(
+        MemberNames.required(name),
+        SharedFields.address(ip, port),
+        meta,
+        incarnation,
+        state,
+        versions);
   }
 }

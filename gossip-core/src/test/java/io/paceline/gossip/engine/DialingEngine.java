@@ -1,11 +1,11 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Ack;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;

@@ -6,7 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.host.Cidr;
-import io.paceline.gossip.message.Alive;
+import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;

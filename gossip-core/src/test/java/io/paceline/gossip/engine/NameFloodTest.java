@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.message.Alive;
+import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
 import java.util.ArrayList;

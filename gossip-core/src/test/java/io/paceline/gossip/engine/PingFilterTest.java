@@ -2,11 +2,11 @@ package io.paceline.gossip.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.IndirectPing;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.Suspect;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.ConflictResponse;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.QueryResponse;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryResponse;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wire.SerfCodec;

@@ -3,7 +3,7 @@ package io.paceline.gossip.serf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.serf.EventBuffer.Verdict;
 import org.junit.jupiter.api.Test;
 

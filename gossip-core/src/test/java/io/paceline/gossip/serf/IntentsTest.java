@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.message.JoinIntent;
-import io.paceline.gossip.message.LeaveIntent;
-import io.paceline.gossip.message.SerfState;
+import io.paceline.gossip.message.SerfMessage.JoinIntent;
+import io.paceline.gossip.message.SerfMessage.LeaveIntent;
+import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.message.SwimState;
 import java.time.Duration;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.paceline.gossip.serf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.cluster.MemberStatus;
-import io.paceline.gossip.message.JoinIntent;
-import io.paceline.gossip.message.LeaveIntent;
+import io.paceline.gossip.message.SerfMessage.JoinIntent;
+import io.paceline.gossip.message.SerfMessage.LeaveIntent;
 import io.paceline.gossip.message.SwimState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -10,9 +10,9 @@ import io.paceline.gossip.cluster.QueryProgress.Responded;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.QueryFilter;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.QueryResponse;
-import io.paceline.gossip.message.Relay;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryResponse;
+import io.paceline.gossip.message.SerfMessage.Relay;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.serf.RecordingSerfEvents.Progress;
@@ -147,7 +147,7 @@ class QueriesTest {
 
   @Test
   void a_limited_number_of_queries_waits_for_a_response() {
-    for (int i = 0; i <= IncomingQueries.PENDING_MAX; i++) {
+    for (int i = 0; i <= Queries.PENDING_MAX; i++) {
       asked.lTime = 5L + i;
       a.receive(asked.message());
     }
@@ -330,7 +330,7 @@ class QueriesTest {
 
   @Test
   void a_limited_number_of_queries_runs_at_once() {
-    for (int i = 0; i < OutgoingQueries.RUNNING_MAX; i++) {
+    for (int i = 0; i < Queries.RUNNING_MAX; i++) {
       a.serf.ask(a.nowNanos, i, request("load"));
     }
     assertThatThrownBy(() -> a.serf.ask(a.nowNanos, 1, request("load")))

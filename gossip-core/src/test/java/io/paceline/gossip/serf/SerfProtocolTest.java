@@ -3,9 +3,9 @@ package io.paceline.gossip.serf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.JoinIntent;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.SerfMessage.JoinIntent;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.UserEvent;
-import io.paceline.gossip.message.SerfState;
-import io.paceline.gossip.message.SerfState.Event;
-import io.paceline.gossip.message.SerfState.EventsAt;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.SerfMessage.SerfState;
+import io.paceline.gossip.message.SerfMessage.SerfState.Event;
+import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.SerfCodec;
 import java.time.Duration;
@@ -204,11 +204,11 @@ class UserEventsTest {
 
   @Test
   void all_pending_events_are_flushed_at_the_limit() {
-    for (int i = 0; i <= EventCoalescer.NAMES_MAX; i++) {
+    for (int i = 0; i <= UserEvents.NAMES_MAX; i++) {
       burst(5 + i / 60, "n" + i);
     }
-    assertThat(a.events.userEvents).hasSize(EventCoalescer.NAMES_MAX + 1);
+    assertThat(a.events.userEvents).hasSize(UserEvents.NAMES_MAX + 1);
     a.pass(Duration.ofSeconds(5));
-    assertThat(a.events.userEvents).hasSize(EventCoalescer.NAMES_MAX + 1);
+    assertThat(a.events.userEvents).hasSize(UserEvents.NAMES_MAX + 1);
   }
 }

@@ -6,11 +6,11 @@ import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import org.junit.jupiter.api.Test;

@@ -7,12 +7,12 @@ import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
-import io.paceline.gossip.message.ErrorMessage;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.ErrorMessage;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.PushPull;
 import io.paceline.gossip.message.PushPullNode;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.Versions;
 import java.util.ArrayList;
 import java.util.Comparator;

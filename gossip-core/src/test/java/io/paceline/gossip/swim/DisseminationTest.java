@@ -6,13 +6,13 @@ import static io.paceline.gossip.swim.TestEngine.D;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
-import io.paceline.gossip.message.IndirectPing;
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.IndirectPing;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.Suspect;
 import org.junit.jupiter.api.Test;
 
 /** How broadcasts spread (SWIM section 4.1; wire reference, section 6.6). */

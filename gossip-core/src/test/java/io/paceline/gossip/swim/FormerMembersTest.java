@@ -6,10 +6,10 @@ import static io.paceline.gossip.swim.TestEngine.D;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
-import io.paceline.gossip.message.PushPull;
-import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.SwimConfig.Admission;
 import java.util.List;

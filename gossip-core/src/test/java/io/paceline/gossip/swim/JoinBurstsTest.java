@@ -4,8 +4,8 @@ import static io.paceline.gossip.swim.TestEngine.B;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.PushPull;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.PushPull;
 import org.junit.jupiter.api.Test;
 
 /** A burst of joins triggers an early push/pull. */

@@ -11,11 +11,11 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.SuspicionEvent;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import org.junit.jupiter.api.Test;

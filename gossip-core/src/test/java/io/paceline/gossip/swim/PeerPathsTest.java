@@ -5,14 +5,14 @@ import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.PushPull;
-import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.Suspect;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.SwimState;
-import io.paceline.gossip.message.UserMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -8,12 +8,12 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.IndirectPing;
-import io.paceline.gossip.message.Nack;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.IndirectPing;
+import io.paceline.gossip.message.Message.Nack;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import org.junit.jupiter.api.Test;
 

@@ -8,9 +8,9 @@ import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.PushPull;
-import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +158,7 @@ class ProbeTargetTest {
   @Test
   void dead_and_left_members_are_not_probed_and_are_forgotten_after_a_while() {
     a.knows("b");
-    a.receive(C, new io.paceline.gossip.message.Dead(1, "b", "c"));
+    a.receive(C, new io.paceline.gossip.message.Message.Dead(1, "b", "c"));
     a.pass(29_000);
     assertThat(a.out.messages(Ping.class)).isEmpty();
     assertThat(a.swim.member("b")).isNotNull();

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.SuspicionEvent;
-import io.paceline.gossip.message.ErrorMessage;
-import io.paceline.gossip.message.PushPull;
+import io.paceline.gossip.message.Message.ErrorMessage;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PushPullNode;
-import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import java.util.List;

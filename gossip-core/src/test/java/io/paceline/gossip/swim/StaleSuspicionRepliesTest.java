@@ -7,9 +7,9 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
-import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import org.junit.jupiter.api.Test;
 
@@ -72,7 +72,7 @@ class StaleSuspicionRepliesTest {
     a.passAcking(2_000);
     assertThat(a.out.messagesTo(B, Suspect.class))
         .filteredOn(new Suspect(1, "b", "a")::equals)
-        .hasSizeGreaterThanOrEqualTo(SuspicionReminders.INTERVALS - 1);
+        .hasSizeGreaterThanOrEqualTo(Suspicions.REMINDERS - 1);
     assertThat(a.out.messagesTo(address("e"), Suspect.class)).contains(new Suspect(1, "b", "c"));
     assertThat(a.out.messagesTo(A, Suspect.class)).isEmpty();
   }

@@ -4,8 +4,8 @@ import static io.paceline.gossip.swim.TestEngine.C;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Dead;
-import io.paceline.gossip.message.Suspect;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.SwimState;
 import org.junit.jupiter.api.Test;
 

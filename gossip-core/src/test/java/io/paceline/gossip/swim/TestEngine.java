@@ -1,11 +1,11 @@
 package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import java.net.InetAddress;

@@ -5,11 +5,11 @@ import static io.paceline.gossip.swim.TestEngine.address;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Ping;
+import io.paceline.gossip.message.Message.PushPull;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
-import io.paceline.gossip.message.PushPull;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -5,10 +5,10 @@ import static io.paceline.gossip.swim.TestEngine.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.Dead;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.Ping;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.paceline.gossip.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Ping;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.testing.Interop;

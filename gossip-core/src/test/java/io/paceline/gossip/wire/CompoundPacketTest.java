@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Nack;
-import io.paceline.gossip.message.UserMessage;
+import io.paceline.gossip.message.Message.Nack;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.util.Arrays;
 import java.util.Collections;

@@ -9,7 +9,7 @@ public final class LzwFuzz {
   private LzwFuzz() {}
 
   public static void fuzzerTestOneInput(byte[] in) {
-    LzwDecoder decoder = new LzwDecoder();
+    Lzw.Decoder decoder = new Lzw.Decoder();
     byte[] plain =
         FuzzRules.decode((long) in.length + LIMIT, () -> decoder.decode(in, 0, in.length, LIMIT));
     if (plain != null) {
@@ -18,8 +18,8 @@ public final class LzwFuzz {
     assertBack(decoder, in);
   }
 
-  private static void assertBack(LzwDecoder decoder, byte[] plain) {
-    byte[] packed = new LzwEncoder().encode(plain, 0, plain.length);
+  private static void assertBack(Lzw.Decoder decoder, byte[] plain) {
+    byte[] packed = new Lzw.Encoder().encode(plain, 0, plain.length);
     byte[] back = FuzzRules.decodeOwn(() -> decoder.decode(packed, 0, packed.length, plain.length));
     FuzzRules.same(Bytes.wrap(plain), Bytes.wrap(back));
   }

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LzwTest {
-  private final LzwEncoder encoder = new LzwEncoder();
-  private final LzwDecoder decoder = new LzwDecoder();
+  private final Lzw.Encoder encoder = new Lzw.Encoder();
+  private final Lzw.Decoder decoder = new Lzw.Decoder();
 
   static List<WireVector> compressed() {
     return WireVector.all().stream().filter(WireVector::isCompressed).toList();

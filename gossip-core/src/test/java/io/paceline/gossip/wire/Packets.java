@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Ping;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.PeerAddress;
-import io.paceline.gossip.message.QueryMessage;
 import io.paceline.gossip.message.SerfMessage;
-import io.paceline.gossip.message.SerfState;
-import io.paceline.gossip.message.SerfState.Event;
-import io.paceline.gossip.message.SerfState.EventsAt;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.SerfState;
+import io.paceline.gossip.message.SerfMessage.SerfState.Event;
+import io.paceline.gossip.message.SerfMessage.SerfState.EventsAt;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.LinkedHashMap;

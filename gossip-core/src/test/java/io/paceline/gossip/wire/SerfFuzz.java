@@ -1,9 +1,9 @@
 package io.paceline.gossip.wire;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.QueryResponse;
 import io.paceline.gossip.message.SerfMessage;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryResponse;
 import java.util.function.Function;
 
 /** Fuzz target: a message of the Serf layer, and each payload that one may carry. */

@@ -3,17 +3,17 @@ package io.paceline.gossip.wire;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.ConflictResponse;
 import io.paceline.gossip.message.Coordinate;
-import io.paceline.gossip.message.JoinIntent;
 import io.paceline.gossip.message.KeyResponse;
-import io.paceline.gossip.message.LeaveIntent;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.QueryFilter;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.QueryResponse;
-import io.paceline.gossip.message.Relay;
 import io.paceline.gossip.message.SerfMessage;
-import io.paceline.gossip.message.SerfState;
-import io.paceline.gossip.message.UserEventMessage;
+import io.paceline.gossip.message.SerfMessage.JoinIntent;
+import io.paceline.gossip.message.SerfMessage.LeaveIntent;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryResponse;
+import io.paceline.gossip.message.SerfMessage.Relay;
+import io.paceline.gossip.message.SerfMessage.SerfState;
+import io.paceline.gossip.message.SerfMessage.UserEventMessage;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -162,12 +162,12 @@ final class SerfRenderer {
       throws WireFormatException {
     int first = payload.isEmpty() ? 0 : payload.at(0);
     switch (first) {
-      case SerfTypes.CONFLICT_RESPONSE -> rendered.put("payload", conflict(payload));
-      case SerfTypes.KEY_REQUEST ->
+      case SerfCodec.CONFLICT_RESPONSE -> rendered.put("payload", conflict(payload));
+      case SerfCodec.KEY_REQUEST ->
           rendered.put(
               "payload",
               named("keyRequest", object("Key", bytes(SerfCodec.decodeKeyRequest(payload).key()))));
-      case SerfTypes.KEY_RESPONSE ->
+      case SerfCodec.KEY_RESPONSE ->
           rendered.put("payload", named("keyResponse", keys(SerfCodec.decodeKeyResponse(payload))));
       default -> {}
     }

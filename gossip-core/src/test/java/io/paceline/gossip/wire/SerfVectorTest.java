@@ -3,16 +3,16 @@ package io.paceline.gossip.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.Ack;
-import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.PushPull;
+import io.paceline.gossip.message.Message.Ack;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PushPullNode;
-import io.paceline.gossip.message.QueryMessage;
-import io.paceline.gossip.message.QueryResponse;
-import io.paceline.gossip.message.Relay;
 import io.paceline.gossip.message.SerfMessage;
-import io.paceline.gossip.message.UserMessage;
+import io.paceline.gossip.message.SerfMessage.QueryMessage;
+import io.paceline.gossip.message.SerfMessage.QueryResponse;
+import io.paceline.gossip.message.SerfMessage.Relay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -150,10 +150,10 @@ class SerfVectorTest {
 
   private static Bytes reencodePayload(Bytes payload) throws WireFormatException {
     return switch (payload.at(0)) {
-      case SerfTypes.CONFLICT_RESPONSE ->
+      case SerfCodec.CONFLICT_RESPONSE ->
           SerfCodec.encodeConflictResponse(SerfCodec.decodeConflictResponse(payload));
-      case SerfTypes.KEY_REQUEST -> SerfCodec.encodeKeyRequest(SerfCodec.decodeKeyRequest(payload));
-      case SerfTypes.KEY_RESPONSE ->
+      case SerfCodec.KEY_REQUEST -> SerfCodec.encodeKeyRequest(SerfCodec.decodeKeyRequest(payload));
+      case SerfCodec.KEY_RESPONSE ->
           SerfCodec.encodeKeyResponse(SerfCodec.decodeKeyResponse(payload));
       default -> payload; // the application's own
     };

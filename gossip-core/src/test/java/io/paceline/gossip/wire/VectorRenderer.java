@@ -4,8 +4,8 @@ import static io.paceline.gossip.wire.SerfRenderer.number;
 import static io.paceline.gossip.wire.SerfRenderer.object;
 
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.PushPull;
-import io.paceline.gossip.message.UserMessage;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.UserMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

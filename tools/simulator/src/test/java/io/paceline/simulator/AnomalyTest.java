@@ -3,8 +3,8 @@ package io.paceline.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Nack;
-import io.paceline.gossip.message.Ping;
+import io.paceline.gossip.message.Message.Nack;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireOptions;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.paceline.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.gossip.message.Alive;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.MessageType;
 import io.paceline.simulator.check.Agreement;
 import io.paceline.simulator.check.NoFalseFailures;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.engine.Outbox;
-import io.paceline.gossip.message.Nack;
+import io.paceline.gossip.message.Message.Nack;
 import io.paceline.gossip.swim.StreamId;
 import java.time.Duration;
 import java.util.List;

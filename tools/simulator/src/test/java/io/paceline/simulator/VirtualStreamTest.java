@@ -3,7 +3,7 @@ package io.paceline.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.message.UserMessage;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.swim.StreamId;
 import java.time.Duration;
 import java.util.List;

@@ -40,7 +40,7 @@ final class EntryCodec {
 
   static Bytes encode(ServiceEntry entry) {
     Map<String, String> meta = new LinkedHashMap<>(entry.node().meta());
-    meta.keySet().removeIf(Pool::isWanTag);
+    meta.keySet().removeIf(LanPool::isWanTag);
     MsgpackWriter out = new MsgpackWriter().uint64(SUSPICION_CODES.indexOf(entry.suspicion()));
     out.string(entry.node().address());
     RecordCodec.writeMap(out, meta);

@@ -67,7 +67,7 @@ final class Exports {
       String key = EntryCodec.key(entry);
       Bytes value = last.encoded().computeIfAbsent(entry, EntryCodec::encode);
       next.encoded().put(entry, value);
-      if (Entries.bytes(key, value) <= WanLimits.ENTRY_BYTES) {
+      if (TopicContent.bytes(key, value) <= WanLimits.ENTRY_BYTES) {
         content.put(key, value);
       } else {
         state.problem(

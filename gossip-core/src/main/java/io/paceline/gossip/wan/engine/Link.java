@@ -37,7 +37,7 @@ final class Link {
   /** The topics that the peer subscribes to. */
   final Set<Topic> subscriptions = new LinkedHashSet<>();
 
-  /** The dialler's {@link Hello#nonce}. */
+  /** The dialer's {@link Hello#nonce}. */
   long nonce;
 
   private final WanState state;
@@ -96,8 +96,8 @@ final class Link {
   }
 
   /**
-   * The dialler starts each exchange. The other side does so only if a large transfer holds up the
-   * dialler's heartbeat. The first samples are taken faster, because a cold JVM inflates them.
+   * The dialer starts each exchange. The other side does so only if a large transfer holds up the
+   * dialer's heartbeat. The first samples are taken faster, because a cold JVM inflates them.
    */
   void onTick() {
     long interval = dialled ? WanLimits.HEARTBEAT_NANOS : WanLimits.HEARTBEAT_NANOS * 3 / 2;

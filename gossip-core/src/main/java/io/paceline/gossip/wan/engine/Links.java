@@ -21,7 +21,7 @@ final class Links {
   private final Routes routes;
   private final Topics topics;
   private final Runnable onGatewayLinksChanged;
-  private final Dialler dialler;
+  private final LinkDialer dialer;
   private final Map<WanStream, Link> links = new LinkedHashMap<>();
 
   Links(WanState state, Routes routes, Topics topics, Runnable onGatewayLinksChanged) {
@@ -29,7 +29,7 @@ final class Links {
     this.routes = routes;
     this.topics = topics;
     this.onGatewayLinksChanged = onGatewayLinksChanged;
-    this.dialler = new Dialler(state, this::connect);
+    this.dialer = new LinkDialer(state, this::connect);
   }
 
   @Nullable Link of(WanStream stream) {
@@ -40,14 +40,14 @@ final class Links {
 
   void dial() {
     learnGateways();
-    dialler.dial();
+    dialer.dial();
   }
 
   private void learnGateways() {
-    routes.reachable().forEach(route -> dialler.learn(route.datacenter(), route.gateways()));
+    routes.reachable().forEach(route -> dialer.learn(route.datacenter(), route.gateways()));
   }
 
-  private Link connect(Dialler.Target target) {
+  private Link connect(LinkDialer.Target target) {
     Link link =
         new Link(
             state, state.out.connect(target.address(), target.inPool()), target.inPool(), true);
@@ -62,7 +62,7 @@ final class Links {
   }
 
   private void greet(Link link) {
-    Pool pool = state.pool;
+    LanPool pool = state.pool;
     List<Hop> origins = link.inPool ? List.of() : routes.reachable().map(Route::origin).toList();
     link.send(
         new Hello(
@@ -91,7 +91,7 @@ final class Links {
 
   private void open(Link link, Hello hello) {
     if (link.dialled) {
-      dialler.onHello(link, hello);
+      dialer.onHello(link, hello);
     } else {
       link.nonce = hello.nonce();
       greet(link);
@@ -210,7 +210,7 @@ final class Links {
     state.memberLinks.remove(link);
     topics.onClosed(link);
     if (link.dialled) {
-      dialler.onClosed(link, failure);
+      dialer.onClosed(link, failure);
     }
     if (state.gatewayLinks.remove(link) || link.dialled) {
       learnGateways(); // a route that ends before the next tick must be dialled, too

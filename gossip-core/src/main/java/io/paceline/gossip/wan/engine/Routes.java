@@ -242,7 +242,7 @@ final class Routes {
   private List<Route> routesFor(Link link) {
     List<Route> routes = new ArrayList<>();
     if (!link.inPool) {
-      Pool pool = state.pool;
+      LanPool pool = state.pool;
       routes.add(
           new Route(
               pool.datacenter(),

@@ -160,7 +160,7 @@ final class WanCodec {
     return new Gateway(
         in.int64(),
         name(in),
-        Pool.address(in.string())
+        LanPool.address(in.string())
             .orElseThrow(() -> new WireFormatException(Reason.INVALID_VALUE, "invalid address")));
   }
 
@@ -178,7 +178,7 @@ final class WanCodec {
     for (int left = in.mapHeader(); left > 0; left--) {
       String key = in.string();
       Bytes value = in.bytes();
-      require(Entries.bytes(key, value) <= WanLimits.ENTRY_BYTES, "an entry is too large");
+      require(TopicContent.bytes(key, value) <= WanLimits.ENTRY_BYTES, "an entry is too large");
       entries.put(key, value);
     }
     return entries;

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *    pool's key       TLS                  TLS
  * </pre>
  *
- * {@link Pool} elects the gateways, {@link Links} connects them, and {@link Routes} finds a link
+ * {@link LanPool} elects the gateways, {@link Links} connects them, and {@link Routes} finds a link
  * for each datacenter. Subscriptions travel to the right, and each {@link Topic} passes changes to
  * the left, from {@link Exports} to {@link Imports}.
  */
@@ -63,7 +63,7 @@ public final class WanEngine {
 
   /** An engine whose first deadline is due now. */
   public WanEngine(
-      long nowNanos, WanConfig config, Pool pool, RandomGenerator random, WanOutbox out) {
+      long nowNanos, WanConfig config, LanPool pool, RandomGenerator random, WanOutbox out) {
     state = new WanState(config, pool, random, out);
     routes = new Routes(state, this::onTopologyChanged);
     exports = new Exports(state);
@@ -222,8 +222,8 @@ public final class WanEngine {
     }
   }
 
-  private void changePool(Pool pool) {
-    Pool before = state.pool;
+  private void changePool(LanPool pool) {
+    LanPool before = state.pool;
     if (pool.localId() != before.localId()) { // another address or datacenter
       links.closeAll();
       routes.remove(pool.datacenter());

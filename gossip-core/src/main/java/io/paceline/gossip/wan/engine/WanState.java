@@ -28,7 +28,7 @@ final class WanState {
   /** The time of the current input. */
   long nowNanos;
 
-  Pool pool;
+  LanPool pool;
   FailoverPolicy policy;
 
   /** Whether the local member is elected and ready. */
@@ -42,7 +42,7 @@ final class WanState {
 
   private final Map<String, Long> problemLoggedNanos = new LinkedHashMap<>();
 
-  WanState(WanConfig config, Pool pool, RandomGenerator random, WanOutbox out) {
+  WanState(WanConfig config, LanPool pool, RandomGenerator random, WanOutbox out) {
     this.config = config;
     this.pool = pool;
     this.random = random;

@@ -18,7 +18,7 @@ import io.paceline.gossip.transport.NodeState;
 import io.paceline.gossip.wan.Wan;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.WanStatus;
-import io.paceline.gossip.wan.engine.Pool;
+import io.paceline.gossip.wan.engine.LanPool;
 import io.paceline.gossip.wan.engine.WanEngine;
 import io.paceline.gossip.wan.transport.WanDriver;
 import io.paceline.tls.PemTls;
@@ -67,7 +67,7 @@ final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   private Duration sourceAge = Duration.ZERO;
 
   /** Kept, so that a status reads only the members that have changed since the last one. */
-  private volatile @Nullable Pool idlePool;
+  private volatile @Nullable LanPool idlePool;
 
   /**
    * @param addressMayChange whether the node follows its host's address in a network
@@ -129,7 +129,7 @@ final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   public void onEvent(EngineEvent event) {
     if (driver == null
         && event instanceof EngineEvent.Membership change
-        && Pool.isCandidate(change.event().member())) {
+        && LanPool.isCandidate(change.event().member())) {
       driver = new WanDriver(node, Optional.empty(), this::publish);
       feedSoon();
     }
@@ -180,8 +180,8 @@ final class NodeWan implements Wan, EngineOwner, AutoCloseable {
     }
   }
 
-  private static Pool pool(NodeState state) {
-    return new Pool(state.localMember(), state.members());
+  private static LanPool pool(NodeState state) {
+    return new LanPool(state.localMember(), state.members());
   }
 
   /** Null while this node could not serve as a gateway. */
@@ -290,8 +290,8 @@ final class NodeWan implements Wan, EngineOwner, AutoCloseable {
 
   private WanStatus idleStatus() {
     NodeState state = events.state();
-    Pool last = idlePool;
-    Pool pool = last == null ? pool(state) : last.next(state.localMember(), state.members());
+    LanPool last = idlePool;
+    LanPool pool = last == null ? pool(state) : last.next(state.localMember(), state.members());
     idlePool = pool;
     return pool.idleStatus();
   }

@@ -2,7 +2,7 @@ package io.paceline.gossip.wan.transport;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.UserMessage;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;

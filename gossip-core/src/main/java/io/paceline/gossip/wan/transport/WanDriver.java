@@ -12,7 +12,7 @@ import io.paceline.gossip.transport.Faults;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.WanStatus;
-import io.paceline.gossip.wan.engine.Pool;
+import io.paceline.gossip.wan.engine.LanPool;
 import io.paceline.gossip.wan.engine.WanEngine;
 import io.paceline.gossip.wan.engine.WanOutbox;
 import io.paceline.gossip.wan.engine.WanStream;
@@ -78,7 +78,7 @@ public final class WanDriver implements Executor, AutoCloseable {
   }
 
   /** Starts the engine and accepts connections. */
-  public void start(WanConfig config, Pool pool) {
+  public void start(WanConfig config, LanPool pool) {
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     engine = new WanEngine(System.nanoTime(), config, pool, random, new Output());
     timer.arm();

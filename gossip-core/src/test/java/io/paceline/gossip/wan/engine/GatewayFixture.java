@@ -35,14 +35,14 @@ final class GatewayFixture implements WanOutbox {
     WanConfig config = WanConfig.builder().candidate(true).exports(List.of("*")).build();
     Member local = member("local", "east", config);
     engine =
-        new WanEngine(0, config, new Pool(local, List.of(local)), new SplittableRandom(1), this);
+        new WanEngine(0, config, new LanPool(local, List.of(local)), new SplittableRandom(1), this);
     engine.onCatalog(0, new SnapshotBuilder().snapshot());
     engine.onImports(0, Set.of("web"));
     advance(Duration.ofSeconds(2));
   }
 
   static Member member(String name, String datacenter, WanConfig config) {
-    Map<String, String> tags = new LinkedHashMap<>(Pool.tags(config, 8302));
+    Map<String, String> tags = new LinkedHashMap<>(LanPool.tags(config, 8302));
     tags.put("dc", datacenter);
     return Member.builder(name, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
         .tags(tags)

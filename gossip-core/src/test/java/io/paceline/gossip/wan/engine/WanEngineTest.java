@@ -176,7 +176,7 @@ final class WanEngineTest {
         IntStream.rangeClosed(0, WanLimits.EXPORTS).mapToObj(i -> "n" + i).toList();
     Member member = member("a", "east", WanConfig.builder().join(names).exports(names).build());
 
-    Pool pool = new Pool(member, List.of(member));
+    LanPool pool = new LanPool(member, List.of(member));
 
     assertThat(pool.joins()).hasSize(WanLimits.JOINS);
     assertThat(pool.exports()).hasSize(WanLimits.EXPORTS);
@@ -213,7 +213,7 @@ final class WanEngineTest {
             member("b", "east", external),
             member("c", "north", external));
 
-    assertThat(new Pool(members.get(0), members).gateways())
+    assertThat(new LanPool(members.get(0), members).gateways())
         .extracting(Gateway::name)
         .containsExactly("b");
   }

@@ -1,11 +1,11 @@
 package io.paceline.simulator.check;
 
 import io.paceline.gossip.cluster.MembershipEvent;
-import io.paceline.gossip.message.Alive;
-import io.paceline.gossip.message.Dead;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Dead;
+import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.MessageType;
-import io.paceline.gossip.message.Suspect;
 import io.paceline.gossip.swim.SwimMath;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.Simulation;

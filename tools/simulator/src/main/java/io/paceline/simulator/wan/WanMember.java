@@ -8,7 +8,7 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.WanStatus;
-import io.paceline.gossip.wan.engine.Pool;
+import io.paceline.gossip.wan.engine.LanPool;
 import io.paceline.gossip.wan.engine.WanEngine;
 import io.paceline.gossip.wan.engine.WanOutbox;
 import io.paceline.gossip.wan.engine.WanStream;
@@ -54,7 +54,7 @@ final class WanMember implements WanOutbox {
   }
 
   Map<String, String> tags() {
-    Map<String, String> tags = new LinkedHashMap<>(Pool.tags(config, WanConfig.DEFAULT_PORT));
+    Map<String, String> tags = new LinkedHashMap<>(LanPool.tags(config, WanConfig.DEFAULT_PORT));
     tags.put("dc", site.datacenter());
     return tags;
   }
@@ -66,7 +66,7 @@ final class WanMember implements WanOutbox {
           new WanEngine(
               clockNanos.getAsLong(),
               config,
-              new Pool(local, all),
+              new LanPool(local, all),
               federation.random.split(),
               this);
       input((started, now) -> started.onImports(now, new TreeSet<>(config.imports())));

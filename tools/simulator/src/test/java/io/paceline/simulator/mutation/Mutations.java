@@ -21,11 +21,11 @@ final class Mutations {
         new Mutation("no refutation", SWIM + "LocalMember", "refute", doesNothing()),
         new Mutation(
             "a suspicion runs a fifth of its time",
-            SWIM + "SuspicionTimer",
+            SWIM + "Suspicions$Timer",
             "deadlineNanos",
             dividesResultOf("suspicionTimeoutNanos", 5)),
         new Mutation(
-            "a suspicion is not cancelled", SWIM + "SuspicionTimer", "cancel", doesNothing()),
+            "a suspicion is not cancelled", SWIM + "Suspicions$Timer", "cancel", doesNothing()),
         new Mutation(
             "a broadcast is retransmitted indefinitely",
             SWIM + "BroadcastQueue",
@@ -34,8 +34,12 @@ final class Mutations {
         new Mutation(
             "packets have no budget", SWIM + "PacketBuilder", "remaining", returns(1 << 20)),
         new Mutation(
-            "an old death kills a later incarnation", SWIM + "Supersedes", "dead", returns(1)),
-        new Mutation("an old claim to be alive counts", SWIM + "Supersedes", "alive", returns(1)),
+            "an old death kills a later incarnation",
+            SWIM + "Membership",
+            "deadOverrides",
+            returns(1)),
+        new Mutation(
+            "an old claim to be alive counts", SWIM + "Membership", "aliveOverrides", returns(1)),
         new Mutation("no member is suspected", SWIM + "ProbeCycle", "onRoundOver", doesNothing()),
         new Mutation(
             "states of a push/pull are not merged",

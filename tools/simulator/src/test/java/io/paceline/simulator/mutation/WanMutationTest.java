@@ -49,7 +49,10 @@ final class WanMutationTest {
     find(
         "after the heal",
         new Mutation(
-            "all copies have the same digest", WAN + "Entries", "digest", Mutation.doesNothing()));
+            "all copies have the same digest",
+            WAN + "TopicContent",
+            "digest",
+            Mutation.doesNothing()));
   }
 
   private static void find(String violation, Mutation mutation) {

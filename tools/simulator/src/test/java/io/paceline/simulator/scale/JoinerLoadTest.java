@@ -3,7 +3,7 @@ package io.paceline.simulator.scale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.message.Message;
-import io.paceline.gossip.message.Ping;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Simulation;

@@ -9,12 +9,12 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the fields that several messages share, each with its rule. */
-final class FieldReader {
+/** Reads and writes the fields that several messages share, each with its rule. */
+final class SharedFields {
   /** The version vector of nearly every peer, shared to avoid an allocation per message. */
   private static final byte[] SERF_VERSIONS = {1, 5, 2, 2, 5, 5};
 
-  private FieldReader() {}
+  private SharedFields() {}
 
   /** 4 or 16 bytes of an address; null if there are none. A mapped IPv4 address is unfolded. */
   static @Nullable InetAddress ip(MsgpackReader in) throws WireFormatException {
@@ -81,5 +81,39 @@ final class FieldReader {
 
   static WireFormatException invalid(String what) {
     return new WireFormatException(Reason.INVALID_VALUE, what);
+  }
+
+  static void writeIp(MsgpackWriter out, String key, PeerAddress address) {
+    out.string(key).bytes(address.ip().getAddress());
+  }
+
+  /** How many of the three source fields {@link #writeSource} will write. */
+  static int sourceFields(String node, @Nullable PeerAddress source) {
+    return (node.isEmpty() ? 0 : 1)
+        + (source == null ? 0 : 1)
+        + (source == null || source.port() == 0 ? 0 : 1);
+  }
+
+  /** SourceAddr, SourceNode and SourcePort, each omitted when empty. */
+  static void writeSource(MsgpackWriter out, String node, @Nullable PeerAddress source) {
+    if (source != null) {
+      writeIp(out, "SourceAddr", source);
+    }
+    if (!node.isEmpty()) {
+      out.string("SourceNode").string(node);
+    }
+    if (source != null && source.port() != 0) {
+      out.string("SourcePort").uint64(source.port());
+    }
+  }
+
+  static void writeVersions(MsgpackWriter out, Versions versions) {
+    out.string("Vsn").rawHeader(WireLimits.VERSION_BYTES);
+    out.rawByte(versions.protocolMin())
+        .rawByte(versions.protocolMax())
+        .rawByte(versions.protocolCurrent())
+        .rawByte(versions.delegateMin())
+        .rawByte(versions.delegateMax())
+        .rawByte(versions.delegateCurrent());
   }
 }

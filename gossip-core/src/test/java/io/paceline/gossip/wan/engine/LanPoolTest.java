@@ -11,7 +11,7 @@ import io.paceline.testing.Allocation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class PoolTest {
+class LanPoolTest {
   private static final WanConfig PLAIN = WanConfig.builder().build();
   private static final WanConfig CANDIDATE =
       WanConfig.builder().candidate(true).exports(List.of("web")).join(List.of("west")).build();
@@ -19,9 +19,9 @@ class PoolTest {
   private final Member local = GatewayFixture.member("local", "east", PLAIN);
   private SortedTree<String, Member> members =
       SortedTree.<String, Member>empty().with("local", local);
-  private Pool pool = new Pool(local, members.values());
+  private LanPool pool = new LanPool(local, members.values());
 
-  private Pool put(String name, WanConfig config, MemberStatus status) {
+  private LanPool put(String name, WanConfig config, MemberStatus status) {
     Member alive = GatewayFixture.member(name, "east", config);
     Member member = Member.builder(name, alive.address()).tags(alive.tags()).status(status).build();
     members = members.with(name, member);
@@ -39,7 +39,7 @@ class PoolTest {
     assertThat(pool.gateways()).hasSize(2).doesNotContain(first);
     assertThat(pool.members()).isEqualTo(3);
     assertThat(pool.contains(first.id())).isTrue();
-    Pool reaped = pool.next(local, members.without(first.name()).values());
+    LanPool reaped = pool.next(local, members.without(first.name()).values());
     assertThat(reaped.contains(first.id())).isFalse();
   }
 
@@ -61,7 +61,7 @@ class PoolTest {
     put("a", CANDIDATE, MemberStatus.ALIVE);
     Member moved = GatewayFixture.member("local", "north", PLAIN);
 
-    Pool north = pool.next(moved, members.with("local", moved).values());
+    LanPool north = pool.next(moved, members.with("local", moved).values());
 
     assertThat(north.gateways()).isEmpty();
     assertThat(north.members()).isEqualTo(1);

@@ -8,12 +8,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The streams that the engine opened and that have not ended yet. */
-final class Streams {
+final class OutgoingStreams {
   private final SwimOutbox out;
   private final Map<StreamId, PeerAddress> open = new HashMap<>(); // looked up and counted only
   private long next = 1;
 
-  Streams(SwimOutbox out) {
+  OutgoingStreams(SwimOutbox out) {
     this.out = out;
   }
 

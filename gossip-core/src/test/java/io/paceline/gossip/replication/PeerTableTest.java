@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class PeersTest {
+class PeerTableTest {
   private static final PeerAddress ADDRESS =
       new PeerAddress(InetAddress.getLoopbackAddress(), 7946);
 
@@ -20,7 +20,7 @@ class PeersTest {
 
   @Test
   void a_successor_keeps_the_address_of_a_member_that_fails_afterwards() {
-    Peers peers = new Peers(new Random(1));
+    PeerTable peers = new PeerTable(new Random(1));
     peers.put(peer("old", Suspicion.NONE));
     peers.put(peer("new", Suspicion.NONE));
     peers.put(peer("old", Suspicion.SUSPECTED));

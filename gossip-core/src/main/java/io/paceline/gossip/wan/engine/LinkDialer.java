@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which addresses to dial, and when. A member keeps one link, to a gateway of its pool. A
  * gateway keeps one to each join address and to each gateway that it has learned of.
  */
-final class Dialler {
+final class LinkDialer {
   private static final long BACKOFF_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
   /** For a join address in the local pool; its name may resolve differently later. */
@@ -48,7 +48,7 @@ final class Dialler {
   private final Map<Target, Attempt> attempts = new LinkedHashMap<>();
   private final Map<String, Learned> learned = new TreeMap<>();
 
-  Dialler(WanState state, Function<Target, Link> connect) {
+  LinkDialer(WanState state, Function<Target, Link> connect) {
     this.state = state;
     this.connect = connect;
   }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The content of a topic: opaque values by key, with their digest and size. */
-final class Entries {
+final class TopicContent {
   /** About what a map entry with its objects takes. */
   private static final int OVERHEAD_BYTES = 128;
 

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The alive and suspect peers, with random selection. */
-final class Peers {
+final class PeerTable {
   /**
    * The peers at one moment.
    *
@@ -54,7 +54,7 @@ final class Peers {
   private final RandomGenerator random;
   private Index index = Index.EMPTY;
 
-  Peers(RandomGenerator random) {
+  PeerTable(RandomGenerator random) {
     this.random = random;
   }
 

@@ -23,11 +23,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tags of the local datacenter's members say: gateways, join addresses and exports. The
- * election needs no messages, because equal member lists give equal results. While lists differ
- * there may be more gateways, which is harmless. Immutable.
+ * The gossip pool of the local datacenter (Consul: LAN pool), as the tags of its members describe
+ * it: gateways, join addresses and exports. The election needs no messages, because equal member
+ * lists give equal results. While lists differ there may be more gateways, which is harmless.
+ * Immutable.
  */
-public final class Pool {
+public final class LanPool {
   private static final String PREFIX = "pl_wan";
   private static final String PORT = PREFIX;
   private static final String ADVERTISE = PREFIX + "_addr";
@@ -108,11 +109,11 @@ public final class Pool {
    *
    * @param all immutable, and ordered by name
    */
-  public Pool(Member local, List<Member> all) {
+  public LanPool(Member local, List<Member> all) {
     this(local, all, List.of(), Totals.ZERO);
   }
 
-  private Pool(Member local, List<Member> all, List<Member> allBefore, Totals before) {
+  private LanPool(Member local, List<Member> all, List<Member> allBefore, Totals before) {
     datacenter = datacenter(local);
     localName = local.name();
     localId = id(local);
@@ -134,10 +135,10 @@ public final class Pool {
   }
 
   /** The pool of a later member list, in O(log n) for each member that has changed. */
-  public Pool next(Member local, List<Member> latest) {
+  public LanPool next(Member local, List<Member> latest) {
     return datacenter(local).equals(datacenter)
-        ? new Pool(local, latest, all, totals)
-        : new Pool(local, latest);
+        ? new LanPool(local, latest, all, totals)
+        : new LanPool(local, latest);
   }
 
   /** The tags that announce a configuration; {@code port} is the bound port of a candidate. */
@@ -177,7 +178,7 @@ public final class Pool {
   private static Optional<Candidate> candidate(Member member) {
     Map<String, String> tags = member.tags();
     Optional<HostAndPort> advertised =
-        Optional.ofNullable(tags.get(ADVERTISE)).flatMap(Pool::address);
+        Optional.ofNullable(tags.get(ADVERTISE)).flatMap(LanPool::address);
     return address("host:" + tags.get(PORT)) // validates the port
         .map(parsed -> HostAndPort.of(host(member), parsed.port()))
         .filter(inPool -> WanNames.isValid(member.name()))

@@ -1,0 +1,247 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.replication.CatalogMessage.Fragment;
+import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
+import io.paceline.gossip.swim.Counters;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries large messages to and from peers that streams do not reach: in fragments that fit a
+ * datagram, a window at a time. The receiver acks each with the first one that it still lacks. That
+ * one is sent again when later ones are acked, as TCP does, and the whole window before the next
+ * digest.
+ */
+final class Fragments {
+  private static final int WINDOW = 16;
+  private static final int ATTEMPTS_MAX = 5;
+
+  /** This many duplicate acks indicate a loss; fewer indicate reordering. */
+  private static final int DUPLICATE_ACKS = 3;
+
+  /** Digests without a new fragment, after which a transfer is forgotten. */
+  private static final int IDLE_MAX = 5;
+
+  private static final class Outgoing {
+    private final CatalogPeer to;
+    private final List<Fragment> fragments;
+    private final long bytes;
+    private int acked;
+    private int sent;
+    private int duplicateAcks;
+
+    /** After a loss: fragments before this one that are still missing were lost as well. */
+    private int recoverUntil;
+
+    private int attempts;
+
+    Outgoing(CatalogPeer to, List<Fragment> fragments, long bytes) {
+      this.to = to;
+      this.fragments = fragments;
+      this.bytes = bytes;
+    }
+  }
+
+  private final CatalogOutbox outbox;
+  private final PeerTable peers;
+  private final Counters<CatalogCounter> counters;
+  private final RandomGenerator random;
+  private final String localName;
+  private final int fragmentBytes;
+  private final Map<Long, Outgoing> sending = new LinkedHashMap<>();
+  private long bytesSending;
+
+  /**
+   * Completed transfers are kept briefly, without their bytes, because the last ack may be lost.
+   */
+  private final Map<Key, Incoming> receiving = new LinkedHashMap<>();
+
+  private long bytesReceiving;
+
+  Fragments(
+      ReplicationConfig config,
+      CatalogOutbox outbox,
+      PeerTable peers,
+      Counters<CatalogCounter> counters,
+      RandomGenerator random,
+      String localName) {
+    this.outbox = outbox;
+    this.peers = peers;
+    this.counters = counters;
+    this.random = random;
+    this.localName = localName;
+    this.fragmentBytes = config.packetBytesMax() - CatalogCodec.fragmentHeadBytes(localName);
+  }
+
+  // ---- sending ----
+
+  /** Begins to send a message; beyond the limits it is dropped, and a digest repairs that. */
+  void send(CatalogPeer to, Bytes message) {
+    if (sending.size() >= CatalogLimits.TRANSFERS
+        || bytesSending + message.size() > CatalogLimits.TRANSFER_BYTES) {
+      return;
+    }
+    long id = random.nextLong() >>> 2; // a number of the protocol has 62 bits
+    Outgoing transfer = new Outgoing(to, split(id, message.toByteArray()), message.size());
+    sending.put(id, transfer);
+    bytesSending += transfer.bytes;
+    sendWindow(transfer);
+  }
+
+  private List<Fragment> split(long id, byte[] message) {
+    int count = (message.length + fragmentBytes - 1) / fragmentBytes;
+    List<Fragment> fragments = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      int end = Math.min(message.length, (i + 1) * fragmentBytes);
+      Bytes piece = Bytes.wrap(Arrays.copyOfRange(message, i * fragmentBytes, end));
+      fragments.add(new Fragment(localName, id, i, count, piece));
+    }
+    return fragments;
+  }
+
+  private void sendWindow(Outgoing transfer) {
+    int end = Math.min(transfer.fragments.size(), transfer.acked + WINDOW);
+    for (; transfer.sent < end; transfer.sent++) {
+      send(transfer, transfer.sent);
+    }
+  }
+
+  private void send(Outgoing transfer, int index) {
+    sendPacket(transfer.to, transfer.fragments.get(index));
+  }
+
+  private void sendPacket(CatalogPeer to, CatalogMessage message) {
+    Bytes body = CatalogCodec.encode(message);
+    counters.increment(CatalogCounter.PACKETS_SENT);
+    counters.add(CatalogCounter.BYTES_SENT, body.size());
+    outbox.send(to.address(), body);
+  }
+
+  void onAck(CatalogPeer sender, FragmentAck ack) {
+    Outgoing transfer = sending.get(ack.transfer());
+    if (transfer == null || !transfer.to.name().equals(sender.name())) {
+      return;
+    }
+    if (ack.next() >= transfer.fragments.size()) {
+      end(ack.transfer(), transfer);
+    } else if (ack.next() > transfer.acked) {
+      transfer.acked = ack.next();
+      transfer.sent = Math.max(transfer.sent, transfer.acked);
+      transfer.duplicateAcks = 0;
+      transfer.attempts = 0;
+      if (transfer.acked < transfer.recoverUntil) {
+        send(transfer, transfer.acked);
+      }
+      sendWindow(transfer);
+    } else if (ack.next() == transfer.acked && ++transfer.duplicateAcks % DUPLICATE_ACKS == 0) {
+      transfer.recoverUntil = transfer.sent;
+      send(transfer, transfer.acked);
+    }
+  }
+
+  private void end(long id, Outgoing transfer) {
+    sending.remove(id);
+    bytesSending -= transfer.bytes;
+  }
+
+  /**
+   * Before each digest: sends again what was not acked. Gives up after some attempts, and if the
+   * peer is dead or has moved: its address may belong to another cluster by now.
+   */
+  void repeatUnacked() {
+    if (sending.isEmpty()) {
+      return; // the usual case before a digest
+    }
+    for (Map.Entry<Long, Outgoing> entry : List.copyOf(sending.entrySet())) {
+      Outgoing transfer = entry.getValue();
+      if (++transfer.attempts > ATTEMPTS_MAX || peers.capableAt(transfer.to.address()) == null) {
+        end(entry.getKey(), transfer);
+      } else {
+        transfer.sent = transfer.acked;
+        sendWindow(transfer);
+      }
+    }
+  }
+
+  // ---- receiving ----
+
+  private record Key(String sender, long transfer) {}
+
+  private static final class Incoming {
+    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+
+    /** Fragments that overtook others: less than a window. */
+    private final Map<Integer, Bytes> early = new HashMap<>(); // its order never matters
+
+    private int next;
+    private int idle;
+  }
+
+  /** Takes a fragment; returns the message once it is complete. */
+  @Nullable Bytes onFragment(CatalogPeer sender, Fragment fragment) {
+    Key key = new Key(sender.name(), fragment.transfer());
+    Incoming transfer = receiving.get(key);
+    if (transfer == null) {
+      if (fragment.index() >= WINDOW || receiving.size() >= CatalogLimits.TRANSFERS) {
+        return null;
+      }
+      transfer = new Incoming();
+      receiving.put(key, transfer);
+    }
+    Bytes message = take(transfer, fragment);
+    sendPacket(sender, new FragmentAck(localName, fragment.transfer(), transfer.next));
+    return message;
+  }
+
+  private @Nullable Bytes take(Incoming transfer, Fragment fragment) {
+    boolean wanted =
+        fragment.index() >= transfer.next
+            && fragment.index() < transfer.next + WINDOW
+            && !transfer.early.containsKey(fragment.index());
+    if (!wanted || bytesReceiving + fragment.bytes().size() > CatalogLimits.TRANSFER_BYTES) {
+      return null;
+    }
+    bytesReceiving += fragment.bytes().size();
+    transfer.idle = 0;
+    transfer.early.put(fragment.index(), fragment.bytes());
+    Bytes next = transfer.early.remove(transfer.next);
+    while (next != null) {
+      transfer.received.writeBytes(next.toByteArray());
+      transfer.next++;
+      next = transfer.early.remove(transfer.next);
+    }
+    if (transfer.next < fragment.count()) {
+      return null;
+    }
+    Bytes message = Bytes.wrap(transfer.received.toByteArray());
+    drop(transfer);
+    return message;
+  }
+
+  private void drop(Incoming transfer) {
+    bytesReceiving -= transfer.received.size();
+    transfer.early.values().forEach(fragment -> bytesReceiving -= fragment.size());
+    transfer.received.reset();
+    transfer.early.clear();
+  }
+
+  /** Drops stalled transfers; runs before each digest. */
+  void forgetIdle() {
+    for (Iterator<Incoming> it = receiving.values().iterator(); it.hasNext(); ) {
+      Incoming transfer = it.next();
+      if (++transfer.idle > IDLE_MAX) {
+        drop(transfer);
+        it.remove();
+      }
+    }
+  }
+}
