@@ -1,19 +1,17 @@
 package io.paceline.dns;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoOps;
-import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.UnixChannel;
+import io.paceline.dns.QueryOutcome.Answered;
+import io.paceline.dns.QueryOutcome.Deferred;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +29,8 @@ final class BatchedUdpHandler extends UdpHandler {
   /**
    * @param batch the event loop's
    */
-  BatchedUdpHandler(ServerLoop loop, LongSupplier epochMillis, DatagramBatch batch) {
-    super(loop, epochMillis);
+  BatchedUdpHandler(ServerLoop loop, DatagramBatch batch) {
+    super(loop);
     this.batch = batch;
   }
 
@@ -91,7 +89,7 @@ final class BatchedUdpHandler extends UdpHandler {
     }
 
     private void respond(int received) {
-      long now = epochMillis.getAsLong();
+      long now = System.currentTimeMillis();
       for (int i = 0; i < received; i++) {
         try {
           respond(i, now);
@@ -105,20 +103,23 @@ final class BatchedUdpHandler extends UdpHandler {
       if (batch.senderPort(i) == 0) {
         return; // no client can listen there: the address is forged
       }
-      QueryProcessor processor = loop.processor();
-      InetAddress sender = batch.sender(i);
-      WireBuffer response =
-          processor.respond(batch.memory(), batch.queryAt(i), batch.queryBytes(i), sender, now);
-      if (response != null && batch.hasRoomFor(response)) {
-        batch.respond(i, response);
-      } else if (response != null) {
-        var address = new InetSocketAddress(sender, batch.senderPort(i));
-        ctx.writeAndFlush(
-            new DatagramPacket(response.toByteBuf(ctx.alloc()), address), ctx.voidPromise());
-      } else if (processor.isDeferred()) {
-        var address = new InetSocketAddress(sender, batch.senderPort(i));
-        forward(ctx, Unpooled.wrappedBuffer(batch.query(i)), address);
+      QueryOutcome outcome =
+          loop.respond(batch.memory(), batch.queryAt(i), batch.queryBytes(i), batch.sender(i), now);
+      if (outcome instanceof Answered answered) {
+        WireBuffer response = answered.response();
+        if (batch.hasRoomFor(response)) {
+          batch.respond(i, response);
+        } else {
+          send(ctx, response.toByteBuf(ctx.alloc()), senderOf(i));
+        }
+      } else if (outcome instanceof Deferred deferred) {
+        InetSocketAddress sender = senderOf(i);
+        loop.complete(deferred, ctx.alloc(), response -> send(ctx, response, sender));
       }
+    }
+
+    private InetSocketAddress senderOf(int i) {
+      return new InetSocketAddress(batch.sender(i), batch.senderPort(i));
     }
 
     /** Called when the channel closes, and when the event loop ends. */

@@ -97,13 +97,6 @@ final class DatagramBatch {
     return memory.getInt(QUERIES + i * HEADER_BYTES + DATAGRAM_LENGTH);
   }
 
-  /** A copy of a query. */
-  byte[] query(int i) {
-    byte[] query = new byte[queryBytes(i)];
-    memory.get(queryAt(i), query);
-    return query;
-  }
-
   private static int nameAt(int i) {
     return NAMES + i * NAME_BYTES;
   }

@@ -5,16 +5,22 @@ import io.paceline.dns.records.Labels;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Opcode;
 
 /**
  * A parsed query: its header, its question and its EDNS part, as {@link QueryParser} found them.
- * Offsets count from the first byte of the message. Reused from message to message, so that the hot
- * path allocates nothing; owned by one event loop.
+ * Offsets count from the first byte of the message. Reused from message to message until a query is
+ * deferred, so that the hot path allocates nothing; owned by one event loop.
  */
 final class DnsQuery {
   static final int HEADER_BYTES = 12;
+
+  /** Over TCP, each message follows its length (RFC 1035 section 4.2.2). */
+  static final int TCP_LENGTH_BYTES = 2;
+
+  static final int TCP_BYTES_MAX = 65_535;
 
   static final int FLAG_QR = 0x8000;
   static final int FLAG_AA = 0x0400;
@@ -25,6 +31,9 @@ final class DnsQuery {
   private static final int OPCODE_SHIFT = 11;
 
   private static final int BYTES_INITIAL = 512;
+  private static final int SUBNET_FIXED_BYTES = 4;
+  private static final int IPV4_BYTES = 4;
+  private static final int IPV6_BYTES = 16;
 
   /** The message, at the start of a reused array. */
   byte[] bytes = new byte[BYTES_INITIAL];
@@ -117,9 +126,30 @@ final class DnsQuery {
     return subnetBytes == 0 ? 0 : u8(subnetAt + 2);
   }
 
+  /** The subnet's address with zeros behind it; null if the query has no subnet. */
+  byte @Nullable [] subnet() {
+    if (subnetSource() == 0) {
+      return null;
+    }
+    int length = u16(subnetAt) == 1 ? IPV4_BYTES : IPV6_BYTES;
+    int from = subnetAt + SUBNET_FIXED_BYTES;
+    byte[] known = Arrays.copyOfRange(bytes, from, subnetAt + subnetBytes);
+    return Arrays.copyOf(known, length);
+  }
+
   /** Length of the question with type and class. */
   int questionBytes() {
     return hasQuestion() ? nameBytes + 4 : 0;
+  }
+
+  /** Where the header of the response begins: over TCP, behind its length. */
+  int responseStart() {
+    return overTcp ? TCP_LENGTH_BYTES : 0;
+  }
+
+  /** A copy of the whole message. */
+  byte[] toByteArray() {
+    return Arrays.copyOf(bytes, size);
   }
 
   /** Copies a message in here, from its reader index on. */

@@ -18,6 +18,6 @@ record DnsQuestion(
     int type,
     boolean overTcp,
     QuerySource source,
-    HostLookups hosts,
+    HostCache.Lookups hosts,
     ServiceImports imports,
     long nowEpochMillis) {}

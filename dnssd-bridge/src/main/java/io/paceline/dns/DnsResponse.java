@@ -37,11 +37,20 @@ record DnsResponse(
   /** RFC 8914 section 4.1: an error without a code of its own. */
   static final int OTHER = 0;
 
+  /** Section 4.4. */
+  static final int STALE_ANSWER = 3;
+
+  /** Section 4.20. */
+  static final int STALE_NXDOMAIN = 19;
+
   /** Section 4.21: not authoritative for the name. */
   static final int NOT_AUTHORITATIVE = 20;
 
   /** Section 4.22: not supported. */
   static final int NOT_SUPPORTED = 21;
+
+  /** Section 4.23. */
+  static final int NO_REACHABLE_AUTHORITY = 22;
 
   /** Outside all our zones. */
   static final DnsResponse REFUSED = error(Rcode.REFUSED, NOT_AUTHORITATIVE);
@@ -59,5 +68,9 @@ record DnsResponse(
         extendedError,
         0,
         null);
+  }
+
+  boolean isOutsideZones() {
+    return rcode == Rcode.REFUSED && extendedError == NOT_AUTHORITATIVE;
   }
 }

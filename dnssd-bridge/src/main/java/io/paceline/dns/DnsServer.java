@@ -2,26 +2,23 @@ package io.paceline.dns;
 
 import static java.util.Objects.requireNonNull;
 
-import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
 import io.paceline.dns.config.UpdateKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +48,7 @@ public final class DnsServer implements AutoCloseable {
   private final DnsResponder responder;
   private final ResponseCache cache = ResponseCache.ofHeap();
 
-  private final List<Channel> sockets;
+  private final InetSocketAddress address;
   private final @Nullable UpdateProcessor updates;
   private final Optional<InetSocketAddress> tlsAddress;
 
@@ -69,14 +66,12 @@ public final class DnsServer implements AutoCloseable {
         registry != null && !config.updates().keys().isEmpty()
             ? new UpdateProcessor(config, responder, catalog, registry, counters, threads)
             : null;
-    var cookies = new ServerCookies(new SecureRandom(), epochMillis() / 1_000);
+    var cookies = new ServerCookies(new SecureRandom(), Instant.now().getEpochSecond());
     var edns =
         new EdnsWriter(
             cookies, config.responses().udpPayloadMax(), config.clientLimits().idleTimeout());
     try {
-      List<ServerLoop> plain = addLoops(edns, transport.isBatched());
-      var acceptor = new TcpAcceptor(plain, config.clientLimits(), counters, null);
-      sockets = new Listeners(transport, plain, acceptor).open(config.bind());
+      address = Listeners.open(config, transport, addLoops(edns, transport.isBatched()), counters);
       tlsAddress =
           config.tls().isEmpty() ? Optional.empty() : Optional.of(listen(config.tls().get(), edns));
     } catch (IOException e) {
@@ -87,39 +82,18 @@ public final class DnsServer implements AutoCloseable {
 
   /** TLS has its own event loops, so that no UDP query waits for a handshake or a file. */
   private InetSocketAddress listen(DnsTlsConfig tls, EdnsWriter edns) throws IOException {
-    var handshakes = new TlsHandshakes(tls, counters);
-    List<ServerLoop> own = addLoops(edns.overTls(tls.idleTimeout()), false);
-    ClientLimits limits =
-        ClientLimits.builder()
-            .idleTimeout(tls.idleTimeout())
-            .connectionsMax(tls.connectionsMax())
-            .build();
-    var acceptor = new TcpAcceptor(own, limits, counters, handshakes);
-    Channel socket = new Listeners(transport, own, acceptor).openTls(tls.bind());
-    return (InetSocketAddress) socket.localAddress();
+    return Listeners.openTls(
+        tls, transport, addLoops(edns.overTls(tls.idleTimeout()), false), counters);
   }
 
   private List<ServerLoop> addLoops(EdnsWriter edns, boolean isBatched) {
     int first = loops.size();
     for (int i = 0; i < config.eventLoops(); i++) {
-      var hosts = new HostCache();
+      var rateLimit = ResponseRateLimit.of(config.clientLimits(), new SecureRandom());
       var processor =
           new QueryProcessor(
-              responder,
-              catalog,
-              cache,
-              config,
-              edns,
-              counters,
-              ResponseRateLimit.of(config.clientLimits(), new SecureRandom()),
-              hosts,
-              new SplittableRandom());
-      var loop = new TicklessEventLoop(threads, transport.io());
-      var recursor = new Recursor(config.recursors(), loop, transport);
-      var batch = isBatched ? new DatagramBatch(config.responses().udpPayloadMax()) : null;
-      var systemHosts = new SystemHosts(config.recursors().servers().isEmpty());
-      var resolver = new HostResolver(hosts, recursor, systemHosts, loop, DnsServer::epochMillis);
-      loops.add(new ServerLoop(loop, processor, recursor, resolver, updates, batch));
+              responder, catalog, cache, config, edns, counters, rateLimit, new SplittableRandom());
+      loops.add(new ServerLoop(config, threads, transport, processor, updates, isBatched));
     }
     return List.copyOf(loops.subList(first, loops.size()));
   }
@@ -173,7 +147,7 @@ public final class DnsServer implements AutoCloseable {
 
   /** The bound UDP and TCP address, with the actual port if port 0 was configured. */
   public InetSocketAddress address() {
-    return (InetSocketAddress) sockets.get(0).localAddress();
+    return address;
   }
 
   /** The bound address of DNS over TLS, if it is configured. */
@@ -204,9 +178,7 @@ public final class DnsServer implements AutoCloseable {
   /** Stops answering at once. Idempotent; when it returns, no thread and no socket is left. */
   @Override
   public void close() {
-    for (ServerLoop loop : loops) {
-      loop.executor().shutdownGracefully(0, CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
-    }
+    loops.forEach(loop -> loop.shutdown(CLOSE_MAX));
     if (updates != null) {
       updates.close();
     }
@@ -220,9 +192,5 @@ public final class DnsServer implements AutoCloseable {
     // Netty recycles buffers and other objects only on threads of this type
     return new OwnedThreads(
         task -> new FastThreadLocalThread(task, "paceline-dns-" + number.incrementAndGet()));
-  }
-
-  static long epochMillis() {
-    return Clock.systemUTC().millis();
   }
 }

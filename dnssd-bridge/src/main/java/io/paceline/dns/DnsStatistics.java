@@ -70,7 +70,10 @@ public abstract class DnsStatistics {
   /** Responses, including SERVFAIL, sent while the catalog's source was unreachable. */
   public abstract long stale();
 
-  /** SERVFAIL responses after an internal error; anything but 0 is a bug. */
+  /**
+   * Messages that got SERVFAIL or no response because of an internal error; anything but 0 is a
+   * bug.
+   */
   public abstract long failures();
 
   /** Completed TLS handshakes, full or resumed. */

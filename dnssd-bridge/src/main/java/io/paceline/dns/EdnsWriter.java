@@ -61,7 +61,7 @@ final class EdnsWriter {
       return;
     }
     int bytes = bytes(query, extendedError);
-    int padding = pads(query) ? padding(out.size() - QueryProcessor.TCP_LENGTH_BYTES + bytes) : 0;
+    int padding = pads(query) ? padding(out.size() - DnsQuery.TCP_LENGTH_BYTES + bytes) : 0;
     out.u8(0);
     out.u16(Type.OPT);
     out.u16(udpPayloadMax);
@@ -127,8 +127,7 @@ final class EdnsWriter {
 
   private static int padding(int messageBytes) {
     return Math.min(
-        Math.floorMod(-messageBytes, PADDING_BLOCK.length),
-        QueryProcessor.TCP_BYTES_MAX - messageBytes);
+        Math.floorMod(-messageBytes, PADDING_BLOCK.length), DnsQuery.TCP_BYTES_MAX - messageBytes);
   }
 
   /** RFC 7828 section 3.3.2: only over TCP, and only on request. */

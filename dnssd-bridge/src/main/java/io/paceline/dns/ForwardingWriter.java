@@ -37,7 +37,7 @@ final class ForwardingWriter {
       found.removeRecord(theirs, Section.ADDITIONAL);
     }
     byte[] sections = found.toWire(bytesMax - edns.bytes(query, -1));
-    int start = query.overTcp ? QueryProcessor.TCP_LENGTH_BYTES : 0;
+    int start = query.responseStart();
     out.truncate(0);
     out.reserve(start + DnsQuery.HEADER_BYTES);
     out.write(query.bytes, DnsQuery.HEADER_BYTES, query.questionBytes());
@@ -51,7 +51,7 @@ final class ForwardingWriter {
     }
     out.setU16(start + 10, u16(sections, 10) + (query.edns ? 1 : 0));
     if (query.overTcp) {
-      out.setU16(0, out.size() - QueryProcessor.TCP_LENGTH_BYTES);
+      out.setU16(0, out.size() - start);
     }
   }
 

@@ -1,28 +1,39 @@
 package io.paceline.dns;
 
 import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+import org.xbill.DNS.hosts.HostsFileParser;
 
 /**
  * Looks up host names outside our zones, and puts what it finds into a {@link HostCache}. Queries
  * that need the same name wait for one lookup; so a host name that is an alias of the very service
- * that is registered at it costs no more than a timeout. Owned by one event loop.
+ * that is registered at it costs no more than a timeout. Without recursors, the hosts file comes
+ * before the name servers. Owned by one event loop.
  */
 final class HostResolver {
+  private static final Logger log = LoggerFactory.getLogger(HostResolver.class);
+
   /** Less than the 5 seconds after which the C libraries repeat their query. */
   private static final long LOOKUP_MILLIS_MAX = 4_000;
 
@@ -30,11 +41,13 @@ final class HostResolver {
   private static final int WAITING_MAX = 4_096;
   private static final int UDP_PAYLOAD_MAX = 1_232;
 
+  /** The delay before a change of the hosts file takes effect. */
+  private static final long HOSTS_FILE_TTL_SECONDS = 5;
+
   private final HostCache cache;
   private final Recursor recursor;
-  private final SystemHosts systemHosts;
+
   private final EventLoop loop;
-  private final LongSupplier epochMillis;
 
   /**
    * A lookup in progress.
@@ -48,20 +61,10 @@ final class HostResolver {
 
   private int waiting;
 
-  /**
-   * @param systemHosts what this host knows without a resolver
-   */
-  HostResolver(
-      HostCache cache,
-      Recursor recursor,
-      SystemHosts systemHosts,
-      EventLoop loop,
-      LongSupplier epochMillis) {
+  HostResolver(HostCache cache, Recursor recursor, EventLoop loop) {
     this.cache = cache;
     this.recursor = recursor;
-    this.systemHosts = systemHosts;
     this.loop = loop;
-    this.epochMillis = epochMillis;
   }
 
   /**
@@ -99,7 +102,8 @@ final class HostResolver {
     Future<?> timer =
         loop.schedule(() -> onResponse(query, null), LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS);
     lookups.put(query, new Lookup(new ArrayList<>(List.of(done)), timer));
-    HostRecords local = systemHosts.find(query, epochMillis.getAsLong());
+    HostRecords local =
+        recursor.usesSystem() ? inHostsFile(query, System.currentTimeMillis()) : null;
     if (local == null) {
       forward(query, ATTEMPTS);
     } else {
@@ -126,12 +130,12 @@ final class HostResolver {
   /** A late response is still cached for the next query. */
   private void onResponse(HostQuery query, @Nullable Message response) {
     if (response != null || lookups.containsKey(query)) {
-      finish(query, HostRecords.of(query, response, epochMillis.getAsLong()));
+      finish(query, HostRecords.of(query, response, System.currentTimeMillis()));
     }
   }
 
   private void finish(HostQuery query, HostRecords found) {
-    cache.put(query, found, epochMillis.getAsLong());
+    cache.put(query, found, System.currentTimeMillis());
     Lookup lookup = lookups.remove(query);
     if (lookup != null) {
       lookup.timer().cancel(false);
@@ -146,5 +150,31 @@ final class HostResolver {
     message.addRecord(question, Section.QUESTION);
     message.addRecord(new OPTRecord(UDP_PAYLOAD_MAX, 0, 0), Section.ADDITIONAL);
     return message.toWire();
+  }
+
+  /** What the hosts file says; null if it does not name that host. */
+  private static @Nullable HostRecords inHostsFile(HostQuery query, long nowEpochMillis) {
+
+    var hostsFile = new HostsFileParser(); // a reused parser reloads only every 5 minutes
+    Optional<Record> four = address(hostsFile, query.name(), Type.A);
+    Optional<Record> six = address(hostsFile, query.name(), Type.AAAA);
+    if (four.isEmpty() && six.isEmpty()) {
+      return null;
+    }
+    List<Record> records = (query.type() == Type.A ? four : six).stream().toList();
+    return HostRecords.of(
+        Rcode.NOERROR, List.of(), records, List.of(), HOSTS_FILE_TTL_SECONDS, nowEpochMillis);
+  }
+
+  private static Optional<Record> address(HostsFileParser hostsFile, Name name, int type) {
+    try {
+      return hostsFile
+          .getAddressForHost(name, type)
+          .map(InetAddress::getAddress)
+          .map(bytes -> Record.newRecord(name, type, DClass.IN, HOSTS_FILE_TTL_SECONDS, bytes));
+    } catch (IOException e) {
+      log.debug("could not read the hosts file; querying the name servers: {}", e.toString());
+      return Optional.empty();
+    }
   }
 }

@@ -12,6 +12,9 @@ import io.netty.channel.unix.UnixChannelOption;
 import io.paceline.catalog.ListenException;
 import io.paceline.catalog.ListenException.Protocol;
 import io.paceline.catalog.Transport;
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.DnsTlsConfig;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -44,14 +47,40 @@ final class Listeners {
   private final List<ServerLoop> loops;
   private final TcpAcceptor acceptor;
 
-  Listeners(NettyTransport transport, List<ServerLoop> loops, TcpAcceptor acceptor) {
+  private Listeners(NettyTransport transport, List<ServerLoop> loops, TcpAcceptor acceptor) {
     this.transport = transport;
     this.loops = loops;
     this.acceptor = acceptor;
   }
 
+  /** Listens for UDP and TCP, and returns the bound address. */
+  static InetSocketAddress open(
+      DnsConfig config, NettyTransport transport, List<ServerLoop> loops, DnsCounters counters)
+      throws IOException {
+    var acceptor = new TcpAcceptor(loops, config.clientLimits(), counters, null);
+    return addressOf(new Listeners(transport, loops, acceptor).open(config.bind()).get(0));
+  }
+
+  /** Listens for DNS over TLS, and returns the bound address. */
+  static InetSocketAddress openTls(
+      DnsTlsConfig config, NettyTransport transport, List<ServerLoop> loops, DnsCounters counters)
+      throws IOException {
+    ClientLimits limits =
+        ClientLimits.builder()
+            .idleTimeout(config.idleTimeout())
+            .connectionsMax(config.connectionsMax())
+            .build();
+    var acceptor = new TcpAcceptor(loops, limits, counters, new TlsHandshakes(config, counters));
+    Bootstrap tcp = new Listeners(transport, loops, acceptor).tcp();
+    return addressOf(bind(tcp, config.bind(), Protocol.DNS_OVER_TLS, Transport.TCP));
+  }
+
+  private static InetSocketAddress addressOf(Channel socket) {
+    return (InetSocketAddress) socket.localAddress();
+  }
+
   /** The bound sockets, TCP first. */
-  List<Channel> open(InetSocketAddress wanted) throws IOException {
+  private List<Channel> open(InetSocketAddress wanted) throws IOException {
     int attempts = wanted.getPort() == 0 ? FREE_PORT_ATTEMPTS : 1;
     while (true) {
       List<Channel> opened = new ArrayList<>();
@@ -68,11 +97,6 @@ final class Listeners {
     }
   }
 
-  /** The bound socket for DNS over TLS. */
-  Channel openTls(InetSocketAddress address) throws BindException {
-    return bind(tcp(), address, Protocol.DNS_OVER_TLS, Transport.TCP);
-  }
-
   /**
    * Binds TCP first. Its port is exclusive, so a second server fails instead of silently sharing
    * the UDP queries.
@@ -80,7 +104,7 @@ final class Listeners {
   private void openAll(InetSocketAddress wanted, List<Channel> opened) throws IOException {
     Channel tcp = bind(tcp(), wanted, Transport.TCP);
     opened.add(tcp);
-    int port = ((InetSocketAddress) tcp.localAddress()).getPort();
+    int port = addressOf(tcp).getPort();
     InetSocketAddress address = new InetSocketAddress(wanted.getAddress(), port);
     if (wanted.getAddress().isAnyLocalAddress()) {
       var sockets =
@@ -112,9 +136,7 @@ final class Listeners {
   private Bootstrap udp(ServerLoop loop, InetAddress address) {
     DatagramBatch batch = loop.batch();
     ChannelHandler handler =
-        batch == null
-            ? new UdpHandler(loop, DnsServer::epochMillis)
-            : new BatchedUdpHandler(loop, DnsServer::epochMillis, batch);
+        batch == null ? new UdpHandler(loop) : new BatchedUdpHandler(loop, batch);
     Bootstrap bootstrap =
         datagrams(loop, address, handler)
             .option(ChannelOption.AUTO_READ, batch == null)

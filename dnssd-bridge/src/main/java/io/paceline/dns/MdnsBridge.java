@@ -74,14 +74,8 @@ public final class MdnsBridge implements AutoCloseable {
 
   /** The current status, at most a few seconds old. */
   public MdnsStatus status() {
-    Importer.Status imports = importer == null ? Importer.Status.NONE : importer.status();
-    return new AutoValue_MdnsStatus(
-        publisher.hostName(),
-        publisher.published(),
-        publisher.rejected(),
-        imports.imported(),
-        imports.dropped(),
-        imports.restarts());
+
+    return MdnsStatus.of(publisher, importer == null ? Importer.Status.NONE : importer.status());
   }
 
   /**

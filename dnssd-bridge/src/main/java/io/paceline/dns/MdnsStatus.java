@@ -1,6 +1,8 @@
 package io.paceline.dns;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.dns.mdns.Importer;
+import io.paceline.dns.mdns.Publisher;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,6 +11,16 @@ import java.util.Optional;
 public abstract class MdnsStatus {
 
   MdnsStatus() {}
+
+  static MdnsStatus of(Publisher publisher, Importer.Status imports) {
+    return new AutoValue_MdnsStatus(
+        publisher.hostName(),
+        publisher.published(),
+        publisher.rejected(),
+        imports.imported(),
+        imports.dropped(),
+        imports.restarts());
+  }
 
   /** This host's name on the link; empty until probing has succeeded. */
   public abstract Optional<String> hostName();

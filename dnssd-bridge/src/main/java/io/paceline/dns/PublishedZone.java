@@ -58,7 +58,7 @@ record PublishedZone(
   }
 
   /**
-   * The address to register for an SRV target; the inverse of {@link HostNames#target}.
+   * The address to register for an SRV target; the inverse of how a zone names its targets.
    *
    * @return an IP address, a host name, or an empty text for this node; null if the target is in
    *     our zones and has no address
@@ -81,7 +81,7 @@ record PublishedZone(
   }
 
   private DnsResponder.@Nullable Located locate(Name name) {
-    var hosts = new HostLookups(new HostCache(), nowEpochMillis);
+    var hosts = new HostCache.Lookups(new HostCache(), nowEpochMillis);
     var question =
         new DnsQuestion(name, Type.ANY, true, QuerySource.HERE, hosts, imports, nowEpochMillis);
     return responder.locate(name, question, catalog);

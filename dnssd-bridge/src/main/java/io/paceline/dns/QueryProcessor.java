@@ -1,13 +1,18 @@
 package io.paceline.dns;
 
-import io.netty.buffer.ByteBuf;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.dns.QueryOutcome.Answered;
+import io.paceline.dns.QueryOutcome.AwaitsHosts;
+import io.paceline.dns.QueryOutcome.AwaitsImport;
+import io.paceline.dns.QueryOutcome.Deferred;
+import io.paceline.dns.QueryOutcome.Dropped;
+import io.paceline.dns.QueryOutcome.Forwarded;
+import io.paceline.dns.QueryOutcome.Signed;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
-import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.util.Set;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -19,16 +24,26 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
 /**
- * Turns a received message into the bytes of its response, without I/O. It never throws or exceeds
- * the client's size limit, whatever the input. Owned by one event loop.
+ * Turns a received message into a {@link QueryOutcome}, without I/O. It never throws or exceeds the
+ * client's size limit, whatever the input. Owned by one event loop.
+ *
+ * <ol>
+ *   <li>{@link #respond} parses the message, applies the rate limit and rejects what is invalid.
+ *   <li>{@link #lookUp} takes the records from the cache. This path allocates nothing.
+ *   <li>{@link #compute} takes them from the zones instead, or defers the query.
+ *   <li>{@link #write} fits them into a response for this client.
+ * </ol>
+ *
+ * <p>A deferred query comes back through {@link #resume} or {@link #relay}.
  */
 final class QueryProcessor {
   private static final Logger log = LoggerFactory.getLogger(QueryProcessor.class);
 
-  static final int TCP_BYTES_MAX = 65_535;
-  private static final int UDP_BYTES = 512;
+  /** Further queries are answered from what is imported already. Each waits a second at most. */
+  static final int AWAITING_IMPORT_MAX = 1_024;
 
-  static final int TCP_LENGTH_BYTES = 2;
+  private static final int UDP_BYTES = 512;
+  private static final Dropped DROPPED = new Dropped();
 
   /** Responses without records, by their rcode. */
   private static final ResponseTemplate[] ERRORS =
@@ -37,39 +52,31 @@ final class QueryProcessor {
           .map(error -> new ResponseTemplate(error, ResponseEncoder.encode(Name.root, error)))
           .toArray(ResponseTemplate[]::new);
 
+  // Shared by all event loops.
   private final DnsResponder responder;
   private final ServiceCatalog catalog;
   private final ResponseCache cache;
+  private final DnsConfig config;
   private final ResponseConfig settings;
-  private final Staleness staleness;
   private final EdnsWriter edns;
   private final DnsCounters counters;
-  private final @Nullable ResponseRateLimit rateLimit;
-
-  /** How many answers a client without EDNS is sent by UDP. */
-  private final int plainAnswersMax;
-
-  private final PacketSizes packetSizes = new PacketSizes();
-  private final SubsetOffset subsetOffset;
   private final boolean recursive;
   private final boolean updatable;
-  private final ForwardingWriter forwardingWriter;
 
-  private final DnsQuery query = new DnsQuery();
-  private final WireBuffer out = new WireBuffer(UDP_BYTES);
+  private final @Nullable ResponseRateLimit rateLimit;
+  private final HostCache hosts = new HostCache();
+  private final PacketSizes packetSizes = new PacketSizes();
+  private final SubsetOffset subsetOffset;
   private final ResponseWriter writer;
+  private final ForwardingWriter forwardingWriter;
+  private final WireBuffer out = new WireBuffer(UDP_BYTES);
+  private final Answered answered = new Answered(out);
+  private int awaitingImport;
 
-  private final HostCache hosts;
-  private final ServiceImports imports;
-
-  /** Whether the last message must wait for an upstream resolver. */
-  private boolean deferred;
-
-  /** The host names that its response needs; none if the name itself is not ours. */
-  private Set<HostQuery> missing = Set.of();
-
-  /** Whether a response may wait for them. */
-  private boolean mayDefer = true;
+  // The catalog's staleness, which is read once a second.
+  private long stalenessReadSeconds = Long.MIN_VALUE;
+  private boolean stale;
+  private boolean tooStale;
 
   QueryProcessor(
       DnsResponder responder,
@@ -79,240 +86,132 @@ final class QueryProcessor {
       EdnsWriter edns,
       DnsCounters counters,
       @Nullable ResponseRateLimit rateLimit,
-      HostCache hosts,
       RandomGenerator random) {
     this.responder = responder;
     this.catalog = catalog;
     this.cache = cache;
+    this.config = config;
     this.settings = config.responses();
-    this.plainAnswersMax = settings.udpAnswerLimit();
-    this.subsetOffset = new SubsetOffset(config.node().orElse(""));
-    this.recursive = !config.recursors().servers().isEmpty();
-    this.updatable = !config.updates().keys().isEmpty();
-    this.forwardingWriter = new ForwardingWriter(edns);
-    this.staleness = new Staleness(catalog, config);
     this.edns = edns;
     this.counters = counters;
+    this.recursive = !config.recursors().servers().isEmpty();
+    this.updatable = !config.updates().keys().isEmpty();
     this.rateLimit = rateLimit;
-    this.hosts = hosts;
-    this.imports = new ServiceImports(catalog);
+    this.subsetOffset = new SubsetOffset(config.node().orElse(""));
     this.writer = new ResponseWriter(random);
+    this.forwardingWriter = new ForwardingWriter(edns);
   }
 
   /**
-   * Answers one message.
+   * Handles one message.
    *
-   * @param message from its reader index to its writer index; not changed, not released
-   * @param client the client's address
-   * @param overTcp whether the query arrived over TCP; the response then has a length prefix
+   * @param query has read the message, and is parsed here
    * @param nowEpochMillis wall-clock time, which cookies carry and drains and warm-ups follow
-   * @return the response, valid until the next message; null if the query is dropped or deferred:
-   *     see {@link #isDeferred}
    */
-  @Nullable WireBuffer respond(
-      ByteBuf message, InetAddress client, boolean overTcp, long nowEpochMillis) {
-    query.read(message, client, overTcp);
-    return respond(nowEpochMillis);
-  }
-
-  /** The same for a message that came by UDP and lies in a batch. */
-  @Nullable WireBuffer respond(
-      ByteBuffer memory, int at, int length, InetAddress client, long nowEpochMillis) {
-    query.read(memory, at, length, client);
-    return respond(nowEpochMillis);
-  }
-
-  private @Nullable WireBuffer respond(long nowEpochMillis) {
+  QueryOutcome respond(DnsQuery query, long nowEpochMillis) {
     (query.overTcp ? counters.tcpQueries : counters.udpQueries).increment();
-    deferred = false;
-    int rcode = QueryParser.parse(query);
+    int rcode = parse(query);
     if (rcode == QueryParser.DROP) {
       counters.dropped.increment();
-      return null;
+      return DROPPED;
     }
+
     long nowSeconds = nowEpochMillis / 1_000;
-    switch (verdict(nowSeconds)) {
-      case DROP -> {
-        return null;
-      }
-      case TRUNCATE -> writeTruncated(nowSeconds);
-      case SEND -> {
-        boolean valid = rcode == Rcode.NOERROR && query.hasQuestion();
-        if (needsKey() && (valid || query.isUpdate())) {
-          deferred = true;
-        } else if (valid) {
-          resolve(nowEpochMillis);
-        } else {
-          writeError(rcode, nowSeconds);
-        }
-      }
+    ResponseRateLimit.Verdict verdict = limitRate(query, nowSeconds);
+    if (verdict != ResponseRateLimit.Verdict.SEND) {
+      counters.rateLimited.increment();
+      return verdict == ResponseRateLimit.Verdict.DROP
+          ? DROPPED
+          : writeTruncated(query, nowSeconds);
     }
-    return deferred ? null : out;
+
+    boolean valid = rcode == Rcode.NOERROR && query.hasQuestion();
+    if (updatable && (query.isUpdate() || (valid && query.signed))) {
+      return new Signed(query);
+    }
+    return valid ? lookUp(query, true, nowEpochMillis) : writeError(query, rcode, nowSeconds);
   }
 
   /**
-   * Whether the last message is to be answered later: by {@link #resume} if host names are {@link
-   * #missing} or an import is awaited, else by {@link #relay}.
-   */
-  boolean isDeferred() {
-    return deferred;
-  }
-
-  /** Whether the last message, if deferred, is for the {@link UpdateProcessor} instead. */
-  boolean needsKey() {
-    return updatable && (query.signed || query.isUpdate());
-  }
-
-  boolean isUpdate() {
-    return query.isUpdate();
-  }
-
-  /** The host names that the response to the last message needs. */
-  Set<HostQuery> missing() {
-    return missing;
-  }
-
-  ServiceImports imports() {
-    return imports;
-  }
-
-  /**
-   * Answers a message again, now that more host names are known.
+   * Looks a deferred query up, now that its import or its host names have arrived.
    *
-   * @param message the same as before
-   * @param mayDefer whether to wait for others that it leads to; if not, they are left out
-   * @return null if others are missing
+   * @param mayWait whether to wait for others that it leads to; if not, they are left out
    */
-  @Nullable WireBuffer resume(
-      ByteBuf message, InetAddress client, boolean overTcp, long nowEpochMillis, boolean mayDefer) {
-    query.read(message, client, overTcp);
-    QueryParser.parse(query);
-    deferred = false;
-    this.mayDefer = mayDefer;
-    resolve(nowEpochMillis);
-    this.mayDefer = true;
-    return deferred ? null : out;
+  QueryOutcome resume(Deferred deferred, boolean mayWait, long nowEpochMillis) {
+    if (deferred instanceof AwaitsImport) {
+      awaitingImport--;
+    }
+    return lookUp(deferred.query(), mayWait, nowEpochMillis);
   }
 
-  /** The upstream query for the last message. */
-  byte[] upstreamQuery() {
-    return forwardingWriter.upstreamQuery(query);
+  /** Where the records of {@link AwaitsHosts#missing} are expected. */
+  HostCache hosts() {
+    return hosts;
+  }
+
+  /** The message for a recursor. */
+  byte[] upstreamQuery(Forwarded forwarded) {
+    return forwardingWriter.upstreamQuery(forwarded.query());
   }
 
   /**
    * Relays a recursor's response, truncated to the client's size limit.
    *
-   * @param message the same as before
    * @param found null if no recursor responded
    */
-  WireBuffer relay(
-      ByteBuf message,
-      InetAddress client,
-      boolean overTcp,
-      long nowEpochMillis,
-      @Nullable Message found) {
-    query.read(message, client, overTcp);
-    QueryParser.parse(query);
+  Answered relay(Forwarded forwarded, @Nullable Message found, long nowEpochMillis) {
+    DnsQuery query = forwarded.query();
     long nowSeconds = nowEpochMillis / 1_000;
     if (found == null) {
-      write(ERRORS[Rcode.SERVFAIL], Staleness.NO_REACHABLE_AUTHORITY, 0, nowSeconds);
-    } else {
-      forwardingWriter.write(query, found, bytesMax(TCP_BYTES_MAX, nowSeconds), nowSeconds, out);
+      return writeUnreachable(query, nowSeconds);
     }
-    return out;
+    int bytesMax = bytesMax(query, DnsQuery.TCP_BYTES_MAX, nowSeconds);
+    forwardingWriter.write(query, found, bytesMax, nowSeconds, out);
+    return answered;
+  }
+
+  // Admitting a message.
+
+  private int parse(DnsQuery query) {
+    try {
+      return QueryParser.parse(query);
+    } catch (RuntimeException e) {
+      onInternalError(query, e);
+      return QueryParser.DROP;
+    }
   }
 
   /** Only a response that could be reflected to a victim is limited. */
-  private ResponseRateLimit.Verdict verdict(long nowSeconds) {
+  private ResponseRateLimit.Verdict limitRate(DnsQuery query, long nowSeconds) {
     if (rateLimit == null
         || query.overTcp
         || ResponseRateLimit.isPrivate(query.client)
         || edns.hasValidCookie(query, nowSeconds)) {
       return ResponseRateLimit.Verdict.SEND;
     }
-    ResponseRateLimit.Verdict verdict = rateLimit.count(query.client, nowSeconds);
-    if (verdict != ResponseRateLimit.Verdict.SEND) {
-      counters.rateLimited.increment();
-    }
-    return verdict;
+    return rateLimit.count(query.client, nowSeconds);
   }
 
-  private void writeTruncated(long nowSeconds) {
-    writeError(Rcode.NOERROR, nowSeconds);
-    out.setU16(2, out.u16At(2) | DnsQuery.FLAG_TC);
-  }
+  // Finding the records.
 
-  private void resolve(long nowEpochMillis) {
-    long nowSeconds = nowEpochMillis / 1_000;
+  private QueryOutcome lookUp(DnsQuery query, boolean mayWait, long nowEpochMillis) {
     try {
-      respondFrom(catalog.snapshot(), nowEpochMillis);
-    } catch (RuntimeException e) {
-      // an internal error: fail this query and keep serving others
-      if (counters.countFailure(System.nanoTime())) {
-        log.error("could not answer a query of type {}", query.type, e);
+      CatalogSnapshot snapshot = catalog.snapshot();
+      QuerySource source = source(query, snapshot);
+      boolean usual = query.type != Type.ANY && source.isHere();
+      ResponseTemplate cached = usual ? cache.find(query, snapshot, nowEpochMillis) : null;
+      if (cached == null) {
+        return compute(query, source, snapshot, mayWait, nowEpochMillis);
       }
-      writeError(Rcode.SERVFAIL, nowSeconds);
-    }
-  }
-
-  private void respondFrom(CatalogSnapshot snapshot, long nowEpochMillis) {
-    long nowSeconds = nowEpochMillis / 1_000;
-    boolean forbidden = staleness.forbids(nowSeconds);
-    ResponseTemplate found = template(snapshot, nowEpochMillis);
-    if (recursive && isRefusedName(found) && isRecursionDesired()) {
-      deferred = true;
-      counters.forwarded.increment();
-    }
-    if (deferred) {
-      return;
-    }
-    if (staleness.isStale() && found.authoritative) {
-      counters.stale.increment();
-    }
-    if (forbidden && found.authoritative) {
-      write(ERRORS[Rcode.SERVFAIL], Staleness.NO_REACHABLE_AUTHORITY, 0, nowSeconds);
-    } else {
-      write(found, staleness.reason(found), (int) snapshot.version(), nowSeconds);
-    }
-  }
-
-  /** A client without RD is a resolver, and follows aliases by itself. */
-  private boolean isRecursionDesired() {
-    return (query.flags & DnsQuery.FLAG_RD) != 0;
-  }
-
-  private static boolean isRefusedName(ResponseTemplate response) {
-    return response.rcode == Rcode.REFUSED
-        && response.extendedError == DnsResponse.NOT_AUTHORITATIVE;
-  }
-
-  private void writeError(int rcode, long nowSeconds) {
-    write(ERRORS[rcode], ERRORS[rcode].extendedError, 0, nowSeconds);
-  }
-
-  private ResponseTemplate template(CatalogSnapshot snapshot, long nowEpochMillis) {
-    QuerySource source = source(snapshot);
-    boolean usual = query.type != Type.ANY && source.isHere();
-    ResponseTemplate known = usual ? cache.find(query, snapshot, nowEpochMillis) : null;
-    if (known != null) {
       counters.cacheHits.increment();
-      return known;
+      return writeRecords(query, cached, snapshot, nowEpochMillis / 1_000);
+    } catch (RuntimeException e) {
+      onInternalError(query, e);
+      return writeError(query, Rcode.SERVFAIL, nowEpochMillis / 1_000);
     }
-    imports.reset();
-    var lookups = new HostLookups(hosts, nowEpochMillis);
-    var question =
-        new DnsQuestion(
-            query.name(), query.type, query.overTcp, source, lookups, imports, nowEpochMillis);
-    DnsResponse response = responder.respond(question, snapshot);
-    missing = lookups.missing();
-    deferred = mayDefer && (imports.isAwaited() || (isRecursionDesired() && !missing.isEmpty()));
-    ResponseBlocks blocks = ResponseEncoder.encode(question.name(), response);
-    return source.isHere() && !imports.isAwaited()
-        ? cache.store(query, response, blocks, snapshot)
-        : new ResponseTemplate(response, blocks);
   }
 
-  private QuerySource source(CatalogSnapshot snapshot) {
+  private QuerySource source(DnsQuery query, CatalogSnapshot snapshot) {
     if (!responder.dependsOnSource()) {
       return QuerySource.HERE;
     }
@@ -320,37 +219,116 @@ final class QueryProcessor {
     return responder.source(query, snapshot);
   }
 
-  /** REFUSED here means an unsupported request. Names outside the zones have their own reason. */
-  private static int reason(int rcode) {
-    return switch (rcode) {
-      case Rcode.REFUSED, Rcode.NOTIMP -> DnsResponse.NOT_SUPPORTED;
-      case Rcode.SERVFAIL -> DnsResponse.OTHER;
-      default -> -1;
-    };
+  private QueryOutcome compute(
+      DnsQuery query,
+      QuerySource source,
+      CatalogSnapshot snapshot,
+      boolean mayWait,
+      long nowEpochMillis) {
+    var lookups = new HostCache.Lookups(hosts, nowEpochMillis);
+    var imports = new ServiceImports(catalog, awaitingImport < AWAITING_IMPORT_MAX);
+    var question =
+        new DnsQuestion(
+            query.name(), query.type, query.overTcp, source, lookups, imports, nowEpochMillis);
+    DnsResponse response = responder.respond(question, snapshot);
+
+    CompletableFuture<Void> imported = imports.awaited();
+    if (mayWait && imported != null) {
+      awaitingImport++;
+      return new AwaitsImport(query, imported);
+    }
+    // A client without RD is a resolver, and follows aliases by itself.
+    boolean recursionDesired = (query.flags & DnsQuery.FLAG_RD) != 0;
+    if (mayWait && recursionDesired && !lookups.missing().isEmpty()) {
+      return new AwaitsHosts(query, lookups.missing());
+    }
+    if (recursive && recursionDesired && response.isOutsideZones()) {
+      counters.forwarded.increment();
+      return new Forwarded(query);
+    }
+
+    ResponseBlocks blocks = ResponseEncoder.encode(question.name(), response);
+    ResponseTemplate found =
+        source.isHere() && imported == null
+            ? cache.store(query, response, blocks, snapshot)
+            : new ResponseTemplate(response, blocks);
+    return writeRecords(query, found, snapshot, nowEpochMillis / 1_000);
+  }
+
+  /** A bug fails this query only; the server keeps answering others. */
+  private void onInternalError(DnsQuery query, RuntimeException error) {
+    if (counters.countFailure(System.nanoTime())) {
+      log.error("could not answer a query of type {}", query.type, error);
+    }
+  }
+
+  // Writing the response.
+
+  /** Records from a stale catalog are marked as such, or withheld. */
+  private Answered writeRecords(
+      DnsQuery query, ResponseTemplate found, CatalogSnapshot snapshot, long nowSeconds) {
+    readStaleness(nowSeconds);
+    int extendedError = found.extendedError;
+    if (stale && found.authoritative) {
+      counters.stale.increment();
+      if (tooStale) {
+        return writeUnreachable(query, nowSeconds);
+      }
+      extendedError =
+          found.rcode == Rcode.NXDOMAIN ? DnsResponse.STALE_NXDOMAIN : DnsResponse.STALE_ANSWER;
+    }
+    return write(query, found, extendedError, (int) snapshot.version(), nowSeconds);
+  }
+
+  private void readStaleness(long nowSeconds) {
+    if (nowSeconds != stalenessReadSeconds) {
+      stalenessReadSeconds = nowSeconds;
+      Duration age = catalog.staleness();
+      stale = !age.isZero();
+      tooStale = !config.allowStale() || age.compareTo(config.maxStale()) > 0;
+    }
+  }
+
+  private Answered writeError(DnsQuery query, int rcode, long nowSeconds) {
+    return write(query, ERRORS[rcode], ERRORS[rcode].extendedError, 0, nowSeconds);
+  }
+
+  private Answered writeUnreachable(DnsQuery query, long nowSeconds) {
+    return write(query, ERRORS[Rcode.SERVFAIL], DnsResponse.NO_REACHABLE_AUTHORITY, 0, nowSeconds);
+  }
+
+  private Answered writeTruncated(DnsQuery query, long nowSeconds) {
+    writeError(query, Rcode.NOERROR, nowSeconds);
+    out.setU16(2, out.u16At(2) | DnsQuery.FLAG_TC);
+    return answered;
   }
 
   /** Builds the response in the reused buffer. */
-  private void write(ResponseTemplate response, int extendedError, int serial, long nowSeconds) {
+  private Answered write(
+      DnsQuery query, ResponseTemplate response, int extendedError, int serial, long nowSeconds) {
     counters.countResponse(response.rcode);
-    int start = query.overTcp ? TCP_LENGTH_BYTES : 0;
+    int start = query.responseStart();
     out.truncate(0);
     out.reserve(start + DnsQuery.HEADER_BYTES);
     out.write(query.bytes, DnsQuery.HEADER_BYTES, query.questionBytes());
+
     int ednsBytes = edns.bytes(query, extendedError);
     int wanted = out.size() - start + response.sectionBytes + ednsBytes;
-    int bytesMax = bytesMax(wanted, nowSeconds) - ednsBytes;
+    int bytesMax = bytesMax(query, wanted, nowSeconds) - ednsBytes;
     boolean plain = !query.edns && !query.overTcp;
-    int answersMax = plain ? Math.min(response.limit, plainAnswersMax) : response.limit;
+    int answersMax = plain ? Math.min(response.limit, settings.udpAnswerLimit()) : response.limit;
     if (!writer.write(response, out, start, bytesMax, answersMax, serial)) {
       query.subnetScope = query.subnetSource(); // another client gets other instances
       double offset = subsetOffset.of(query, catalog.snapshot());
       writer.writeSubset(response, out, start, bytesMax, answersMax, offset, serial);
     }
+
     edns.write(query, response.rcode, extendedError, nowSeconds, out);
-    writeHeader(response, start);
+    writeHeader(query, response, start);
     if (query.overTcp) {
-      out.setU16(0, out.size() - TCP_LENGTH_BYTES);
+      out.setU16(0, out.size() - start);
     }
+    return answered;
   }
 
   /**
@@ -358,9 +336,9 @@ final class QueryProcessor {
    *
    * @param wanted the untruncated size; the path MTU matters only for large responses
    */
-  private int bytesMax(int wanted, long nowSeconds) {
+  private int bytesMax(DnsQuery query, int wanted, long nowSeconds) {
     if (query.overTcp) {
-      return TCP_BYTES_MAX;
+      return DnsQuery.TCP_BYTES_MAX;
     }
     if (!query.edns) {
       return UDP_BYTES;
@@ -371,7 +349,7 @@ final class QueryProcessor {
         : packetSizes.payloadMax(query.client, query.udpPayload, usual, nowSeconds);
   }
 
-  private void writeHeader(ResponseTemplate response, int start) {
+  private void writeHeader(DnsQuery query, ResponseTemplate response, int start) {
     boolean cut = writer.isTruncated();
     if (cut) {
       counters.truncated.increment();
@@ -387,5 +365,14 @@ final class QueryProcessor {
     out.setU16(start + 6, writer.answers());
     out.setU16(start + 8, writer.authorities());
     out.setU16(start + 10, writer.additionals() + (query.edns ? 1 : 0));
+  }
+
+  /** REFUSED here means an unsupported request. Names outside the zones have their own reason. */
+  private static int reason(int rcode) {
+    return switch (rcode) {
+      case Rcode.REFUSED, Rcode.NOTIMP -> DnsResponse.NOT_SUPPORTED;
+      case Rcode.SERVFAIL -> DnsResponse.OTHER;
+      default -> -1;
+    };
   }
 }

@@ -2,7 +2,6 @@ package io.paceline.dns;
 
 import io.paceline.dns.records.Labels;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -17,16 +16,12 @@ record QuerySource(String name, boolean isMember) {
   /** This host, or an unspecified client. */
   static final QuerySource HERE = new QuerySource("", true);
 
-  private static final int SUBNET_FIXED_BYTES = 4;
-  private static final int IPV4_BYTES = 4;
-  private static final int IPV6_BYTES = 16;
-
   boolean isHere() {
     return name.isEmpty();
   }
 
   static QuerySource of(DnsQuery query, CatalogIndex index, String node) {
-    byte @Nullable [] subnet = subnet(query);
+    byte @Nullable [] subnet = query.subnet();
     if (subnet == null) {
       return query.client.isLoopbackAddress() ? HERE : of(query.client, index, node);
     }
@@ -45,16 +40,5 @@ record QuerySource(String name, boolean isMember) {
       return new QuerySource(hex + "/" + bits, false);
     }
     return Labels.same(member, node) ? HERE : new QuerySource(member, true);
-  }
-
-  /** The subnet's address with zeros behind it; null if the query has no subnet. */
-  static byte @Nullable [] subnet(DnsQuery query) {
-    if (query.subnetSource() == 0) {
-      return null;
-    }
-    int bytes = query.u16(query.subnetAt) == 1 ? IPV4_BYTES : IPV6_BYTES;
-    int from = query.subnetAt + SUBNET_FIXED_BYTES;
-    byte[] known = Arrays.copyOfRange(query.bytes, from, query.subnetAt + query.subnetBytes);
-    return Arrays.copyOf(known, bytes);
   }
 }

@@ -1,5 +1,8 @@
 package io.paceline.dns;
 
+import static io.paceline.dns.DnsQuery.TCP_BYTES_MAX;
+import static io.paceline.dns.DnsQuery.TCP_LENGTH_BYTES;
+
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -16,6 +19,7 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.dns.config.RecursorConfig;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -25,12 +29,14 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.config.ResolvConfResolverConfigProvider;
 
 /**
  * Queries the configured or the system's resolvers in turn until one responds. It does not cache or
@@ -41,18 +47,20 @@ final class Recursor {
   /** Each one holds a socket. */
   private static final int IN_FLIGHT_MAX = 512;
 
-  private static final int TCP_BYTES_MAX = 65_535;
-  private static final int LENGTH_BYTES = 2;
-
   private final RecursorConfig settings;
   private final List<InetSocketAddress> configured;
   private final EventLoop loop;
-  private final NettyTransport transport;
+  private final Function<InetAddress, ChannelFactory<? extends Channel>> udpSockets;
+  private final ChannelFactory<? extends Channel> tcpSockets;
   private final SecureRandom random = new SecureRandom();
 
   private int inFlight;
 
-  Recursor(RecursorConfig settings, EventLoop loop, NettyTransport transport) {
+  Recursor(
+      RecursorConfig settings,
+      EventLoop loop,
+      Function<InetAddress, ChannelFactory<? extends Channel>> udpSockets,
+      ChannelFactory<? extends Channel> tcpSockets) {
     this.settings = settings;
     this.configured =
         settings.servers().stream()
@@ -60,7 +68,20 @@ final class Recursor {
             .map(server -> new InetSocketAddress(server.host(), server.port()))
             .toList();
     this.loop = loop;
-    this.transport = transport;
+    this.udpSockets = udpSockets;
+    this.tcpSockets = tcpSockets;
+  }
+
+  /** Whether no recursors are configured, so that this host's own configuration applies. */
+  boolean usesSystem() {
+    return configured.isEmpty();
+  }
+
+  /** Reads {@code /etc/resolv.conf} now: a change of networks changes it. */
+  private static List<InetSocketAddress> systemServers() {
+    var system = new ResolvConfResolverConfigProvider();
+    system.initialize();
+    return system.servers();
   }
 
   /**
@@ -75,8 +96,7 @@ final class Recursor {
     query[0] = (byte) (id >> 8);
     query[1] = (byte) id;
 
-    List<InetSocketAddress> servers =
-        new ArrayList<>(configured.isEmpty() ? SystemHosts.nameServers() : configured);
+    List<InetSocketAddress> servers = new ArrayList<>(usesSystem() ? systemServers() : configured);
     if (settings.strategy() == RecursorConfig.Strategy.RANDOM) {
       Collections.shuffle(servers, random);
     }
@@ -124,7 +144,7 @@ final class Recursor {
 
     private Bootstrap bootstrap(InetSocketAddress server) {
       ChannelFactory<? extends Channel> sockets =
-          overTcp ? transport.client() : transport.datagram().apply(server.getAddress());
+          overTcp ? tcpSockets : udpSockets.apply(server.getAddress());
       return new Bootstrap()
           .group(loop)
           .channelFactory(sockets)
@@ -137,7 +157,11 @@ final class Recursor {
                         .pipeline()
                         .addLast(
                             new LengthFieldBasedFrameDecoder(
-                                TCP_BYTES_MAX + LENGTH_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES));
+                                TCP_BYTES_MAX + TCP_LENGTH_BYTES,
+                                0,
+                                TCP_LENGTH_BYTES,
+                                0,
+                                TCP_LENGTH_BYTES));
                   }
                   opened.pipeline().addLast(new ResponseHandler(PendingQuery.this));
                 }

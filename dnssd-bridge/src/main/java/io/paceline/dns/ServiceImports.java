@@ -1,59 +1,38 @@
 package io.paceline.dns;
 
-import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.ServiceCatalog;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the imports that a query needs from linked datacenters, and lets the first query for a
- * service wait for them. Owned by one event loop.
+ * Starts the imports that a query needs from linked datacenters, and remembers the one that it
+ * should wait for. Used by one query.
  */
 final class ServiceImports {
-  /** Further queries are answered from what is imported already. Each waits a second at most. */
-  static final int WAITING_MAX = 1_024;
-
   private final ServiceCatalog catalog;
+  private final boolean mayWait;
   private @Nullable CompletableFuture<Void> awaited;
-  private int waiting;
 
-  ServiceImports(ServiceCatalog catalog) {
+  ServiceImports(ServiceCatalog catalog, boolean mayWait) {
     this.catalog = catalog;
-  }
-
-  /** Forgets what the previous query waited for. */
-  void reset() {
-    awaited = null;
+    this.mayWait = mayWait;
   }
 
   /**
    * Imports a service.
    *
-   * @param needed whether the current response depends on it; otherwise it prepares a failover
+   * @param needed whether the response depends on it; otherwise it prepares a failover
    */
   void start(String service, boolean needed) {
     CompletableFuture<Void> imported = catalog.importService(service);
-    if (needed && !imported.isDone() && waiting < WAITING_MAX) {
+    if (needed && mayWait && !imported.isDone()) {
       awaited = imported;
     }
   }
 
-  /** Whether the current query should wait. */
-  boolean isAwaited() {
-    return awaited != null;
-  }
-
-  /** Runs the task on this object's event loop after the awaited import. */
-  void whenImported(Runnable task, Executor loop) {
-    waiting++;
-    requireNonNull(awaited)
-        .thenRunAsync(
-            () -> {
-              waiting--;
-              task.run();
-            },
-            loop);
+  /** Null if the query need not wait. */
+  @Nullable CompletableFuture<Void> awaited() {
+    return awaited;
   }
 }

@@ -43,7 +43,7 @@ final class SubsetOffset {
 
   /** The offset of the client that sent a query, or of its client subnet (RFC 7871). */
   double of(DnsQuery query, CatalogSnapshot catalog) {
-    byte @Nullable [] subnet = QuerySource.subnet(query);
+    byte @Nullable [] subnet = query.subnet();
     if (subnet != null) {
       return fraction(number(subnet));
     }

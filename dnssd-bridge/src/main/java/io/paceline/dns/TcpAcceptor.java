@@ -12,8 +12,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.Future;
+import io.paceline.collect.Multiset;
 import io.paceline.dns.config.ClientLimits;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,11 +35,14 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private static final int RECEIVE_BUFFER_BYTES = 64 * 1024;
 
   private final List<ServerLoop> loops;
-  private final ConnectionLimits limits;
+
   private final ClientLimits settings;
   private final DnsCounters counters;
   private final @Nullable TlsHandshakes tls;
   private int next;
+
+  /** The client addresses of the open connections. Guarded by this: any loop may close one. */
+  private Multiset<ByteBuffer> open = Multiset.empty();
 
   TcpAcceptor(
       List<ServerLoop> loops,
@@ -45,8 +50,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
       DnsCounters counters,
       @Nullable TlsHandshakes tls) {
     this.loops = loops;
-    this.limits =
-        new ConnectionLimits(settings.connectionsMax(), settings.connectionsPerAddressMax());
+
     this.settings = settings;
     this.counters = counters;
     this.tls = tls;
@@ -57,13 +61,13 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     SocketChannel channel = (SocketChannel) message;
     InetAddress address =
         channel.remoteAddress() == null ? null : channel.remoteAddress().getAddress();
-    if (address == null || !limits.acquire(address)) {
+    if (address == null || !acquire(address)) {
       counters.connectionsRejected.increment();
       channel.unsafe().closeForcibly();
       return;
     }
     counters.connections.increment();
-    channel.closeFuture().addListener(closed -> limits.release(address));
+    channel.closeFuture().addListener(closed -> release(address));
     long waitNanos = tls == null ? 0 : tls.reserve(ctx.executor().ticker().nanoTime());
     if (waitNanos == 0) {
       serve(channel, address, ctx.alloc());
@@ -76,6 +80,21 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /** Takes a connection slot; false if a limit is reached. */
+  private synchronized boolean acquire(InetAddress client) {
+    ByteBuffer key = ByteBuffer.wrap(client.getAddress());
+    if (open.size() >= settings.connectionsMax()
+        || open.count(key) >= settings.connectionsPerAddressMax()) {
+      return false;
+    }
+    open = open.plus(key, 1);
+    return true;
+  }
+
+  private synchronized void release(InetAddress client) {
+    open = open.plus(ByteBuffer.wrap(client.getAddress()), -1);
+  }
+
   private void serve(SocketChannel channel, InetAddress address, ByteBufAllocator allocator) {
     ServerLoop loop = loops.get(next);
     next = (next + 1) % loops.size();
@@ -84,9 +103,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     channel.config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
     channel.config().setWriteBufferWaterMark(UNREAD_RESPONSES);
-    channel
-        .pipeline()
-        .addLast(new TcpConnection(loop, address, DnsServer::epochMillis, settings, counters));
+    channel.pipeline().addLast(new TcpConnection(loop, address, settings, counters));
     if (tls != null) {
       tls.secure(channel, address);
     }

@@ -1,5 +1,7 @@
 package io.paceline.dns;
 
+import static io.paceline.dns.DnsQuery.TCP_LENGTH_BYTES;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -8,11 +10,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.ReferenceCountUtil;
+import io.paceline.dns.QueryOutcome.Answered;
+import io.paceline.dns.QueryOutcome.Deferred;
 import io.paceline.dns.config.ClientLimits;
 import java.net.InetAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +31,6 @@ import org.slf4j.LoggerFactory;
 final class TcpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
 
-  private static final int LENGTH_BYTES = 2;
-
   /**
    * Pipelined responses share a buffer until it has this size: a write costs more than a response.
    */
@@ -37,7 +38,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
 
   private final ServerLoop loop;
   private final InetAddress client;
-  private final LongSupplier epochMillis;
+
   private final long idleNanosMax;
   private final DnsCounters counters;
 
@@ -48,18 +49,13 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
   private boolean responding;
   private boolean halfClosed;
 
-  /** The number of queries that wait for a recursor. */
-  private int forwarded;
+  /** The number of deferred queries that have no response yet. */
+  private int waiting;
 
-  TcpConnection(
-      ServerLoop loop,
-      InetAddress client,
-      LongSupplier epochMillis,
-      ClientLimits settings,
-      DnsCounters counters) {
+  TcpConnection(ServerLoop loop, InetAddress client, ClientLimits settings, DnsCounters counters) {
+
     this.loop = loop;
     this.client = client;
-    this.epochMillis = epochMillis;
     this.idleNanosMax = settings.idleTimeout().toNanos();
     this.counters = counters;
   }
@@ -127,7 +123,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
     if (!more && isTooLong()) {
       counters.dropped.increment();
       ctx.close();
-    } else if (halfClosed && !more && forwarded == 0) {
+    } else if (halfClosed && !more && waiting == 0) {
       ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     } else {
       ctx.channel().config().setAutoRead(!more);
@@ -136,21 +132,21 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
 
   /** No real query is that long. A client that announces 64 KiB would only tie up memory. */
   private boolean isTooLong() {
-    return received.readableBytes() >= LENGTH_BYTES
+    return received.readableBytes() >= TCP_LENGTH_BYTES
         && received.getUnsignedShort(received.readerIndex()) > loop.messageBytesMax();
   }
 
   private boolean hasWholeMessage() {
     int readable = received.readableBytes();
-    return readable >= LENGTH_BYTES
-        && readable >= LENGTH_BYTES + received.getUnsignedShort(received.readerIndex());
+    return readable >= TCP_LENGTH_BYTES
+        && readable >= TCP_LENGTH_BYTES + received.getUnsignedShort(received.readerIndex());
   }
 
   private void respond(ChannelHandlerContext ctx, ByteBuf query) {
     lastActiveNanos = now(ctx);
-    QueryProcessor processor = loop.processor();
-    WireBuffer response = processor.respond(query, client, true, epochMillis.getAsLong());
-    if (response != null) {
+    QueryOutcome outcome = loop.respond(query, client, true);
+    if (outcome instanceof Answered answered) {
+      WireBuffer response = answered.response();
       batch =
           batch == null
               ? response.toByteBuf(ctx.alloc())
@@ -158,15 +154,15 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
       if (batch.readableBytes() >= BATCH_BYTES) {
         writeBatch(ctx);
       }
-    } else if (processor.isDeferred()) {
+    } else if (outcome instanceof Deferred deferred) {
       writeBatch(ctx);
-      forwarded++;
-      loop.forward(query, client, true, ctx.alloc(), found -> relay(ctx, found));
+      waiting++;
+      loop.complete(deferred, ctx.alloc(), found -> relay(ctx, found));
     }
   }
 
   private void relay(ChannelHandlerContext ctx, ByteBuf response) {
-    forwarded--;
+    waiting--;
     write(ctx, response);
     respondToAll(ctx); // which flushes, and closes behind the last one
   }
@@ -189,7 +185,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
 
   private void checkIdleness(ChannelHandlerContext ctx) {
     // a client that waits for a recursor is not idle
-    long left = forwarded > 0 ? idleNanosMax : idleNanosMax - (now(ctx) - lastActiveNanos);
+    long left = waiting > 0 ? idleNanosMax : idleNanosMax - (now(ctx) - lastActiveNanos);
     if (left > 0) {
       watchIdleness(ctx, left);
     } else {

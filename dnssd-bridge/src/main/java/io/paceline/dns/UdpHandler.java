@@ -4,8 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DatagramPacket;
+import io.paceline.dns.QueryOutcome.Answered;
+import io.paceline.dns.QueryOutcome.Deferred;
 import java.net.InetSocketAddress;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,11 +21,9 @@ class UdpHandler extends ChannelInboundHandlerAdapter {
   static final int BATCH = 32;
 
   final ServerLoop loop;
-  final LongSupplier epochMillis;
 
-  UdpHandler(ServerLoop loop, LongSupplier epochMillis) {
+  UdpHandler(ServerLoop loop) {
     this.loop = loop;
-    this.epochMillis = epochMillis;
   }
 
   @Override
@@ -41,23 +40,18 @@ class UdpHandler extends ChannelInboundHandlerAdapter {
     if (sender.getPort() == 0) {
       return; // no client can listen there: the address is forged
     }
-    long now = epochMillis.getAsLong();
-    QueryProcessor processor = loop.processor();
-    WireBuffer response = processor.respond(query, sender.getAddress(), false, now);
-    if (response != null) {
-      ctx.write(new DatagramPacket(response.toByteBuf(ctx.alloc()), sender), ctx.voidPromise());
-    } else if (processor.isDeferred()) {
-      forward(ctx, query, sender);
+    QueryOutcome outcome = loop.respond(query, sender.getAddress(), false);
+    if (outcome instanceof Answered answered) {
+      ctx.write(
+          new DatagramPacket(answered.response().toByteBuf(ctx.alloc()), sender),
+          ctx.voidPromise());
+    } else if (outcome instanceof Deferred deferred) {
+      loop.complete(deferred, ctx.alloc(), response -> send(ctx, response, sender));
     }
   }
 
-  final void forward(ChannelHandlerContext ctx, ByteBuf query, InetSocketAddress sender) {
-    loop.forward(
-        query,
-        sender.getAddress(),
-        false,
-        ctx.alloc(),
-        response -> ctx.writeAndFlush(new DatagramPacket(response, sender), ctx.voidPromise()));
+  static void send(ChannelHandlerContext ctx, ByteBuf response, InetSocketAddress to) {
+    ctx.writeAndFlush(new DatagramPacket(response, to), ctx.voidPromise());
   }
 
   @Override

@@ -158,13 +158,9 @@ final class UpdateProcessor implements AutoCloseable {
 
   private PublishedZone published(Name domain) {
     String node = config.node().orElseThrow();
+    var imports = new ServiceImports(catalog, false);
     return new PublishedZone(
-        domain,
-        node,
-        responder,
-        catalog.snapshot(),
-        new ServiceImports(catalog),
-        DnsServer.epochMillis());
+        domain, node, responder, catalog.snapshot(), imports, System.currentTimeMillis());
   }
 
   private CompletableFuture<byte[]> notAuthenticated(SignedRequest request, InetAddress client) {

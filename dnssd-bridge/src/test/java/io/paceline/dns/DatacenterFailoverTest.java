@@ -135,18 +135,4 @@ class DatacenterFailoverTest {
       assertThat(data(first.join())).containsExactly("10.0.0.2");
     }
   }
-
-  @Test
-  void waiting_queries_are_limited() {
-    world.linkSlowly("dc2");
-    ServiceImports imports = new ServiceImports(world.catalog);
-    for (int i = 0; i < ServiceImports.WAITING_MAX; i++) {
-      imports.start("s" + i, true);
-      imports.whenImported(() -> {}, Runnable::run);
-      imports.reset();
-    }
-
-    imports.start("web", true);
-    assertThat(imports.isAwaited()).isFalse();
-  }
 }

@@ -56,7 +56,7 @@ class DnsOverTlsTest {
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
   @BothSuites
   void pipelined_queries_share_one_handshake_on_each_transport(String version) throws IOException {
-    for (NettyTransport transport : LoopbackDns.transports().toList()) {
+    for (NettyTransport transport : NettyTransports.ofSuite().toList()) {
       try (DnsServer server = start(transport);
           SSLSocket client = connect(server)) {
         client.setEnabledProtocols(new String[] {version});

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A test that takes a {@link NettyTransport}: NIO in the portable suite, epoll in the other. */
 @BothSuites
 @ParameterizedTest
-@MethodSource("io.paceline.dns.LoopbackDns#transports")
+@MethodSource("io.paceline.dns.NettyTransports#ofSuite")
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @interface EachTransport {}

@@ -35,7 +35,7 @@ final class LaterAddresses {
     var catalog = new FixedCatalog().node("n1", "10.0.0.1", Map.of());
     catalog.instance(ServiceInstance.builder("web").node("n1").port(80));
     int number = 0;
-    for (NettyTransport transport : NettyTransport.available()) {
+    for (NettyTransport transport : NettyTransports.all()) {
       number++;
       DnsConfig config = DnsConfig.builder().bind(new InetSocketAddress("::", 0)).build();
       try (DnsServer server = DnsServer.start(config, catalog, transport)) {

@@ -2,7 +2,6 @@ package io.paceline.dns;
 
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
-import io.paceline.testing.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -11,8 +10,6 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Stream;
 import org.xbill.DNS.Message;
 
 /** Starts a server on the loopback interface and queries it by UDP and TCP. */
@@ -20,13 +17,6 @@ final class LoopbackDns {
   static final int TIMEOUT_MILLIS = 20_000;
 
   private LoopbackDns() {}
-
-  static Stream<NettyTransport> transports() {
-    List<NettyTransport> all = NettyTransport.available();
-    return Suite.cases(
-        all.stream().filter(each -> !each.isEpoll()).toList(),
-        all.stream().filter(NettyTransport::isEpoll).toList());
-  }
 
   static DnsConfig.Builder config(String address) {
     return DnsConfig.builder().bind(new InetSocketAddress(address, 0)).eventLoops(2);

@@ -224,8 +224,8 @@ class ResponseCacheTest {
             type,
             false,
             QuerySource.HERE,
-            new HostLookups(new HostCache(), 0),
-            new ServiceImports(catalog),
+            new HostCache.Lookups(new HostCache(), 0),
+            new ServiceImports(catalog, false),
             0);
     var responder = new DnsResponder(DnsConfig.builder().build());
     DnsResponse response = responder.respond(question, catalog.snapshot());

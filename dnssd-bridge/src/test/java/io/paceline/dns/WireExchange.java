@@ -3,6 +3,8 @@ package io.paceline.dns;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.dns.QueryOutcome.Answered;
+import io.paceline.dns.QueryOutcome.Deferred;
 import io.paceline.dns.config.DnsConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,10 +25,8 @@ final class WireExchange {
   static final long NOW_SECONDS = 1_700_000_000;
   static final InetAddress CLIENT = InetAddress.getLoopbackAddress();
 
-  /** Upstream records. There is no resolver here, so all other host names are unknown. */
-  final HostCache hosts = new HostCache();
-
-  private final QueryProcessor processor;
+  final QueryProcessor processor;
+  private final DnsQuery query = new DnsQuery();
   final DnsCounters counters = new DnsCounters();
 
   WireExchange(DnsConfig config, ServiceCatalog catalog) {
@@ -43,7 +43,6 @@ final class WireExchange {
             edns,
             counters,
             ResponseRateLimit.of(config.clientLimits(), new Random(8)),
-            hosts,
             new SplittableRandom(1));
   }
 
@@ -52,19 +51,22 @@ final class WireExchange {
     return send(query, CLIENT, tcp, NOW_SECONDS);
   }
 
-  byte @Nullable [] send(byte[] query, InetAddress from, boolean tcp, long nowSeconds) {
-    ByteBuf in = Unpooled.wrappedBuffer(query);
-    WireBuffer out = processor.respond(in, from, tcp, 1_000 * nowSeconds);
-    if (processor.isDeferred()) {
-      out = processor.resume(in, from, tcp, 1_000 * nowSeconds, false);
+  /** There is no resolver here, so host names outside the zones are unknown. */
+  byte @Nullable [] send(byte[] message, InetAddress from, boolean tcp, long nowSeconds) {
+    query.read(Unpooled.wrappedBuffer(message), from, tcp);
+    QueryOutcome outcome = processor.respond(query, 1_000 * nowSeconds);
+    if (outcome instanceof Deferred deferred) {
+      outcome = processor.resume(deferred, false, 1_000 * nowSeconds);
     }
-    return out == null ? null : Arrays.copyOfRange(out.array(), tcp ? 2 : 0, out.size());
+    return outcome instanceof Answered answered
+        ? Arrays.copyOfRange(answered.response().array(), tcp ? 2 : 0, answered.response().size())
+        : null;
   }
 
   /** A UDP response, valid until the next one. */
-  WireBuffer respond(ByteBuf query) {
-    return java.util.Objects.requireNonNull(
-        processor.respond(query, CLIENT, false, 1_000 * NOW_SECONDS));
+  WireBuffer respond(ByteBuf message) {
+    query.read(message, CLIENT, false);
+    return ((Answered) processor.respond(query, 1_000 * NOW_SECONDS)).response();
   }
 
   Message udp(byte[] query) {
