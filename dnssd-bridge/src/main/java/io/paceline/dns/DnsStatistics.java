@@ -1,6 +1,7 @@
 package io.paceline.dns;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.dns.query.DnsCounters;
 
 /** The counters of a {@link DnsServer} since its start. Immutable. */
 @AutoValue

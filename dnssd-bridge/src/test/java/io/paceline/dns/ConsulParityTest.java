@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.query.WireExchange;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

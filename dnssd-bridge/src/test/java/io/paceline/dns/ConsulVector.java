@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One recorded query and the response of a Consul server. Reads the file's own narrow kind of JSON:
  * flat objects of strings, numbers, null and lists of strings.
  */
-record ConsulVector(
+public record ConsulVector(
     String query,
     String rcode,
     String flags,
@@ -27,7 +27,7 @@ record ConsulVector(
 
   private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"");
 
-  static List<ConsulVector> all() {
+  public static List<ConsulVector> all() {
     List<ConsulVector> vectors = new ArrayList<>();
     try (InputStream in = ConsulVector.class.getResourceAsStream("consul-dns.jsonl")) {
       var lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));

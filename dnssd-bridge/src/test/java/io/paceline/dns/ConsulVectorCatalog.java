@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /** The catalog behind the recorded responses of a Consul server. */
-final class ConsulVectorCatalog {
+public final class ConsulVectorCatalog {
   private ConsulVectorCatalog() {}
 
-  static FixedCatalog load() {
+  public static FixedCatalog load() {
     FixedCatalog catalog = new FixedCatalog();
     nodes(catalog);
     web(catalog);
@@ -69,7 +69,7 @@ final class ConsulVectorCatalog {
     return ServiceInstance.builder(service).node(node);
   }
 
-  static CheckReport check(HealthStatus status) {
+  public static CheckReport check(HealthStatus status) {
     return CheckReport.builder("c", status).name("check").type("ttl").build();
   }
 }

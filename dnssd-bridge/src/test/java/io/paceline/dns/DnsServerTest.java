@@ -14,6 +14,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.server.EachTransport;
+import io.paceline.dns.server.NettyTransport;
 import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.net.BindException;
@@ -39,7 +42,7 @@ import org.xbill.DNS.Type;
 
 /** The server behind real sockets of the loopback interface, with each kind of socket there is. */
 class DnsServerTest {
-  private static final String ALL_TRANSPORTS = "io.paceline.dns.NettyTransport#available";
+  private static final String ALL_TRANSPORTS = "io.paceline.dns.server.NettyTransport#available";
 
   @EachTransport
   void answers_by_udp_and_tcp_on_the_same_port(NettyTransport transport) throws IOException {

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * A catalog whose content the test puts in by hand. It keeps the contract on which responses may be
  * cached: a change replaces the view of its own service and no other.
  */
-final class FixedCatalog implements ServiceCatalog {
+public final class FixedCatalog implements ServiceCatalog {
   private record Snapshot(
       long version, Map<String, ServiceView> views, Map<String, NodeEntry> byName)
       implements CatalogSnapshot {
@@ -73,11 +73,11 @@ final class FixedCatalog implements ServiceCatalog {
     return staleness;
   }
 
-  void lostFor(Duration value) {
+  public void lostFor(Duration value) {
     staleness = value;
   }
 
-  FixedCatalog node(String name, String address, Map<String, String> meta) {
+  public FixedCatalog node(String name, String address, Map<String, String> meta) {
     return node(NodeEntry.builder(name, address, "dc1").meta(meta).build());
   }
 
@@ -89,17 +89,17 @@ final class FixedCatalog implements ServiceCatalog {
   }
 
   /** Adds an instance, or replaces the one with the same node and id. */
-  FixedCatalog instance(ServiceInstance.Builder builder) {
+  public FixedCatalog instance(ServiceInstance.Builder builder) {
     return instance(builder, Suspicion.NONE);
   }
 
-  FixedCatalog instance(ServiceInstance.Builder builder, Suspicion suspicion) {
+  public FixedCatalog instance(ServiceInstance.Builder builder, Suspicion suspicion) {
     ServiceInstance instance = builder.build();
     NodeEntry node = snapshot.node(instance.node().orElseThrow()).orElseThrow();
     return replace(instance, List.of(ServiceEntry.of(instance, node, suspicion)));
   }
 
-  FixedCatalog remove(ServiceInstance instance) {
+  public FixedCatalog remove(ServiceInstance instance) {
     return replace(instance, List.of());
   }
 

@@ -6,6 +6,7 @@ import io.netty.util.NetUtil;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.query.WireExchange;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.net.InetAddress;

@@ -2,6 +2,9 @@ package io.paceline.dns;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.query.WireExchange;
+import io.paceline.dns.server.NettyTransport;
+import io.paceline.dns.server.NettyTransports;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

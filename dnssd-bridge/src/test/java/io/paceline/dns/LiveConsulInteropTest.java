@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.query.WireExchange;
 import io.paceline.testing.Interop;
 import java.util.LinkedHashMap;
 import java.util.List;

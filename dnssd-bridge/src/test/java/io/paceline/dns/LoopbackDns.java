@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.server.NettyTransport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,21 +14,21 @@ import java.util.Arrays;
 import org.xbill.DNS.Message;
 
 /** Starts a server on the loopback interface and queries it by UDP and TCP. */
-final class LoopbackDns {
-  static final int TIMEOUT_MILLIS = 20_000;
+public final class LoopbackDns {
+  public static final int TIMEOUT_MILLIS = 20_000;
 
   private LoopbackDns() {}
 
-  static DnsConfig.Builder config(String address) {
+  public static DnsConfig.Builder config(String address) {
     return DnsConfig.builder().bind(new InetSocketAddress(address, 0)).eventLoops(2);
   }
 
-  static DnsServer start(NettyTransport transport, ClientLimits tcp) throws IOException {
+  public static DnsServer start(NettyTransport transport, ClientLimits tcp) throws IOException {
     DnsConfig config = config("127.0.0.1").clientLimits(tcp).build();
     return DnsServer.start(config, ConsulVectorCatalog.load(), transport);
   }
 
-  static boolean readEnd(Socket socket) {
+  public static boolean readEnd(Socket socket) {
     try {
       return socket.getInputStream().read() == -1;
     } catch (java.net.SocketTimeoutException e) {
@@ -37,7 +38,7 @@ final class LoopbackDns {
     }
   }
 
-  static Message udp(DnsServer server, byte[] query) throws IOException {
+  public static Message udp(DnsServer server, byte[] query) throws IOException {
     try (DatagramSocket socket = new DatagramSocket()) {
       return udp(server, query, socket);
     }
@@ -52,18 +53,18 @@ final class LoopbackDns {
     return new Message(Arrays.copyOf(response.getData(), response.getLength()));
   }
 
-  static Socket connect(DnsServer server) throws IOException {
+  public static Socket connect(DnsServer server) throws IOException {
     Socket socket = new Socket();
     socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.connect(server.address());
     return socket;
   }
 
-  static void send(Socket socket, byte[] query) throws IOException {
+  public static void send(Socket socket, byte[] query) throws IOException {
     socket.getOutputStream().write(framed(query));
   }
 
-  static byte[] framed(byte[]... queries) throws IOException {
+  public static byte[] framed(byte[]... queries) throws IOException {
     var bytes = new java.io.ByteArrayOutputStream();
     var out = new DataOutputStream(bytes);
     for (byte[] query : queries) {
@@ -73,11 +74,11 @@ final class LoopbackDns {
     return bytes.toByteArray();
   }
 
-  static Message receive(Socket socket) throws IOException {
+  public static Message receive(Socket socket) throws IOException {
     return new Message(receiveBytes(socket));
   }
 
-  static byte[] receiveBytes(Socket socket) throws IOException {
+  public static byte[] receiveBytes(Socket socket) throws IOException {
     var in = new DataInputStream(socket.getInputStream());
     byte[] response = new byte[in.readUnsignedShort()];
     in.readFully(response);

@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Programs that end by themselves, and what they print. */
-final class Output {
+public final class Output {
   private static final long END_SECONDS_MAX = 60;
 
   private Output() {}
 
   /** Runs a program to its end and returns what it printed. */
-  static String of(List<String> command) throws IOException {
+  public static String of(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     CompletableFuture<Process> end = process.onExit().orTimeout(END_SECONDS_MAX, TimeUnit.SECONDS);
     // or there would be no end to read to; by its handle, which leaves the stream open

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /** Builds the bytes of a query by hand, so that it can be wrong in any way. */
-final class RawQuery {
+public final class RawQuery {
   int id = 0x1234;
   int flags = 0x0100;
   int questions = 1;
@@ -14,11 +14,11 @@ final class RawQuery {
   private byte[] question = new byte[0];
   private final ByteArrayOutputStream rest = new ByteArrayOutputStream();
 
-  static RawQuery of(String name, int type) {
+  public static RawQuery of(String name, int type) {
     return new RawQuery().question(encoded(name), type, 1);
   }
 
-  RawQuery question(byte[] name, int type, int dclass) {
+  public RawQuery question(byte[] name, int type, int dclass) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(name);
     short16(out, type);
@@ -27,23 +27,23 @@ final class RawQuery {
     return this;
   }
 
-  RawQuery noQuestion() {
+  public RawQuery noQuestion() {
     questions = 0;
     question = new byte[0];
     return this;
   }
 
-  RawQuery flags(int value) {
+  public RawQuery flags(int value) {
     flags = value;
     return this;
   }
 
-  RawQuery id(int value) {
+  public RawQuery id(int value) {
     id = value;
     return this;
   }
 
-  RawQuery counts(int qd, int an, int ns, int ar) {
+  public RawQuery counts(int qd, int an, int ns, int ar) {
     questions = qd;
     answers = an;
     authorities = ns;
@@ -51,7 +51,7 @@ final class RawQuery {
     return this;
   }
 
-  RawQuery bytes(int... values) {
+  public RawQuery bytes(int... values) {
     for (int value : values) {
       rest.write(value);
     }
@@ -59,11 +59,11 @@ final class RawQuery {
   }
 
   /** An OPT record with this payload size and these options. */
-  RawQuery opt(int payload, byte[]... options) {
+  public RawQuery opt(int payload, byte[]... options) {
     return opt(0, payload, 0, 0, options);
   }
 
-  RawQuery opt(int ownerByte, int payload, int version, int flags16, byte[]... options) {
+  public RawQuery opt(int ownerByte, int payload, int version, int flags16, byte[]... options) {
     additionals++;
     if (ownerByte != 0) {
       rest.write(1);
@@ -86,7 +86,7 @@ final class RawQuery {
     return this;
   }
 
-  static byte[] option(int code, int... data) {
+  public static byte[] option(int code, int... data) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     short16(out, code);
     short16(out, data.length);
@@ -96,7 +96,7 @@ final class RawQuery {
     return out.toByteArray();
   }
 
-  byte[] build() {
+  public byte[] build() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     short16(out, id);
     short16(out, flags);
@@ -110,7 +110,7 @@ final class RawQuery {
   }
 
   /** Dots separate labels; nothing is escaped. */
-  static byte[] encoded(String name) {
+  public static byte[] encoded(String name) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (String label : name.split("\\.")) {
       byte[] text = label.getBytes(StandardCharsets.UTF_8);

@@ -1,6 +1,7 @@
 package io.paceline.dns;
 
 import io.netty.util.NetUtil;
+import io.paceline.dns.query.WireExchange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +21,7 @@ import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
 /** A response in the form of the recorded ones, field by field. */
-final class RecordedResponse {
+public final class RecordedResponse {
   private RecordedResponse() {}
 
   /** The fields that are compared, in their recorded form. */
@@ -35,7 +36,7 @@ final class RecordedResponse {
     return fields;
   }
 
-  static Map<String, Object> of(Message message) {
+  public static Map<String, Object> of(Message message) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("rcode", Rcode.string(message.getRcode()));
     fields.put("flags", flags(message));
@@ -85,7 +86,7 @@ final class RecordedResponse {
   }
 
   /** {@code web.service.consul A edns=1232 tcp cls=CH}, sent to Paceline. */
-  static Message resolve(WireExchange exchange, String query) {
+  public static Message resolve(WireExchange exchange, String query) {
     byte[] wire = message(query).toWire();
     return isTcp(query) ? exchange.tcp(wire) : exchange.udp(wire);
   }

@@ -11,10 +11,10 @@ import java.util.Arrays;
 import org.xbill.DNS.Message;
 
 /** A DNS server at an address, queried by plain sockets. */
-record RemoteServer(InetSocketAddress address) {
+public record RemoteServer(InetSocketAddress address) {
   private static final int TIMEOUT_MILLIS = 20_000;
 
-  Message udp(byte[] query) throws IOException {
+  public Message udp(byte[] query) throws IOException {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.send(new DatagramPacket(query, query.length, address));
@@ -24,7 +24,7 @@ record RemoteServer(InetSocketAddress address) {
     }
   }
 
-  Message tcp(byte[] query) throws IOException {
+  public Message tcp(byte[] query) throws IOException {
     try (Socket socket = new Socket()) {
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.connect(address);

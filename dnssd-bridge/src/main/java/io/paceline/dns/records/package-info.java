@@ -1,4 +1,4 @@
-/** The DNS names and records of a catalog's services (RFC 6763), for unicast and multicast. */
+/** The DNS names and records of a catalog's services, and the sections of a response. */
 @NullMarked
 package io.paceline.dns.records;
 

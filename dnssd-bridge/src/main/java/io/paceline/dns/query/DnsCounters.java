@@ -1,0 +1,46 @@
+package io.paceline.dns.query;
+
+import io.paceline.ratelimit.TokenBucket;
+import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
+import org.xbill.DNS.Rcode;
+
+/** The counters of a running server. Thread-safe. */
+public final class DnsCounters {
+  private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+
+  public final LongAdder udpQueries = new LongAdder();
+  public final LongAdder tcpQueries = new LongAdder();
+  public final LongAdder cacheHits = new LongAdder();
+  public final LongAdder dropped = new LongAdder();
+  public final LongAdder malformed = new LongAdder();
+  public final LongAdder refused = new LongAdder();
+  public final LongAdder nxdomain = new LongAdder();
+  public final LongAdder truncated = new LongAdder();
+  public final LongAdder rateLimited = new LongAdder();
+  public final LongAdder forwarded = new LongAdder();
+  public final LongAdder updates = new LongAdder();
+  public final LongAdder updatesRejected = new LongAdder();
+  public final LongAdder stale = new LongAdder();
+  public final LongAdder failures = new LongAdder();
+  public final LongAdder tlsHandshakes = new LongAdder();
+  public final LongAdder tlsHandshakesFailed = new LongAdder();
+  public final LongAdder connections = new LongAdder();
+  public final LongAdder connectionsRejected = new LongAdder();
+  public final LongAdder connectionsTimedOut = new LongAdder();
+
+  void countResponse(int rcode) {
+    switch (rcode) {
+      case Rcode.FORMERR -> malformed.increment();
+      case Rcode.REFUSED -> refused.increment();
+      case Rcode.NXDOMAIN -> nxdomain.increment();
+      default -> {}
+    }
+  }
+
+  /** Counts an internal error, and returns whether to log it. */
+  public synchronized boolean countFailure(long nowNanos) {
+    failures.increment();
+    return failureLogs.tryTake(nowNanos);
+  }
+}

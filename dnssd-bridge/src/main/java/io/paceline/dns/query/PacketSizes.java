@@ -1,0 +1,86 @@
+package io.paceline.dns.query;
+
+import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The largest datagram that reaches a client without IP fragmentation, from the kernel's path MTU.
+ * Available on Linux only. Owned by one event loop.
+ */
+final class PacketSizes {
+  /** The largest payload by IPv6 over Linux's loopback interface; by IPv4 it is 20 bytes more. */
+  private static final int PAYLOAD_MAX = 65_488;
+
+  private static final int CLIENTS_MAX = 1_024;
+
+  /** The maximum delay before a route change takes effect. */
+  private static final long CACHE_SECONDS = 30;
+
+  private static final int IPV4_HEADERS_BYTES = 28;
+  private static final int IPV6_HEADERS_BYTES = 48;
+
+  // <netinet/in.h>: the level of the socket option, and the option
+  private static final int IPPROTO_IP = 0;
+  private static final int IP_MTU = 14;
+  private static final int IPPROTO_IPV6 = 41;
+  private static final int IPV6_MTU = 24;
+
+  /** Nothing is sent there: a UDP socket that connects looks for its route only. */
+  private static final int DISCARD_PORT = 9;
+
+  private final Map<InetAddress, Integer> known = new HashMap<>();
+  private long knownSinceSeconds;
+
+  /**
+   * How large a response may be.
+   *
+   * @param accepted the largest that the client accepts
+   * @param otherwise the limit where one packet cannot carry that much, or it is not known
+   */
+  int payloadMax(InetAddress client, int accepted, int otherwise, long nowSeconds) {
+    if (nowSeconds - knownSinceSeconds >= CACHE_SECONDS || known.size() >= CLIENTS_MAX) {
+      known.clear();
+      knownSinceSeconds = nowSeconds;
+    }
+    int wanted = Math.min(accepted, PAYLOAD_MAX);
+    return wanted <= known.computeIfAbsent(client, PacketSizes::find) ? wanted : otherwise;
+  }
+
+  /** The largest payload that needs no fragments; 0 if it is not known. */
+  private static int find(InetAddress client) {
+    if (!Epoll.isAvailable()) {
+      return 0;
+    }
+    Socket socket;
+    try {
+      socket = Socket.newSocketDgram();
+    } catch (ChannelException e) {
+      return 0; // no descriptor is left
+    }
+    try {
+      socket.connect(new InetSocketAddress(client, DISCARD_PORT));
+      return client instanceof Inet4Address
+          ? socket.getIntOpt(IPPROTO_IP, IP_MTU) - IPV4_HEADERS_BYTES
+          : socket.getIntOpt(IPPROTO_IPV6, IPV6_MTU) - IPV6_HEADERS_BYTES;
+    } catch (IOException e) {
+      return 0; // no route: the response will not leave, whatever its size
+    } finally {
+      close(socket);
+    }
+  }
+
+  private static void close(Socket socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      throw new AssertionError("a datagram socket has nothing left to write", e);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.paceline.dns.query;
+
+import io.paceline.dns.resolve.HostQuery;
+import io.paceline.dns.wire.DnsQuery;
+import io.paceline.dns.wire.WireBuffer;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** What the {@link QueryProcessor} has made of a message. */
+public sealed interface QueryOutcome {
+  /**
+   * The response is ready.
+   *
+   * @param response with its length prefix over TCP; valid until the processor's next call
+   */
+  record Answered(WireBuffer response) implements QueryOutcome {}
+
+  /** No response is sent: the message is no query, or is beyond the rate limit. */
+  record Dropped() implements QueryOutcome {}
+
+  /** The response needs work that the processor cannot do. */
+  sealed interface Deferred extends QueryOutcome {
+    /** The parsed query. It belongs to this outcome, so no other message may be read into it. */
+    DnsQuery query();
+  }
+
+  /** An update or a signed query, whose signature must be verified. */
+  record Signed(DnsQuery query) implements Deferred {}
+
+  /** The name is outside our zones, so a recursor must answer. */
+  record Forwarded(DnsQuery query) implements Deferred {}
+
+  /** The service is being imported from linked datacenters. */
+  record AwaitsImport(DnsQuery query, CompletableFuture<Void> imported) implements Deferred {}
+
+  /** The response leads to host names that must be resolved first. */
+  record AwaitsHosts(DnsQuery query, Set<HostQuery> missing) implements Deferred {}
+}

@@ -1,0 +1,393 @@
+package io.paceline.dns.query;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.query.QueryOutcome.Answered;
+import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
+import io.paceline.dns.query.QueryOutcome.AwaitsImport;
+import io.paceline.dns.query.QueryOutcome.Deferred;
+import io.paceline.dns.query.QueryOutcome.Dropped;
+import io.paceline.dns.query.QueryOutcome.Forwarded;
+import io.paceline.dns.query.QueryOutcome.Signed;
+import io.paceline.dns.records.DnsResponse;
+import io.paceline.dns.resolve.HostCache;
+import io.paceline.dns.wire.DnsQuery;
+import io.paceline.dns.wire.EdnsWriter;
+import io.paceline.dns.wire.ForwardingWriter;
+import io.paceline.dns.wire.QueryParser;
+import io.paceline.dns.wire.ResponseBlocks;
+import io.paceline.dns.wire.ResponseEncoder;
+import io.paceline.dns.wire.ResponseTemplate;
+import io.paceline.dns.wire.ResponseWriter;
+import io.paceline.dns.wire.WireBuffer;
+import io.paceline.dns.zone.DnsQuestion;
+import io.paceline.dns.zone.DnsResponder;
+import io.paceline.dns.zone.QuerySource;
+import io.paceline.dns.zone.ServiceImports;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Type;
+
+/**
+ * Turns a received message into a {@link QueryOutcome}, without I/O. It never throws or exceeds the
+ * client's size limit, whatever the input. Owned by one event loop.
+ *
+ * <ol>
+ *   <li>{@link #respond} parses the message, applies the rate limit and rejects what is invalid.
+ *   <li>{@link #lookUp} takes the records from the cache. This path allocates nothing.
+ *   <li>{@link #compute} takes them from the zones instead, or defers the query.
+ *   <li>{@link #write} fits them into a response for this client.
+ * </ol>
+ *
+ * <p>A deferred query comes back through {@link #resume} or {@link #relay}.
+ */
+public final class QueryProcessor {
+  private static final Logger log = LoggerFactory.getLogger(QueryProcessor.class);
+
+  /** Further queries are answered from what is imported already. Each waits a second at most. */
+  static final int AWAITING_IMPORT_MAX = 1_024;
+
+  private static final int UDP_BYTES = 512;
+  private static final Dropped DROPPED = new Dropped();
+
+  /** Responses without records, by their rcode. */
+  private static final ResponseTemplate[] ERRORS =
+      IntStream.rangeClosed(0, Rcode.BADVERS)
+          .mapToObj(rcode -> DnsResponse.error(rcode, reason(rcode)))
+          .map(error -> new ResponseTemplate(error, ResponseEncoder.encode(Name.root, error)))
+          .toArray(ResponseTemplate[]::new);
+
+  // Shared by all event loops.
+  private final DnsResponder responder;
+  private final ServiceCatalog catalog;
+  private final ResponseCache cache;
+  private final DnsConfig config;
+  private final ResponseConfig settings;
+  private final EdnsWriter edns;
+  private final DnsCounters counters;
+  private final boolean recursive;
+  private final boolean updatable;
+
+  private final @Nullable ResponseRateLimit rateLimit;
+  private final HostCache hosts = new HostCache();
+  private final PacketSizes packetSizes = new PacketSizes();
+  private final SubsetOffset subsetOffset;
+  private final ResponseWriter writer;
+  private final ForwardingWriter forwardingWriter;
+  private final WireBuffer out = new WireBuffer(UDP_BYTES);
+  private final Answered answered = new Answered(out);
+  private int awaitingImport;
+
+  // The catalog's staleness, which is read once a second.
+  private long stalenessReadSeconds = Long.MIN_VALUE;
+  private boolean stale;
+  private boolean tooStale;
+
+  public QueryProcessor(
+      DnsResponder responder,
+      ServiceCatalog catalog,
+      ResponseCache cache,
+      DnsConfig config,
+      EdnsWriter edns,
+      DnsCounters counters,
+      @Nullable ResponseRateLimit rateLimit,
+      RandomGenerator random) {
+    this.responder = responder;
+    this.catalog = catalog;
+    this.cache = cache;
+    this.config = config;
+    this.settings = config.responses();
+    this.edns = edns;
+    this.counters = counters;
+    this.recursive = !config.recursors().servers().isEmpty();
+    this.updatable = !config.updates().keys().isEmpty();
+    this.rateLimit = rateLimit;
+    this.subsetOffset = new SubsetOffset(config.node().orElse(""));
+    this.writer = new ResponseWriter(random);
+    this.forwardingWriter = new ForwardingWriter(edns);
+  }
+
+  /**
+   * Handles one message.
+   *
+   * @param query has read the message, and is parsed here
+   * @param nowEpochMillis wall-clock time, which cookies carry and drains and warm-ups follow
+   */
+  public QueryOutcome respond(DnsQuery query, long nowEpochMillis) {
+    (query.overTcp ? counters.tcpQueries : counters.udpQueries).increment();
+    int rcode = parse(query);
+    if (rcode == QueryParser.DROP) {
+      counters.dropped.increment();
+      return DROPPED;
+    }
+
+    long nowSeconds = nowEpochMillis / 1_000;
+    ResponseRateLimit.Verdict verdict = limitRate(query, nowSeconds);
+    if (verdict != ResponseRateLimit.Verdict.SEND) {
+      counters.rateLimited.increment();
+      return verdict == ResponseRateLimit.Verdict.DROP
+          ? DROPPED
+          : writeTruncated(query, nowSeconds);
+    }
+
+    boolean valid = rcode == Rcode.NOERROR && query.hasQuestion();
+    if (updatable && (query.isUpdate() || (valid && query.signed))) {
+      return new Signed(query);
+    }
+    return valid ? lookUp(query, true, nowEpochMillis) : writeError(query, rcode, nowSeconds);
+  }
+
+  /**
+   * Looks a deferred query up, now that its import or its host names have arrived.
+   *
+   * @param mayWait whether to wait for others that it leads to; if not, they are left out
+   */
+  public QueryOutcome resume(Deferred deferred, boolean mayWait, long nowEpochMillis) {
+    if (deferred instanceof AwaitsImport) {
+      awaitingImport--;
+    }
+    return lookUp(deferred.query(), mayWait, nowEpochMillis);
+  }
+
+  /** Where the records of {@link AwaitsHosts#missing} are expected. */
+  public HostCache hosts() {
+    return hosts;
+  }
+
+  /** The message for a recursor. */
+  public byte[] upstreamQuery(Forwarded forwarded) {
+    return forwardingWriter.upstreamQuery(forwarded.query());
+  }
+
+  /**
+   * Relays a recursor's response, truncated to the client's size limit.
+   *
+   * @param found null if no recursor responded
+   */
+  public Answered relay(Forwarded forwarded, @Nullable Message found, long nowEpochMillis) {
+    DnsQuery query = forwarded.query();
+    long nowSeconds = nowEpochMillis / 1_000;
+    if (found == null) {
+      return writeUnreachable(query, nowSeconds);
+    }
+    int bytesMax = bytesMax(query, DnsQuery.TCP_BYTES_MAX, nowSeconds);
+    forwardingWriter.write(query, found, bytesMax, nowSeconds, out);
+    return answered;
+  }
+
+  // Admitting a message.
+
+  private int parse(DnsQuery query) {
+    try {
+      return QueryParser.parse(query);
+    } catch (RuntimeException e) {
+      onInternalError(query, e);
+      return QueryParser.DROP;
+    }
+  }
+
+  /** Only a response that could be reflected to a victim is limited. */
+  private ResponseRateLimit.Verdict limitRate(DnsQuery query, long nowSeconds) {
+    if (rateLimit == null
+        || query.overTcp
+        || ResponseRateLimit.isPrivate(query.client)
+        || edns.hasValidCookie(query, nowSeconds)) {
+      return ResponseRateLimit.Verdict.SEND;
+    }
+    return rateLimit.count(query.client, nowSeconds);
+  }
+
+  // Finding the records.
+
+  private QueryOutcome lookUp(DnsQuery query, boolean mayWait, long nowEpochMillis) {
+    try {
+      CatalogSnapshot snapshot = catalog.snapshot();
+      QuerySource source = source(query, snapshot);
+      boolean usual = query.type != Type.ANY && source.isHere();
+      ResponseTemplate cached = usual ? cache.find(query, snapshot, nowEpochMillis) : null;
+      if (cached == null) {
+        return compute(query, source, snapshot, mayWait, nowEpochMillis);
+      }
+      counters.cacheHits.increment();
+      return writeRecords(query, cached, snapshot, nowEpochMillis / 1_000);
+    } catch (RuntimeException e) {
+      onInternalError(query, e);
+      return writeError(query, Rcode.SERVFAIL, nowEpochMillis / 1_000);
+    }
+  }
+
+  private QuerySource source(DnsQuery query, CatalogSnapshot snapshot) {
+    if (!responder.dependsOnSource()) {
+      return QuerySource.HERE;
+    }
+    query.subnetScope = query.subnetSource();
+    return responder.source(query, snapshot);
+  }
+
+  private QueryOutcome compute(
+      DnsQuery query,
+      QuerySource source,
+      CatalogSnapshot snapshot,
+      boolean mayWait,
+      long nowEpochMillis) {
+    var lookups = new HostCache.Lookups(hosts, nowEpochMillis);
+    var imports = new ServiceImports(catalog, awaitingImport < AWAITING_IMPORT_MAX);
+    var question =
+        new DnsQuestion(
+            query.name(), query.type, query.overTcp, source, lookups, imports, nowEpochMillis);
+    DnsResponse response = responder.respond(question, snapshot);
+
+    CompletableFuture<Void> imported = imports.awaited();
+    if (mayWait && imported != null) {
+      awaitingImport++;
+      return new AwaitsImport(query, imported);
+    }
+    // A client without RD is a resolver, and follows aliases by itself.
+    boolean recursionDesired = (query.flags & DnsQuery.FLAG_RD) != 0;
+    if (mayWait && recursionDesired && !lookups.missing().isEmpty()) {
+      return new AwaitsHosts(query, lookups.missing());
+    }
+    if (recursive && recursionDesired && response.isOutsideZones()) {
+      counters.forwarded.increment();
+      return new Forwarded(query);
+    }
+
+    ResponseBlocks blocks = ResponseEncoder.encode(question.name(), response);
+    ResponseTemplate found =
+        source.isHere() && imported == null
+            ? cache.store(query, response, blocks, snapshot)
+            : new ResponseTemplate(response, blocks);
+    return writeRecords(query, found, snapshot, nowEpochMillis / 1_000);
+  }
+
+  /** A bug fails this query only; the server keeps answering others. */
+  private void onInternalError(DnsQuery query, RuntimeException error) {
+    if (counters.countFailure(System.nanoTime())) {
+      log.error("could not answer a query of type {}", query.type, error);
+    }
+  }
+
+  // Writing the response.
+
+  /** Records from a stale catalog are marked as such, or withheld. */
+  private Answered writeRecords(
+      DnsQuery query, ResponseTemplate found, CatalogSnapshot snapshot, long nowSeconds) {
+    readStaleness(nowSeconds);
+    int extendedError = found.extendedError;
+    if (stale && found.authoritative) {
+      counters.stale.increment();
+      if (tooStale) {
+        return writeUnreachable(query, nowSeconds);
+      }
+      extendedError =
+          found.rcode == Rcode.NXDOMAIN ? DnsResponse.STALE_NXDOMAIN : DnsResponse.STALE_ANSWER;
+    }
+    return write(query, found, extendedError, (int) snapshot.version(), nowSeconds);
+  }
+
+  private void readStaleness(long nowSeconds) {
+    if (nowSeconds != stalenessReadSeconds) {
+      stalenessReadSeconds = nowSeconds;
+      Duration age = catalog.staleness();
+      stale = !age.isZero();
+      tooStale = !config.allowStale() || age.compareTo(config.maxStale()) > 0;
+    }
+  }
+
+  private Answered writeError(DnsQuery query, int rcode, long nowSeconds) {
+    return write(query, ERRORS[rcode], ERRORS[rcode].extendedError, 0, nowSeconds);
+  }
+
+  private Answered writeUnreachable(DnsQuery query, long nowSeconds) {
+    return write(query, ERRORS[Rcode.SERVFAIL], DnsResponse.NO_REACHABLE_AUTHORITY, 0, nowSeconds);
+  }
+
+  private Answered writeTruncated(DnsQuery query, long nowSeconds) {
+    writeError(query, Rcode.NOERROR, nowSeconds);
+    out.setU16(2, out.u16At(2) | DnsQuery.FLAG_TC);
+    return answered;
+  }
+
+  /** Builds the response in the reused buffer. */
+  private Answered write(
+      DnsQuery query, ResponseTemplate response, int extendedError, int serial, long nowSeconds) {
+    counters.countResponse(response.rcode);
+    int start = query.responseStart();
+    out.truncate(0);
+    out.reserve(start + DnsQuery.HEADER_BYTES);
+    out.write(query.bytes, DnsQuery.HEADER_BYTES, query.questionBytes());
+
+    int ednsBytes = edns.bytes(query, extendedError);
+    int wanted = out.size() - start + response.sectionBytes + ednsBytes;
+    int bytesMax = bytesMax(query, wanted, nowSeconds) - ednsBytes;
+    boolean plain = !query.edns && !query.overTcp;
+    int answersMax = plain ? Math.min(response.limit, settings.udpAnswerLimit()) : response.limit;
+    if (!writer.write(response, out, start, bytesMax, answersMax, serial)) {
+      query.subnetScope = query.subnetSource(); // another client gets other instances
+      double offset = subsetOffset.of(query, catalog.snapshot());
+      writer.writeSubset(response, out, start, bytesMax, answersMax, offset, serial);
+    }
+
+    edns.write(query, response.rcode, extendedError, nowSeconds, out);
+    writeHeader(query, response, start);
+    if (query.overTcp) {
+      out.setU16(0, out.size() - start);
+    }
+    return answered;
+  }
+
+  /**
+   * The size limit for a response to this client.
+   *
+   * @param wanted the untruncated size; the path MTU matters only for large responses
+   */
+  private int bytesMax(DnsQuery query, int wanted, long nowSeconds) {
+    if (query.overTcp) {
+      return DnsQuery.TCP_BYTES_MAX;
+    }
+    if (!query.edns) {
+      return UDP_BYTES;
+    }
+    int usual = Math.min(query.udpPayload, settings.udpPayloadMax());
+    return wanted <= usual || query.udpPayload == usual
+        ? usual
+        : packetSizes.payloadMax(query.client, query.udpPayload, usual, nowSeconds);
+  }
+
+  private void writeHeader(DnsQuery query, ResponseTemplate response, int start) {
+    boolean cut = writer.isTruncated();
+    if (cut) {
+      counters.truncated.increment();
+    }
+    int copied = query.flags & (0x7800 | DnsQuery.FLAG_RD | DnsQuery.FLAG_CD);
+    int flags = DnsQuery.FLAG_QR | copied | (response.rcode & 0xf);
+    flags |= response.authoritative ? DnsQuery.FLAG_AA : 0;
+    flags |= recursive ? DnsQuery.FLAG_RA : 0;
+    flags |= cut && settings.truncation() ? DnsQuery.FLAG_TC : 0;
+    out.setU16(start, query.id);
+    out.setU16(start + 2, flags);
+    out.setU16(start + 4, query.hasQuestion() ? 1 : 0);
+    out.setU16(start + 6, writer.answers());
+    out.setU16(start + 8, writer.authorities());
+    out.setU16(start + 10, writer.additionals() + (query.edns ? 1 : 0));
+  }
+
+  /** REFUSED here means an unsupported request. Names outside the zones have their own reason. */
+  private static int reason(int rcode) {
+    return switch (rcode) {
+      case Rcode.REFUSED, Rcode.NOTIMP -> DnsResponse.NOT_SUPPORTED;
+      case Rcode.SERVFAIL -> DnsResponse.OTHER;
+      default -> -1;
+    };
+  }
+}

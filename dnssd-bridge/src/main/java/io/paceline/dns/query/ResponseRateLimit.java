@@ -1,0 +1,116 @@
+package io.paceline.dns.query;
+
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.wire.SipHash;
+import io.paceline.ratelimit.TokenBucket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Response rate limiting (RRL) against reflection attacks: limits the UDP responses per second to
+ * one network (a /24 of IPv4, a /56 of IPv6). Beyond that a response is truncated to nothing but
+ * TC=1, so that a real client repeats its query over TCP, which cannot be forged, or it is dropped.
+ * The caller exempts TCP and valid cookies. Owned by one event loop.
+ *
+ * <p>It stores no addresses. A keyed hash of the network chooses one of a fixed number of counters,
+ * so its memory does not grow, and a client without the key cannot choose two networks that share a
+ * counter. Networks that happen to share one are limited a little early.
+ */
+public final class ResponseRateLimit {
+  enum Verdict {
+    SEND,
+    /** Respond with the question and TC=1 only. */
+    TRUNCATE,
+    DROP
+  }
+
+  private static final Logger log = LoggerFactory.getLogger(ResponseRateLimit.class);
+
+  private static final InetAddress LOCALHOST = InetAddress.getLoopbackAddress();
+  private static final int COUNTERS = 1 << 14;
+  private static final int IPV4_NETWORK_BYTES = 3;
+  private static final int IPV6_NETWORK_BYTES = 7;
+
+  private final ClientLimits settings;
+  private final long key0;
+  private final long key1;
+  private final long[] seconds = new long[COUNTERS];
+  private final int[] counts = new int[COUNTERS];
+  private final byte[] network = new byte[8];
+  private final TokenBucket warnings = TokenBucket.onePer(Duration.ofMinutes(1));
+
+  /** Null if the settings disable the limit. */
+  public static @Nullable ResponseRateLimit of(ClientLimits settings, RandomGenerator random) {
+    return settings.responsesPerSecond() == Integer.MAX_VALUE
+        ? null
+        : new ResponseRateLimit(settings, random);
+  }
+
+  private ResponseRateLimit(ClientLimits settings, RandomGenerator random) {
+    this.settings = settings;
+    this.key0 = random.nextLong();
+    this.key1 = random.nextLong();
+  }
+
+  /**
+   * Whether an address is private, so that the internet carries no response to it: loopback,
+   * link-local, private IPv4 (RFC 1918), shared (RFC 6598: carrier-grade NAT, and pods in some
+   * clouds) or unique local IPv6 (RFC 4193).
+   */
+  static boolean isPrivate(InetAddress address) {
+    // The usual clients come first: isLoopbackAddress and getAddress allocate.
+    if (address.equals(LOCALHOST)
+        || (address instanceof Inet4Address && address.isSiteLocalAddress())) {
+      return true;
+    }
+    if (address.isLoopbackAddress() || address.isLinkLocalAddress()) {
+      return true;
+    }
+    byte[] bytes = address.getAddress();
+    return bytes.length == 4
+        ? bytes[0] == 100 && (bytes[1] & 0xc0) == 64 // 100.64.0.0/10
+        : (bytes[0] & 0xfe) == 0xfc; // fc00::/7
+  }
+
+  /** Counts one response to a client. */
+  Verdict count(InetAddress client, long nowSeconds) {
+    int counter = counterOf(client.getAddress());
+    if (seconds[counter] != nowSeconds) {
+      seconds[counter] = nowSeconds;
+      counts[counter] = 0;
+    }
+    int beyond = ++counts[counter] - settings.responsesPerSecond();
+    if (beyond <= 0) {
+      return Verdict.SEND;
+    }
+    if (beyond == 1) { // not for each response of a flood
+      warn(client, nowSeconds);
+    }
+    boolean slips = settings.slip() > 0 && beyond % settings.slip() == 0;
+    return slips ? Verdict.TRUNCATE : Verdict.DROP;
+  }
+
+  private void warn(InetAddress client, long nowSeconds) {
+    if (warnings.tryTake(TimeUnit.SECONDS.toNanos(nowSeconds))) {
+      log.warn(
+          "more than {} UDP responses a second to the network of {}; limiting them until it queries"
+              + " less often, over TCP or with DNS cookies",
+          settings.responsesPerSecond(),
+          client.getHostAddress());
+    }
+  }
+
+  private int counterOf(byte[] address) {
+    int bytes = address.length == 4 ? IPV4_NETWORK_BYTES : IPV6_NETWORK_BYTES;
+    System.arraycopy(address, 0, network, 0, bytes);
+    java.util.Arrays.fill(network, bytes, network.length, (byte) 0);
+    network[network.length - 1] = (byte) bytes; // one family's networks are not the other's
+    return (int) SipHash.hash(key0, key1, network) & (COUNTERS - 1);
+  }
+}

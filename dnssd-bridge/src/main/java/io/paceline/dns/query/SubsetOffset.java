@@ -1,0 +1,89 @@
+package io.paceline.dns.query;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.dns.records.IpAddress;
+import io.paceline.dns.wire.DnsQuery;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The start of a client's subset among the instances of a service that is too large for one
+ * response: a number from 0 (inclusive) to 1. It depends only on the client's address, so that all
+ * servers give one client the same instances. Used by one event loop.
+ *
+ * <p>Addresses are multiplied by the golden ratio, and the fraction is taken. The offsets of N
+ * neighbouring addresses then divide the instances into arcs of nearly equal length, whatever N is
+ * [1]: each instance is given to nearly as many clients as any other. A hash would leave some
+ * instances to few clients.
+ *
+ * <p>[1] D. Knuth, "The Art of Computer Programming", volume 3, section 6.4, theorem S.
+ */
+final class SubsetOffset {
+  /** The golden ratio's fraction, times 2 to the power of 64. */
+  private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+
+  /** Selects the bits that distinguish loopback addresses from each other. */
+  private static final long LOOPBACK_MASK = 0xff_ffff;
+
+  private final String node;
+
+  // The last result: computing one allocates, and most queries come from one forwarder.
+  private @Nullable InetAddress lastClient;
+  private @Nullable CatalogSnapshot lastCatalog;
+  private double lastOffset;
+
+  /**
+   * @param node this server's own: a client on this host has the node's address, not that of the
+   *     loopback interface, which is the same on every host
+   */
+  SubsetOffset(String node) {
+    this.node = node;
+  }
+
+  /** The offset of the client that sent a query, or of its client subnet (RFC 7871). */
+  double of(DnsQuery query, CatalogSnapshot catalog) {
+    byte @Nullable [] subnet = query.subnet();
+    if (subnet != null) {
+      return fraction(number(subnet));
+    }
+    if (catalog != lastCatalog || !query.client.equals(lastClient)) {
+      long address = number(query.client.getAddress());
+      boolean here = query.client.isLoopbackAddress();
+      lastOffset = fraction(here ? number(catalog) + (address & LOOPBACK_MASK) - 1 : address);
+      lastClient = query.client;
+      lastCatalog = catalog;
+    }
+    return lastOffset;
+  }
+
+  private long number(CatalogSnapshot catalog) {
+    String address = catalog.node(node).map(NodeEntry::address).orElse("");
+    IpAddress ip = address.isEmpty() ? null : IpAddress.parse(address);
+    return ip == null ? node.hashCode() : number(ip.bytes());
+  }
+
+  private static long number(Bytes address) {
+    return number(address.toByteArray());
+  }
+
+  /** IPv6 hosts are often numbered within their network, and networks within a larger one. */
+  private static long number(byte[] address) {
+    long low = 0;
+    long high = 0;
+    for (int i = 0; i < address.length; i++) {
+      long next = address[i] & 0xff;
+      if (address.length - i > Long.BYTES) {
+        high = high << 8 | next;
+      } else {
+        low = low << 8 | next;
+      }
+    }
+    return low + (high >>> 16) + (high & 0xffff);
+  }
+
+  private static double fraction(long address) {
+    return ((address * GOLDEN) >>> 11) * 0x1p-53;
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Decides what becomes of each message, without I/O: rate limit, response cache and size limits.
+ * Start with {@link io.paceline.dns.query.QueryProcessor}.
+ */
+@NullMarked
+package io.paceline.dns.query;
+
+import org.jspecify.annotations.NullMarked;

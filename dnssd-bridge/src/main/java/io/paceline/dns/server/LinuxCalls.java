@@ -1,0 +1,93 @@
+package io.paceline.dns.server;
+
+import com.sun.jna.Native;
+import com.sun.jna.NativeLibrary;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Linux system calls that neither the JDK nor Netty exposes, bound by JNA if it is present (ADR
+ * 13). Pointers to datagrams are numbers, so that a call allocates nothing. Stateless.
+ */
+final class LinuxCalls {
+  private static final Logger log = LoggerFactory.getLogger(LinuxCalls.class);
+
+  private static final boolean IS_X86_64 = System.getProperty("os.arch").equals("amd64");
+  private static final boolean IS_AARCH64 = System.getProperty("os.arch").equals("aarch64");
+
+  private static final int MSG_DONTWAIT = 0x40;
+
+  // glibc has no functions for these before 2.41.
+  private static final long SYS_SCHED_SETATTR = IS_X86_64 ? 314 : 274;
+  private static final long SYS_SCHED_GETATTR = IS_X86_64 ? 315 : 275;
+
+  // struct sched_attr: its size, and the offsets of two fields
+  private static final int SCHED_ATTR_BYTES = 48;
+  private static final int SCHED_POLICY = 4;
+  private static final int SCHED_RUNTIME = 24;
+
+  private static final int SCHED_OTHER = 0;
+  private static final long SHORTEST_SLICE_NANOS = 100_000;
+
+  private static final boolean ARE_AVAILABLE = (IS_X86_64 || IS_AARCH64) && bind();
+
+  private LinuxCalls() {}
+
+  /** Whether the other methods may be called. Ask only on Linux. */
+  static boolean areAvailable() {
+    return ARE_AVAILABLE;
+  }
+
+  /**
+   * Receives pending datagrams, without waiting.
+   *
+   * @param messages address of an array of struct mmsghdr
+   * @return their number; -1 if there is none, or if the socket had an error, which this clears
+   */
+  static int receive(int fd, long messages, int count) {
+    return recvmmsg(fd, messages, count, MSG_DONTWAIT, 0);
+  }
+
+  /**
+   * Sends, without waiting.
+   *
+   * @return how many the kernel took; -1 if it refused the first one
+   */
+  static int send(int fd, long messages, int count) {
+    return sendmmsg(fd, messages, count, MSG_DONTWAIT);
+  }
+
+  /**
+   * Lets the calling thread preempt others when it wakes up, such as the JIT compilers. Its share
+   * of the processor stays the same. Needs no privileges, and has no effect before Linux 6.12.
+   */
+  static void requestShortTimeSlices() {
+    ByteBuffer attributes = ByteBuffer.allocate(SCHED_ATTR_BYTES).order(ByteOrder.nativeOrder());
+    if (syscall(SYS_SCHED_GETATTR, 0, attributes.array(), SCHED_ATTR_BYTES, 0) == 0
+        && attributes.getInt(SCHED_POLICY) == SCHED_OTHER) {
+      attributes.putLong(SCHED_RUNTIME, SHORTEST_SLICE_NANOS);
+      syscall(SYS_SCHED_SETATTR, 0, attributes.array(), 0, 0);
+    }
+  }
+
+  /** A second descriptor of the same file; -1 if the process has too many. */
+  static native int dup(int fd);
+
+  private static native int recvmmsg(int fd, long messages, int count, int flags, long timeout);
+
+  private static native int sendmmsg(int fd, long messages, int count, int flags);
+
+  private static native long syscall(long number, long a, byte[] b, long c, long d);
+
+  private static boolean bind() {
+    try {
+      Native.register(LinuxCalls.class, NativeLibrary.getProcess());
+      return true;
+    } catch (LinkageError e) {
+      log.debug("could not load JNA; Netty reads the DNS datagrams: {}", e.toString());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package io.paceline.dns.server;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.unix.UnixChannelOption;
+import io.paceline.catalog.ListenException;
+import io.paceline.catalog.ListenException.Protocol;
+import io.paceline.catalog.Transport;
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.DnsTlsConfig;
+import io.paceline.dns.query.DnsCounters;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Opens the sockets of a server: one port for TCP and UDP, with a UDP socket for each event loop
+ * where the transport can share a port. All or none of them. Used by the thread that starts the
+ * server.
+ */
+public final class Listeners {
+  /** How often another free port is tried where the one that TCP got is taken for UDP. */
+  private static final int FREE_PORT_ATTEMPTS = 32;
+
+  /** Half a second of 20,000 queries a second; the kernel may allow less (net.core.rmem_max). */
+  private static final int UDP_RECEIVE_BUFFER_BYTES = 4 << 20;
+
+  private static final int BACKLOG = 512;
+
+  /**
+   * Not Netty's own, which small programs set to unpooled: that costs a server of many small
+   * messages a third of its time. Chunks of 128 KiB, no heap buffers.
+   */
+  static final PooledByteBufAllocator BUFFERS =
+      new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 256, 64, false);
+
+  private final NettyTransport transport;
+  private final List<ServerLoop> loops;
+  private final TcpAcceptor acceptor;
+
+  private Listeners(NettyTransport transport, List<ServerLoop> loops, TcpAcceptor acceptor) {
+    this.transport = transport;
+    this.loops = loops;
+    this.acceptor = acceptor;
+  }
+
+  /** Listens for UDP and TCP, and returns the bound address. */
+  public static InetSocketAddress open(
+      DnsConfig config, NettyTransport transport, List<ServerLoop> loops, DnsCounters counters)
+      throws IOException {
+    var acceptor = new TcpAcceptor(loops, config.clientLimits(), counters, null);
+    return addressOf(new Listeners(transport, loops, acceptor).open(config.bind()).get(0));
+  }
+
+  /** Listens for DNS over TLS, and returns the bound address. */
+  public static InetSocketAddress openTls(
+      DnsTlsConfig config, NettyTransport transport, List<ServerLoop> loops, DnsCounters counters)
+      throws IOException {
+    ClientLimits limits =
+        ClientLimits.builder()
+            .idleTimeout(config.idleTimeout())
+            .connectionsMax(config.connectionsMax())
+            .build();
+    var acceptor = new TcpAcceptor(loops, limits, counters, new TlsHandshakes(config, counters));
+    Bootstrap tcp = new Listeners(transport, loops, acceptor).tcp();
+    return addressOf(bind(tcp, config.bind(), Protocol.DNS_OVER_TLS, Transport.TCP));
+  }
+
+  private static InetSocketAddress addressOf(Channel socket) {
+    return (InetSocketAddress) socket.localAddress();
+  }
+
+  /** The bound sockets, TCP first. */
+  private List<Channel> open(InetSocketAddress wanted) throws IOException {
+    int attempts = wanted.getPort() == 0 ? FREE_PORT_ATTEMPTS : 1;
+    while (true) {
+      List<Channel> opened = new ArrayList<>();
+      try {
+        openAll(wanted, opened);
+        return opened;
+      } catch (BindException e) {
+        opened.forEach(channel -> channel.close().syncUninterruptibly());
+        attempts--;
+        if (attempts == 0) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Binds TCP first. Its port is exclusive, so a second server fails instead of silently sharing
+   * the UDP queries.
+   */
+  private void openAll(InetSocketAddress wanted, List<Channel> opened) throws IOException {
+    Channel tcp = bind(tcp(), wanted, Transport.TCP);
+    opened.add(tcp);
+    int port = addressOf(tcp).getPort();
+    InetSocketAddress address = new InetSocketAddress(wanted.getAddress(), port);
+    if (wanted.getAddress().isAnyLocalAddress()) {
+      var sockets =
+          new WildcardSockets(loops.get(0), each -> bindUdp(new InetSocketAddress(each, port)));
+      opened.add(bind(wildcard(sockets, address.getAddress()), address, Transport.UDP));
+      sockets.open();
+      return;
+    }
+    for (ServerLoop loop : udpLoops()) {
+      opened.add(bind(udp(loop, address.getAddress()), address, Transport.UDP));
+    }
+  }
+
+  /** Several sockets share a port where the kernel distributes the queries among them. */
+  private List<ServerLoop> udpLoops() {
+    return transport.isEpoll() ? loops : loops.subList(0, 1);
+  }
+
+  private List<ChannelFuture> bindUdp(InetSocketAddress address) {
+    return udpLoops().stream().map(loop -> udp(loop, address.getAddress()).bind(address)).toList();
+  }
+
+  private Bootstrap tcp() {
+    return bootstrap(loops.get(0), transport.server(), acceptor)
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .option(ChannelOption.SO_BACKLOG, BACKLOG);
+  }
+
+  private Bootstrap udp(ServerLoop loop, InetAddress address) {
+    DatagramBatch batch = loop.batch();
+    ChannelHandler handler =
+        batch == null ? new UdpHandler(loop) : new BatchedUdpHandler(loop, batch);
+    Bootstrap bootstrap =
+        datagrams(loop, address, handler)
+            .option(ChannelOption.AUTO_READ, batch == null)
+            .option(ChannelOption.SO_RCVBUF, UDP_RECEIVE_BUFFER_BYTES);
+    if (!transport.isEpoll()) {
+      return bootstrap;
+    }
+    return bootstrap
+        .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, UdpHandler.QUERY_BYTES_MAX)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, new ReceiveSlots());
+  }
+
+  /** Netty reports a datagram's destination address only when it reads one datagram per call. */
+  private Bootstrap wildcard(WildcardSockets sockets, InetAddress address) {
+    Bootstrap bootstrap = datagrams(loops.get(0), address, sockets);
+    return transport.isEpoll()
+        ? bootstrap.option(EpollChannelOption.IP_RECVORIGDSTADDR, true)
+        : bootstrap;
+  }
+
+  /** One address can be bound beside the wildcard; a datagram is read by each call. */
+  private Bootstrap datagrams(ServerLoop loop, InetAddress address, ChannelHandler handler) {
+    var one = new FixedRecvByteBufAllocator(UdpHandler.QUERY_BYTES_MAX);
+    return bootstrap(loop, transport.datagram().apply(address), handler)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, one)
+        .option(
+            transport.isEpoll() ? UnixChannelOption.SO_REUSEPORT : ChannelOption.SO_REUSEADDR,
+            true);
+  }
+
+  private static Bootstrap bootstrap(
+      ServerLoop loop,
+      io.netty.channel.ChannelFactory<? extends Channel> sockets,
+      ChannelHandler handler) {
+    return new Bootstrap()
+        .group(loop.executor())
+        .channelFactory(sockets)
+        .option(ChannelOption.ALLOCATOR, BUFFERS)
+        .handler(handler);
+  }
+
+  private static Channel bind(Bootstrap bootstrap, InetSocketAddress address, Transport transport)
+      throws BindException {
+    return bind(bootstrap, address, Protocol.DNS, transport);
+  }
+
+  private static Channel bind(
+      Bootstrap bootstrap, InetSocketAddress address, Protocol protocol, Transport transport)
+      throws BindException {
+    ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
+    if (bound.isSuccess()) {
+      return bound.channel();
+    }
+    throw new ListenException(protocol, transport, address, bound.cause());
+  }
+}

@@ -1,0 +1,158 @@
+package io.paceline.dns.server;
+
+import static java.lang.System.currentTimeMillis;
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.query.QueryOutcome;
+import io.paceline.dns.query.QueryOutcome.Answered;
+import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
+import io.paceline.dns.query.QueryOutcome.AwaitsImport;
+import io.paceline.dns.query.QueryOutcome.Deferred;
+import io.paceline.dns.query.QueryOutcome.Forwarded;
+import io.paceline.dns.query.QueryOutcome.Signed;
+import io.paceline.dns.query.QueryProcessor;
+import io.paceline.dns.resolve.HostRecords;
+import io.paceline.dns.resolve.HostResolver;
+import io.paceline.dns.resolve.Recursor;
+import io.paceline.dns.update.UpdateProcessor;
+import io.paceline.dns.wire.DnsQuery;
+import io.paceline.dns.wire.WireBuffer;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event loop and its resources. Its sockets pass each message to {@link #respond}, and each
+ * deferred query to {@link #complete}.
+ */
+public final class ServerLoop {
+  private final EventLoop executor;
+  private final QueryProcessor processor;
+  private final Recursor recursor;
+  private final HostResolver hosts;
+  private final @Nullable UpdateProcessor updates;
+  private final @Nullable DatagramBatch batch;
+
+  /** Receives the next message. */
+  private DnsQuery next = new DnsQuery();
+
+  /**
+   * @param updates shared by all loops; null if there are no update keys
+   * @param isBatched whether its UDP sockets bypass Netty
+   */
+  public ServerLoop(
+      DnsConfig config,
+      ThreadFactory threads,
+      NettyTransport transport,
+      QueryProcessor processor,
+      @Nullable UpdateProcessor updates,
+      boolean isBatched) {
+    this.executor = new TicklessEventLoop(threads, transport.io());
+    this.processor = processor;
+    this.recursor =
+        new Recursor(config.recursors(), executor, transport.datagram(), transport.client());
+    this.hosts = new HostResolver(processor.hosts(), recursor, executor);
+    this.updates = updates;
+    this.batch = isBatched ? new DatagramBatch(config.responses().udpPayloadMax()) : null;
+  }
+
+  EventLoop executor() {
+    return executor;
+  }
+
+  /** What its UDP sockets receive into; null where Netty does that. */
+  @Nullable DatagramBatch batch() {
+    return batch;
+  }
+
+  /** The longest message that a client may send over TCP. */
+  int messageBytesMax() {
+    return updates == null ? UdpHandler.QUERY_BYTES_MAX : UpdateProcessor.MESSAGE_BYTES_MAX;
+  }
+
+  /** Handles a message, from its reader index on. The buffer is not changed or released. */
+  QueryOutcome respond(ByteBuf message, InetAddress client, boolean overTcp) {
+    next.read(message, client, overTcp);
+    return processor.respond(next, currentTimeMillis());
+  }
+
+  /** Handles a datagram that lies in a batch. */
+  QueryOutcome respond(
+      ByteBuffer memory, int at, int length, InetAddress client, long nowEpochMillis) {
+    next.read(memory, at, length, client);
+    return processor.respond(next, nowEpochMillis);
+  }
+
+  /**
+   * Does the work that the last message was deferred for.
+   *
+   * @param reply takes ownership of the response
+   */
+  void complete(Deferred deferred, ByteBufAllocator allocator, Consumer<ByteBuf> reply) {
+    next = new DnsQuery(); // the outcome keeps the previous one
+    complete(
+        deferred, HostRecords.ALIASES_MAX, response -> reply.accept(response.toByteBuf(allocator)));
+  }
+
+  /** One host name may lead to another: each round finds what the one before has named. */
+  private void complete(QueryOutcome outcome, int rounds, Consumer<WireBuffer> reply) {
+    if (outcome instanceof Answered answered) {
+      reply.accept(answered.response());
+    } else if (outcome instanceof AwaitsImport waiting) {
+      waiting.imported().thenRunAsync(() -> resume(waiting, rounds, reply), executor);
+    } else if (outcome instanceof AwaitsHosts waiting) {
+      hosts.resolve(waiting.missing(), () -> resume(waiting, rounds, reply));
+    } else if (outcome instanceof Forwarded forwarded) {
+      forward(forwarded, reply);
+    } else if (outcome instanceof Signed signed) {
+      verify(signed, reply);
+    }
+  }
+
+  private void resume(Deferred deferred, int rounds, Consumer<WireBuffer> reply) {
+    complete(processor.resume(deferred, rounds > 1, currentTimeMillis()), rounds - 1, reply);
+  }
+
+  private void forward(Forwarded forwarded, Consumer<WireBuffer> reply) {
+    recursor.forward(
+        processor.upstreamQuery(forwarded),
+        forwarded.query().overTcp,
+        found -> reply.accept(processor.relay(forwarded, found, currentTimeMillis()).response()));
+  }
+
+  private void verify(Signed signed, Consumer<WireBuffer> reply) {
+    DnsQuery query = signed.query();
+    byte[] unsigned = query.isUpdate() ? null : unsignedResponse(signed);
+    requireNonNull(updates)
+        .respond(query.toByteArray(), unsigned, query.client, query.overTcp)
+        .thenAcceptAsync(response -> reply.accept(framed(response, query)), executor);
+  }
+
+  /** Without upstream lookups; null for a name that only a recursor could answer. */
+  private byte @Nullable [] unsignedResponse(Signed signed) {
+    if (processor.resume(signed, false, currentTimeMillis()) instanceof Answered answered) {
+      WireBuffer response = answered.response();
+      return Arrays.copyOfRange(response.array(), signed.query().responseStart(), response.size());
+    }
+    return null;
+  }
+
+  private static WireBuffer framed(byte[] response, DnsQuery query) {
+    var out = new WireBuffer(query.responseStart() + response.length);
+    return (query.overTcp ? out.u16(response.length) : out).write(response, 0, response.length);
+  }
+
+  /** Begins to close the sockets and to end the thread. */
+  public void shutdown(Duration timeout) {
+    executor.shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

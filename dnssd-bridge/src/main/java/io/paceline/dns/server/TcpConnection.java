@@ -1,0 +1,203 @@
+package io.paceline.dns.server;
+
+import static io.paceline.dns.wire.DnsQuery.TCP_LENGTH_BYTES;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.util.ReferenceCountUtil;
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.query.DnsCounters;
+import io.paceline.dns.query.QueryOutcome;
+import io.paceline.dns.query.QueryOutcome.Answered;
+import io.paceline.dns.query.QueryOutcome.Deferred;
+import io.paceline.dns.wire.WireBuffer;
+import java.net.InetAddress;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client's TCP connection: any number of queries, each with a length prefix (RFC 1035 section
+ * 4.2.2, RFC 7766), in pieces of any size, answered in their order. Owned by one event loop.
+ *
+ * <p>Memory is bounded by backpressure: while the client does not read responses, no queries are
+ * read or answered. At most a full write buffer, one batch of responses and the input of one read
+ * are held.
+ */
+final class TcpConnection extends ChannelInboundHandlerAdapter {
+  private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
+
+  /**
+   * Pipelined responses share a buffer until it has this size: a write costs more than a response.
+   */
+  private static final int BATCH_BYTES = 4_096;
+
+  private final ServerLoop loop;
+  private final InetAddress client;
+
+  private final long idleNanosMax;
+  private final DnsCounters counters;
+
+  private ByteBuf received = Unpooled.EMPTY_BUFFER;
+  private @Nullable ByteBuf batch;
+  private @Nullable Future<?> idleness;
+  private long lastActiveNanos;
+  private boolean responding;
+  private boolean halfClosed;
+
+  /** The number of deferred queries that have no response yet. */
+  private int waiting;
+
+  TcpConnection(ServerLoop loop, InetAddress client, ClientLimits settings, DnsCounters counters) {
+
+    this.loop = loop;
+    this.client = client;
+    this.idleNanosMax = settings.idleTimeout().toNanos();
+    this.counters = counters;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    lastActiveNanos = now(ctx);
+    watchIdleness(ctx, idleNanosMax);
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    received =
+        ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), received, (ByteBuf) message);
+    respondToAll(ctx);
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+    respondToAll(ctx);
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      halfClosed = true;
+      respondToAll(ctx);
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    ReferenceCountUtil.release(batch); // left by an exception
+    batch = null;
+    received.release();
+    received = Unpooled.EMPTY_BUFFER;
+    if (idleness != null) {
+      idleness.cancel(false);
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    log.debug("TCP connection closed: {}", cause.toString()); // a reset by the client, mostly
+    ctx.close();
+  }
+
+  /** Answers complete queries while the channel is writable. */
+  private void respondToAll(ChannelHandlerContext ctx) {
+    if (responding) {
+      return; // a flush below made the channel writable again: the loop will see it
+    }
+    responding = true;
+    boolean more;
+    do {
+      while (ctx.channel().isWritable() && hasWholeMessage()) {
+        respond(ctx, received.readSlice(received.readUnsignedShort()));
+      }
+      writeBatch(ctx);
+      ctx.flush();
+      more = hasWholeMessage();
+    } while (more && ctx.channel().isWritable());
+    responding = false;
+    received.discardSomeReadBytes(); // else it grows while each read ends inside a query
+    if (!more && isTooLong()) {
+      counters.dropped.increment();
+      ctx.close();
+    } else if (halfClosed && !more && waiting == 0) {
+      ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    } else {
+      ctx.channel().config().setAutoRead(!more);
+    }
+  }
+
+  /** No real query is that long. A client that announces 64 KiB would only tie up memory. */
+  private boolean isTooLong() {
+    return received.readableBytes() >= TCP_LENGTH_BYTES
+        && received.getUnsignedShort(received.readerIndex()) > loop.messageBytesMax();
+  }
+
+  private boolean hasWholeMessage() {
+    int readable = received.readableBytes();
+    return readable >= TCP_LENGTH_BYTES
+        && readable >= TCP_LENGTH_BYTES + received.getUnsignedShort(received.readerIndex());
+  }
+
+  private void respond(ChannelHandlerContext ctx, ByteBuf query) {
+    lastActiveNanos = now(ctx);
+    QueryOutcome outcome = loop.respond(query, client, true);
+    if (outcome instanceof Answered answered) {
+      WireBuffer response = answered.response();
+      batch =
+          batch == null
+              ? response.toByteBuf(ctx.alloc())
+              : batch.writeBytes(response.array(), 0, response.size());
+      if (batch.readableBytes() >= BATCH_BYTES) {
+        writeBatch(ctx);
+      }
+    } else if (outcome instanceof Deferred deferred) {
+      writeBatch(ctx);
+      waiting++;
+      loop.complete(deferred, ctx.alloc(), found -> relay(ctx, found));
+    }
+  }
+
+  private void relay(ChannelHandlerContext ctx, ByteBuf response) {
+    waiting--;
+    write(ctx, response);
+    respondToAll(ctx); // which flushes, and closes behind the last one
+  }
+
+  private void writeBatch(ChannelHandlerContext ctx) {
+    ByteBuf responses = batch;
+    if (responses != null) {
+      batch = null;
+      write(ctx, responses);
+    }
+  }
+
+  private void write(ChannelHandlerContext ctx, ByteBuf responses) {
+    ctx.write(responses).addListener(taken -> lastActiveNanos = now(ctx));
+  }
+
+  private void watchIdleness(ChannelHandlerContext ctx, long nanos) {
+    idleness = ctx.executor().schedule(() -> checkIdleness(ctx), nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private void checkIdleness(ChannelHandlerContext ctx) {
+    // a client that waits for a recursor is not idle
+    long left = waiting > 0 ? idleNanosMax : idleNanosMax - (now(ctx) - lastActiveNanos);
+    if (left > 0) {
+      watchIdleness(ctx, left);
+    } else {
+      counters.connectionsTimedOut.increment();
+      ctx.close();
+    }
+  }
+
+  private static long now(ChannelHandlerContext ctx) {
+    return ctx.executor().ticker().nanoTime();
+  }
+}

@@ -1,0 +1,34 @@
+package io.paceline.dns.server;
+
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SingleThreadIoEventLoop;
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * An event loop that waits without a timeout while no task is scheduled. Netty's own waits for one
+ * second, so the kernel starts and cancels a timer between any two queries.
+ */
+final class TicklessEventLoop extends SingleThreadIoEventLoop {
+  TicklessEventLoop(ThreadFactory threads, IoHandlerFactory io) {
+    super(null, threads, io);
+  }
+
+  @Override
+  protected long deadlineNanos() {
+    return nextScheduledTaskDeadlineNanos();
+  }
+
+  /**
+   * Netty 4.2 leaves the sockets open if a shutdown begins while the loop runs a task. Gossip uses
+   * a shutdown hook instead, because it also runs on Netty 4.1. A hook runs only once, so it would
+   * miss a connection that another loop hands over later.
+   */
+  @Override
+  protected boolean confirmShutdown() {
+    if (!isShuttingDown()) {
+      return false;
+    }
+    ioHandler().prepareToDestroy();
+    return super.confirmShutdown();
+  }
+}

@@ -1,0 +1,68 @@
+package io.paceline.dns.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.DatagramPacket;
+import io.paceline.dns.query.QueryOutcome;
+import io.paceline.dns.query.QueryOutcome.Answered;
+import io.paceline.dns.query.QueryOutcome.Deferred;
+import java.net.InetSocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers datagrams that Netty reads, with one flush for each batch. Owned by one event loop. */
+class UdpHandler extends ChannelInboundHandlerAdapter {
+  private static final Logger log = LoggerFactory.getLogger(UdpHandler.class);
+
+  /** What a client may send: no query needs more. */
+  static final int QUERY_BYTES_MAX = 1_500;
+
+  /** How many datagrams are read by one system call. */
+  static final int BATCH = 32;
+
+  final ServerLoop loop;
+
+  UdpHandler(ServerLoop loop) {
+    this.loop = loop;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    DatagramPacket packet = (DatagramPacket) message;
+    try {
+      respond(ctx, packet.content(), packet.sender());
+    } finally {
+      packet.release();
+    }
+  }
+
+  private void respond(ChannelHandlerContext ctx, ByteBuf query, InetSocketAddress sender) {
+    if (sender.getPort() == 0) {
+      return; // no client can listen there: the address is forged
+    }
+    QueryOutcome outcome = loop.respond(query, sender.getAddress(), false);
+    if (outcome instanceof Answered answered) {
+      ctx.write(
+          new DatagramPacket(answered.response().toByteBuf(ctx.alloc()), sender),
+          ctx.voidPromise());
+    } else if (outcome instanceof Deferred deferred) {
+      loop.complete(deferred, ctx.alloc(), response -> send(ctx, response, sender));
+    }
+  }
+
+  static void send(ChannelHandlerContext ctx, ByteBuf response, InetSocketAddress to) {
+    ctx.writeAndFlush(new DatagramPacket(response, to), ctx.voidPromise());
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    ctx.flush();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    // a client's port that is closed comes back as an error of the socket: nothing to be done
+    log.debug("UDP socket: {}", cause.toString());
+  }
+}

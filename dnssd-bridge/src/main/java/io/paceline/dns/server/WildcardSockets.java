@@ -1,0 +1,186 @@
+package io.paceline.dns.server;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.DatagramPacket;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * UDP sockets for each address of this host, where a server is bound to the wildcard address: a
+ * response leaves from the address that received the query (RFC 2181 section 4.1), because its
+ * socket is bound to that address. From one socket for all of them the kernel would choose the
+ * source by the route to the client, and the client would ignore the response.
+ *
+ * <p>This is also the handler of the wildcard's own socket. That one receives only what is sent to
+ * an address without a socket: a new address, or one that belongs to this host by a route alone,
+ * such as 127.0.0.53. It never responds. It opens a socket for the address, which answers the
+ * query. Netty knows the address that a query was sent to for IPv4 on Linux only; elsewhere the
+ * query is dropped, and the interfaces are listed again, so that the client's next try is answered.
+ *
+ * <p>Owned by one event loop.
+ */
+final class WildcardSockets extends ChannelInboundHandlerAdapter {
+  private static final Logger log = LoggerFactory.getLogger(WildcardSockets.class);
+
+  /** Each costs a file descriptor for each event loop. */
+  private static final int ADDRESSES_MAX = 1_024;
+
+  private static final long LIST_EVERY_SECONDS = 5;
+  private static final long LIST_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final ServerLoop loop;
+  private final Function<InetAddress, List<ChannelFuture>> bind;
+
+  /** By {@link #key}; the oldest first. */
+  private final Map<String, List<ChannelFuture>> open = new LinkedHashMap<>();
+
+  /** The addresses that interfaces had when they were last listed. */
+  private Set<String> listed = Set.of();
+
+  private long listedAtNanos;
+  private boolean warned;
+
+  /**
+   * @param loop the one that owns this
+   * @param bind begins to bind one address for all event loops, the owner's first
+   */
+  WildcardSockets(ServerLoop loop, Function<InetAddress, List<ChannelFuture>> bind) {
+    this.loop = loop;
+    this.bind = bind;
+  }
+
+  /** Binds the addresses that there are, and keeps following them. Called by another thread. */
+  void open() {
+    List<ChannelFuture> begun =
+        loop.executor().submit(this::bindListed).syncUninterruptibly().getNow();
+    begun.forEach(ChannelFuture::awaitUninterruptibly);
+    loop.executor()
+        .scheduleWithFixedDelay(
+            this::bindListed, LIST_EVERY_SECONDS, LIST_EVERY_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** A query to an address that has no socket of its own. */
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    DatagramPacket query = (DatagramPacket) message;
+    InetAddress destination = query.recipient().getAddress();
+    // for IPv6 this is left from an earlier datagram
+    boolean known = query.sender().getAddress() instanceof Inet4Address;
+    if (!known || destination.isAnyLocalAddress()) {
+      query.release();
+      if (System.nanoTime() - listedAtNanos > LIST_AGAIN_NANOS) {
+        bindListed();
+      }
+      return;
+    }
+    List<ChannelFuture> sockets = socketsOf(destination);
+    if (sockets.isEmpty()) {
+      query.release();
+    } else {
+      sockets.get(0).addListener(bound -> respond(sockets.get(0), query));
+    }
+  }
+
+  private static void respond(ChannelFuture socket, DatagramPacket query) {
+    if (socket.isSuccess()) {
+      socket.channel().pipeline().fireChannelRead(query).fireChannelReadComplete();
+    } else {
+      query.release();
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    log.debug("UDP socket: {}", cause.toString());
+  }
+
+  private List<ChannelFuture> bindListed() {
+    List<InetAddress> addresses = interfaceAddresses();
+    listedAtNanos = System.nanoTime();
+    listed = new LinkedHashSet<>(addresses.stream().map(WildcardSockets::key).toList());
+    return addresses.stream().flatMap(address -> socketsOf(address).stream()).toList();
+  }
+
+  /** Tells the link-local addresses of two interfaces apart, which {@code equals} does not. */
+  private static String key(InetAddress address) {
+    String text = address.getHostAddress();
+    return address instanceof Inet6Address six ? text + " " + six.getScopeId() : text;
+  }
+
+  /** Opens them if there are none; empty if there is no room for more. */
+  private List<ChannelFuture> socketsOf(InetAddress address) {
+    String key = key(address);
+    List<ChannelFuture> known = open.get(key);
+    if (known != null) {
+      return known;
+    }
+    if (open.size() >= ADDRESSES_MAX && !closeUnlisted()) {
+      warn(address);
+      return List.of();
+    }
+    List<ChannelFuture> begun = bind.apply(address);
+    open.put(key, begun);
+    begun.get(0).addListener(done -> onBound(key, begun.get(0)));
+    return begun;
+  }
+
+  /** An address that is not ready yet (IPv6 looks for duplicates first) is tried again later. */
+  private void onBound(String key, ChannelFuture socket) {
+    if (!socket.isSuccess()) {
+      log.debug("could not open a UDP socket for {}; retrying: {}", key, socket.cause());
+      open.remove(key);
+    }
+  }
+
+  /** Closes the sockets of the oldest address that is on no interface. */
+  private boolean closeUnlisted() {
+    var sockets = open.entrySet().iterator();
+    while (sockets.hasNext()) {
+      Map.Entry<String, List<ChannelFuture>> each = sockets.next();
+      if (!listed.contains(each.getKey())) {
+        each.getValue().stream().map(ChannelFuture::channel).forEach(Channel::close);
+        sockets.remove();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void warn(InetAddress address) {
+    if (!warned) {
+      warned = true;
+      log.warn(
+          "no UDP socket for {}: {} addresses of this host have one already; queries to further"
+              + " addresses are answered over TCP only",
+          address.getHostAddress(),
+          ADDRESSES_MAX);
+    }
+  }
+
+  private static List<InetAddress> interfaceAddresses() {
+    try {
+      return Collections.list(NetworkInterface.getNetworkInterfaces()).stream()
+          .flatMap(NetworkInterface::inetAddresses)
+          .toList();
+    } catch (SocketException e) {
+      log.debug("could not list the addresses of this host; retrying: {}", e.toString());
+      return List.of();
+    }
+  }
+}

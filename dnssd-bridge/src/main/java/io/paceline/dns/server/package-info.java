@@ -1,0 +1,8 @@
+/**
+ * The event loops and the UDP, TCP and TLS sockets. Start with {@link
+ * io.paceline.dns.server.ServerLoop}.
+ */
+@NullMarked
+package io.paceline.dns.server;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,210 @@
+package io.paceline.dns.wire;
+
+import io.netty.buffer.ByteBuf;
+import io.paceline.dns.records.Labels;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Opcode;
+
+/**
+ * A parsed query: its header, its question and its EDNS part, as {@link QueryParser} found them.
+ * Offsets count from the first byte of the message. Reused from message to message until a query is
+ * deferred, so that the hot path allocates nothing; owned by one event loop.
+ */
+public final class DnsQuery {
+  public static final int HEADER_BYTES = 12;
+
+  /** Over TCP, each message follows its length (RFC 1035 section 4.2.2). */
+  public static final int TCP_LENGTH_BYTES = 2;
+
+  public static final int TCP_BYTES_MAX = 65_535;
+
+  public static final int FLAG_QR = 0x8000;
+  public static final int FLAG_AA = 0x0400;
+  public static final int FLAG_TC = 0x0200;
+  public static final int FLAG_RD = 0x0100;
+  public static final int FLAG_RA = 0x0080;
+  public static final int FLAG_CD = 0x0010;
+  private static final int OPCODE_SHIFT = 11;
+
+  private static final int BYTES_INITIAL = 512;
+  private static final int SUBNET_FIXED_BYTES = 4;
+  private static final int IPV4_BYTES = 4;
+  private static final int IPV6_BYTES = 16;
+
+  /** The message, at the start of a reused array. */
+  public byte[] bytes = new byte[BYTES_INITIAL];
+
+  int size;
+
+  /** The client's address, which cookies are bound to. */
+  public InetAddress client = InetAddress.getLoopbackAddress();
+
+  /** Whether the query arrived over TCP. The response then has a length prefix. */
+  public boolean overTcp;
+
+  public int id;
+  public int flags;
+
+  /** Length of the question's name with its root label; 0 if there is no (readable) question. */
+  public int nameBytes;
+
+  /** Hash of the name's bytes in lower case. */
+  public int nameHash;
+
+  /** Offset in the name of its last letter in upper case; -1 if there is none. */
+  public int lastUpperAt;
+
+  public int type;
+  int dclass;
+
+  public boolean edns;
+  public int udpPayload;
+  int ednsVersion;
+  boolean dnssecOk;
+
+  /** Where the COOKIE option's data begins; its length is 0 if there is none. */
+  int cookieAt;
+
+  int cookieBytes;
+
+  /** Where the client subnet option's data begins; its length is 0 if there is none. */
+  int subnetAt;
+
+  int subnetBytes;
+
+  /** How much of the subnet the response depends on, in bits (RFC 7871 section 7.2.1). */
+  public int subnetScope;
+
+  boolean keepAlive;
+
+  /** Whether it has a TSIG record. */
+  public boolean signed;
+
+  boolean padded;
+
+  void clear() {
+    nameBytes = 0;
+    nameHash = 0;
+    lastUpperAt = -1;
+    type = 0;
+    dclass = 0;
+    signed = false;
+    clearEdns();
+  }
+
+  /** Discards malformed EDNS data, so that it cannot affect the response. */
+  void clearEdns() {
+    edns = false;
+    udpPayload = 0;
+    ednsVersion = 0;
+    dnssecOk = false;
+    cookieBytes = 0;
+    subnetBytes = 0;
+    subnetScope = 0;
+    keepAlive = false;
+    padded = false;
+  }
+
+  int opcode() {
+    return (flags >> OPCODE_SHIFT) & 0xf;
+  }
+
+  public boolean isUpdate() {
+    return opcode() == Opcode.UPDATE;
+  }
+
+  public boolean hasQuestion() {
+    return nameBytes > 0;
+  }
+
+  /** The source prefix length of the client subnet option; 0 if there is none. */
+  public int subnetSource() {
+    return subnetBytes == 0 ? 0 : u8(subnetAt + 2);
+  }
+
+  /** The subnet's address with zeros behind it; null if the query has no subnet. */
+  public byte @Nullable [] subnet() {
+    if (subnetSource() == 0) {
+      return null;
+    }
+    int length = u16(subnetAt) == 1 ? IPV4_BYTES : IPV6_BYTES;
+    int from = subnetAt + SUBNET_FIXED_BYTES;
+    byte[] known = Arrays.copyOfRange(bytes, from, subnetAt + subnetBytes);
+    return Arrays.copyOf(known, length);
+  }
+
+  /** Length of the question with type and class. */
+  public int questionBytes() {
+    return hasQuestion() ? nameBytes + 4 : 0;
+  }
+
+  /** Where the header of the response begins: over TCP, behind its length. */
+  public int responseStart() {
+    return overTcp ? TCP_LENGTH_BYTES : 0;
+  }
+
+  /** A copy of the whole message. */
+  public byte[] toByteArray() {
+    return Arrays.copyOf(bytes, size);
+  }
+
+  /** Copies a message in here, from its reader index on. */
+  public void read(ByteBuf message, InetAddress from, boolean tcp) {
+    begin(message.readableBytes(), from, tcp);
+    message.getBytes(message.readerIndex(), bytes, 0, size);
+  }
+
+  /** Copies a message that came by UDP in here. */
+  public void read(ByteBuffer memory, int at, int length, InetAddress from) {
+    begin(length, from, false);
+    memory.get(at, bytes, 0, size);
+  }
+
+  private void begin(int length, InetAddress from, boolean tcp) {
+    client = from;
+    overTcp = tcp;
+    size = length;
+    if (size > bytes.length) {
+      bytes = new byte[size];
+    }
+  }
+
+  int u8(int at) {
+    return bytes[at] & 0xff;
+  }
+
+  int u16(int at) {
+    return u8(at) << 8 | u8(at + 1);
+  }
+
+  /** The question's name in its original letter case. */
+  public Name name() {
+    return Labels.fromWire(Arrays.copyOfRange(bytes, HEADER_BYTES, HEADER_BYTES + nameBytes));
+  }
+
+  public byte[] lowerCaseName() {
+    byte[] name = new byte[nameBytes];
+    for (int i = 0; i < nameBytes; i++) {
+      name[i] = (byte) QueryParser.lowerCase(bytes[HEADER_BYTES + i]);
+    }
+    return name;
+  }
+
+  /** Whether an array that is long enough begins with the question's name. */
+  public boolean isNamed(byte[] lowerCaseName) {
+    if (lastUpperAt < 0) {
+      int end = HEADER_BYTES + nameBytes;
+      return Arrays.equals(lowerCaseName, 0, nameBytes, bytes, HEADER_BYTES, end);
+    }
+    for (int i = 0; i < nameBytes; i++) {
+      if (lowerCaseName[i] != QueryParser.lowerCase(bytes[HEADER_BYTES + i])) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

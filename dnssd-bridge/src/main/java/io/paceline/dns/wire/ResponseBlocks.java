@@ -1,0 +1,211 @@
+package io.paceline.dns.wire;
+
+import java.util.List;
+
+/**
+ * The records of a response in wire format, with the fields to patch once their offsets are known.
+ * They can still be reordered and truncated. {@link ResponseEncoder} creates them and {@link
+ * ResponseWriter} appends them to the question. Immutable.
+ *
+ * <p>A block is one record of the answer or authority section, or one whole RRset of the additional
+ * section. Names are compressed against the question only, whose place is the same in each message,
+ * so a block is valid at any offset. There is one exception: the owner of an additional RRset is
+ * mostly the target of a record before it, and points there. Such pointers are patched later.
+ *
+ * <p>The metadata of all blocks is in one array. An object per block would add a CPU cache miss
+ * each, which is the main cost with thousands of cached responses.
+ */
+public final class ResponseBlocks {
+  /**
+   * One block, while the response is encoded.
+   *
+   * @param start where among the bytes it begins
+   * @param records how many it has
+   * @param owner the name that its open pointers lead to
+   * @param open where in the block the open pointers are
+   */
+  record Block(int start, int records, Owner owner, List<Integer> open) {}
+
+  /**
+   * A name in a block that the records of another are owned by.
+   *
+   * @param block the block that contains the name
+   * @param offset where in that block
+   * @param length how long it is there
+   */
+  record Owner(int block, int offset, int length) {
+    /** The owner's name is uncompressed in each record. */
+    static final Owner SPELLED = new Owner(0, 0, 0);
+  }
+
+  // What the index has for each block.
+  private static final int START = 0;
+  private static final int RECORDS = 1;
+  private static final int OWNER_BLOCK = 2;
+  private static final int OWNER_OFFSET = 3;
+  private static final int OWNER_LENGTH = 4;
+  private static final int FIRST_OPEN = 5;
+  private static final int FIELDS = 6;
+
+  /** Length of the question that they are compressed against, with type and class. */
+  final int questionBytes;
+
+  /** All blocks. */
+  final byte[] bytes;
+
+  /** The number of leading alias blocks, which come first in every order. */
+  final int aliases;
+
+  /** The number of answer blocks, which follow the aliases. */
+  final int answers;
+
+  /** The number of authority blocks, which follow the answers. */
+  final int authorities;
+
+  /**
+   * Additional blocks by the answer that they belong to, -1 for none: all of the first array come
+   * before those of the second, in the order of the answers.
+   */
+  final int[][] phases;
+
+  /** The other additional blocks, which come last. */
+  final int[] loose;
+
+  /** The offset of the SOA serial (the catalog's version); -1 without a SOA. */
+  final int serialAt;
+
+  /** The fields of each block, and of one behind the last; then the open pointers of all. */
+  private final int[] index;
+
+  ResponseBlocks(
+      int questionBytes,
+      byte[] bytes,
+      List<Block> blocks,
+      int aliases,
+      int answers,
+      int authorities,
+      int[][] phases,
+      int[] loose,
+      int serialAt) {
+    this.questionBytes = questionBytes;
+    this.bytes = bytes;
+    this.aliases = aliases;
+    this.answers = answers;
+    this.authorities = authorities;
+    this.phases = phases;
+    this.loose = loose;
+    this.serialAt = serialAt;
+    this.index = index(blocks, bytes.length);
+  }
+
+  private static int[] index(List<Block> blocks, int end) {
+    int open = (blocks.size() + 1) * FIELDS;
+    int[] index = new int[open + blocks.stream().mapToInt(block -> block.open().size()).sum()];
+    int at = 0;
+    for (Block block : blocks) {
+      index[at + START] = block.start();
+      index[at + RECORDS] = block.records();
+      index[at + OWNER_BLOCK] = block.owner().block();
+      index[at + OWNER_OFFSET] = block.owner().offset();
+      index[at + OWNER_LENGTH] = block.owner().length();
+      index[at + FIRST_OPEN] = open;
+      for (int each : block.open()) {
+        index[open++] = each;
+      }
+      at += FIELDS;
+    }
+    index[at + START] = end;
+    index[at + FIRST_OPEN] = open;
+    return index;
+  }
+
+  int count() {
+    return index[FIRST_OPEN] / FIELDS - 1;
+  }
+
+  /** The offset of a block, which is also the end of the previous one. */
+  int start(int block) {
+    return index[block * FIELDS + START];
+  }
+
+  /** How many records a block has. */
+  int records(int block) {
+    return index[block * FIELDS + RECORDS];
+  }
+
+  /** The block with the name that the open pointers of a block lead to. */
+  int ownerBlock(int block) {
+    return index[block * FIELDS + OWNER_BLOCK];
+  }
+
+  /** Where in that block the name begins. */
+  int ownerOffset(int block) {
+    return index[block * FIELDS + OWNER_OFFSET];
+  }
+
+  /** How long it is there. */
+  int ownerLength(int block) {
+    return index[block * FIELDS + OWNER_LENGTH];
+  }
+
+  /** The first open pointer of a block; those of the one before it end there. */
+  int firstOpen(int block) {
+    return index[block * FIELDS + FIRST_OPEN];
+  }
+
+  /** Where in its block an open pointer is. */
+  int openAt(int open) {
+    return index[open];
+  }
+
+  /** How many records the additional section has where there is room for all. */
+  int additionalRecords() {
+    int sum = 0;
+    for (int[] phase : phases) {
+      for (int block : phase) {
+        sum += block < 0 ? 0 : records(block);
+      }
+    }
+    for (int block : loose) {
+      sum += records(block);
+    }
+    return sum;
+  }
+
+  /** The total length of the answer and authority sections. */
+  int answerBytes() {
+    return start(aliases + answers + authorities);
+  }
+
+  /** The total length of all sections; an upper bound if pointers cannot reach every owner. */
+  int sectionBytes() {
+    int bytes = answerBytes();
+    int spelled = 0;
+    for (int[] phase : phases) {
+      for (int block : phase) {
+        bytes += block < 0 ? 0 : length(block);
+        spelled += block < 0 ? 0 : uncompressedBytes(block);
+      }
+    }
+    for (int block : loose) {
+      bytes += length(block);
+      spelled += uncompressedBytes(block);
+    }
+    return bytes > ResponseWriter.POINTER_MAX - DnsQuery.HEADER_BYTES - questionBytes
+        ? bytes + spelled
+        : bytes;
+  }
+
+  int length(int block) {
+    return start(block + 1) - start(block);
+  }
+
+  private int uncompressedBytes(int block) {
+    return (firstOpen(block + 1) - firstOpen(block)) * (ownerLength(block) - 2);
+  }
+
+  /** The approximate heap size. */
+  int memoryBytes() {
+    return 100 + bytes.length + 4 * (index.length + answers * phases.length + loose.length);
+  }
+}

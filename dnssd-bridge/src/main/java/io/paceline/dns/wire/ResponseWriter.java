@@ -1,0 +1,354 @@
+package io.paceline.dns.wire;
+
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/**
+ * Appends the sections of an {@link ResponseTemplate} to a question, within a size limit.
+ * Additional records are omitted first, without TC; then the answer section is truncated (RFC 2181
+ * section 9). Owned by one event loop, and allocates nothing once it has seen the largest response.
+ *
+ * <p>Records are shuffled for each response. The first is drawn by weight, and the rest follow at a
+ * stride coprime to their count. This visits each once and needs only two random numbers.
+ *
+ * <p>The set of records is stable. If a response cannot hold all, a client gets those that follow
+ * its {@link SubsetOffset}, in any order. HAProxy, for instance, removes a server that the next
+ * response does not name.
+ */
+public final class ResponseWriter {
+  private static final int POINTER = 0xc000;
+  static final int POINTER_MAX = 0x3fff;
+
+  /** Primes above any record count, so their remainders are coprime to it. */
+  private static final int[] STEPS = {
+    1_000_003, 1_000_033, 1_000_037, 1_000_039, 1_000_081, 1_000_099, 1_000_117, 1_000_121
+  };
+
+  private static final int ARRANGEMENTS_BYTES_MAX = 2_048;
+  private static final byte[] NO_ARRANGEMENTS = {};
+
+  private final RandomGenerator random;
+  private int[] offsets = new int[64];
+
+  /**
+   * A copy of the current response's blocks. A sequential copy runs at memory bandwidth; reading
+   * them in shuffled order would cause a CPU cache miss each.
+   */
+  private byte[] copy = new byte[512];
+
+  /** The answer at which this client's subset begins, and how many of them have a weight. */
+  private int from;
+
+  private int weighted;
+
+  private int answers;
+  private int authorities;
+  private int additionals;
+  private boolean truncated;
+
+  public ResponseWriter(RandomGenerator random) {
+    this.random = random;
+  }
+
+  /**
+   * Appends the sections, if one response can have all answers; additional records are left out
+   * where there is no room for them.
+   *
+   * @param out holds a header and a question
+   * @param start where the header begins: offsets in a message count from there
+   * @param bytesMax how long header, question and sections may become
+   * @param answersMax how many answers there may be
+   * @param serial of the SOA, if there is one
+   * @return whether the answers fit; if not, nothing is written
+   */
+  public boolean write(
+      ResponseTemplate template,
+      WireBuffer out,
+      int start,
+      int bytesMax,
+      int answersMax,
+      int serial) {
+    int count = template.answers;
+    int end = start + bytesMax;
+    if (count > answersMax || out.size() + template.answerBytes > end) {
+      return false;
+    }
+    int first = count == 0 ? 0 : template.first(random);
+    int step = count > 2 ? step(random.nextInt(STEPS.length), count) : 1;
+    boolean all = out.size() + template.sectionBytes <= end;
+    int whole = template.arrangementBytes;
+    if (whole > 0 && all) {
+      int at = template.arrangementsAt + whole * order(first, step, count);
+      out.write(template.arrangements, at, whole);
+      answers = template.aliases + count;
+      authorities = template.authorities;
+      additionals = template.additionals;
+      truncated = false;
+      return true;
+    }
+    ResponseBlocks blocks = template.blocks;
+    from = 0;
+    weighted = count;
+    arrange(blocks, out, start, end, count, first, step);
+    // in a fixed order where some are left out, so that it is the same ones each time
+    writeAdditionals(blocks, out, start, end, count, all ? first : 0, all ? step : 1);
+    writeSerial(blocks, out, start, serial);
+    return true;
+  }
+
+  /**
+   * Writes as many of the answers as one response can have.
+   *
+   * @param subsetOffset the start of this client's subset: {@link SubsetOffset}
+   */
+  public void writeSubset(
+      ResponseTemplate template,
+      WireBuffer out,
+      int start,
+      int bytesMax,
+      int answersMax,
+      double subsetOffset,
+      int serial) {
+    ResponseBlocks blocks = template.blocks;
+    int wanted = Math.min(template.answers, answersMax);
+    from = template.answers == 0 ? 0 : template.at(subsetOffset);
+    weighted = template.weighted();
+    int kept = fitting(blocks, start + bytesMax - out.size(), wanted);
+    int first = kept == 0 ? 0 : template.drawn(from, kept, random);
+    int step = kept > 2 ? step(random.nextInt(STEPS.length), kept) : 1;
+    arrange(blocks, out, start, start + bytesMax, kept, first, step);
+    truncated |= kept < wanted;
+    if (!truncated) {
+      writeAdditionals(blocks, out, start, start + bytesMax, kept, 0, 1);
+    }
+    writeSerial(blocks, out, start, serial);
+  }
+
+  /** How many answers there is room for, beside the aliases and the authority section. */
+  private int fitting(ResponseBlocks blocks, int room, int wanted) {
+    int answersEnd = blocks.aliases + blocks.answers;
+    int left = room - blocks.start(blocks.aliases);
+    left -= blocks.start(answersEnd + blocks.authorities) - blocks.start(answersEnd);
+    for (int i = 0; i < wanted; i++) {
+      left -= blocks.length(block(blocks, i));
+      if (left < 0) {
+        return i;
+      }
+    }
+    return wanted;
+  }
+
+  /** The answer record at a position in the client's subset; those without a weight come last. */
+  private int answerAt(int position) {
+    if (position >= weighted) {
+      return position;
+    }
+    int answer = from + position;
+    return answer < weighted ? answer : answer - weighted;
+  }
+
+  private int block(ResponseBlocks blocks, int position) {
+    return blocks.aliases + answerAt(position);
+  }
+
+  /**
+   * Precomputes the sections in every possible order, concatenated and of equal length. Most
+   * responses are short and have few orders, so they can be copied whole. Empty if that would take
+   * too much memory or a serial must be patched.
+   */
+  static byte[] arrangements(ResponseBlocks blocks) {
+    int count = blocks.answers;
+    if (count == 0
+        || blocks.serialAt >= 0
+        || (long) orders(count) * blocks.bytes.length > ARRANGEMENTS_BYTES_MAX) {
+      return NO_ARRANGEMENTS;
+    }
+    var writer = new ResponseWriter(new SplittableRandom());
+    writer.weighted = count;
+    int begin = DnsQuery.HEADER_BYTES + blocks.questionBytes;
+    var out = new WireBuffer(begin + blocks.bytes.length);
+    byte[] made = NO_ARRANGEMENTS;
+    for (int first = 0; first < count; first++) {
+      for (int each = 0; each < STEPS.length; each++) {
+        int step = step(each, count);
+        out.truncate(0);
+        out.reserve(begin);
+        writer.arrange(blocks, out, 0, Integer.MAX_VALUE, count, first, step);
+        writer.writeAdditionals(blocks, out, 0, Integer.MAX_VALUE, count, first, step);
+        int length = out.size() - begin;
+        if (made.length == 0) {
+          made = new byte[orders(count) * length];
+        }
+        System.arraycopy(out.array(), begin, made, length * order(first, step, count), length);
+      }
+    }
+    return made;
+  }
+
+  private static int step(int index, int count) {
+    return count > 2 ? STEPS[index] % count : 1;
+  }
+
+  /** How many orders there are at most: one for each first answer and each step. */
+  static int orders(int count) {
+    return Math.max(1, count) * Math.max(1, count - 1);
+  }
+
+  private static int order(int first, int step, int count) {
+    return first * Math.max(1, count - 1) + step - 1;
+  }
+
+  private void arrange(
+      ResponseBlocks blocks, WireBuffer out, int start, int end, int count, int first, int step) {
+    answers = 0;
+    authorities = 0;
+    additionals = 0;
+    int bytes = blocks.bytes.length;
+    if (copy.length < bytes) {
+      copy = new byte[bytes];
+    }
+    System.arraycopy(blocks.bytes, 0, copy, 0, bytes);
+    if (offsets.length < blocks.count()) {
+      offsets = new int[blocks.count()];
+    }
+    truncated =
+        !writeAnswers(blocks, out, start, end, count, first, step)
+            || !writeAuthorities(blocks, out, start, end);
+  }
+
+  public int answers() {
+    return answers;
+  }
+
+  public int authorities() {
+    return authorities;
+  }
+
+  public int additionals() {
+    return additionals;
+  }
+
+  public boolean isTruncated() {
+    return truncated;
+  }
+
+  private boolean writeAnswers(
+      ResponseBlocks blocks, WireBuffer out, int start, int end, int count, int first, int step) {
+    for (int alias = 0; alias < blocks.aliases; alias++) {
+      if (!append(blocks, alias, out, start, end)) {
+        return false;
+      }
+      answers++;
+    }
+    int i = first;
+    for (int n = 0; n < count; n++) {
+      if (!append(blocks, block(blocks, i), out, start, end)) {
+        return false;
+      }
+      answers++;
+      i = next(i, step, count);
+    }
+    return true;
+  }
+
+  private static int next(int i, int step, int count) {
+    int next = i + step;
+    return next < count ? next : next - count;
+  }
+
+  private boolean writeAuthorities(ResponseBlocks blocks, WireBuffer out, int start, int end) {
+    while (authorities < blocks.authorities) {
+      int block = blocks.aliases + blocks.answers + authorities;
+      if (!append(blocks, block, out, start, end)) {
+        return false;
+      }
+      authorities++;
+    }
+    return true;
+  }
+
+  private void writeAdditionals(
+      ResponseBlocks blocks, WireBuffer out, int start, int end, int count, int first, int step) {
+    for (int p = 0; p < blocks.phases.length; p++) {
+      int[] phase = blocks.phases[p];
+      int i = first;
+      for (int n = 0; n < count; n++) {
+        int block = phase[answerAt(i)];
+        if (block >= 0 && !writeAdditional(blocks, block, out, start, end)) {
+          return;
+        }
+        i = next(i, step, count);
+      }
+    }
+    for (int block : blocks.loose) {
+      if (!writeAdditional(blocks, block, out, start, end)) {
+        return;
+      }
+    }
+  }
+
+  private boolean writeAdditional(
+      ResponseBlocks blocks, int block, WireBuffer out, int start, int end) {
+    if (!append(blocks, block, out, start, end)) {
+      return false;
+    }
+    additionals += blocks.records(block);
+    return true;
+  }
+
+  /** Copies a block, if there is room for it. */
+  private boolean append(ResponseBlocks blocks, int block, WireBuffer out, int start, int end) {
+    int from = blocks.start(block);
+    int length = blocks.start(block + 1) - from;
+    int at = out.size();
+    if (at + length > end) {
+      return false;
+    }
+    offsets[block] = at - start;
+    int open = blocks.firstOpen(block);
+    int openEnd = blocks.firstOpen(block + 1);
+    int pointer =
+        open == openEnd ? 0 : offsets[blocks.ownerBlock(block)] + blocks.ownerOffset(block);
+    if (pointer > POINTER_MAX) {
+      return appendUncompressed(blocks, block, out, end);
+    }
+    out.write(copy, from, length);
+    for (; open < openEnd; open++) {
+      out.setU16(at + blocks.openAt(open), POINTER | pointer);
+    }
+    return true;
+  }
+
+  /** Copies a block whose owner is beyond the reach of a compression pointer. */
+  private boolean appendUncompressed(ResponseBlocks blocks, int block, WireBuffer out, int end) {
+    int mark = out.size();
+    byte[] bytes = blocks.bytes;
+    int from = blocks.start(block);
+    int name = blocks.start(blocks.ownerBlock(block)) + blocks.ownerOffset(block);
+    int done = 0;
+    for (int open = blocks.firstOpen(block); open < blocks.firstOpen(block + 1); open++) {
+      int at = blocks.openAt(open);
+      out.write(bytes, from + done, at - done);
+      out.write(bytes, name, blocks.ownerLength(block));
+      done = at + 2;
+    }
+    out.write(bytes, from + done, blocks.start(block + 1) - from - done);
+    boolean fits = out.size() <= end;
+    if (!fits) {
+      out.truncate(mark);
+    }
+    return fits;
+  }
+
+  /** Patches the SOA serial, which is in the answer or the authority section. */
+  private void writeSerial(ResponseBlocks blocks, WireBuffer out, int start, int serial) {
+    if (blocks.serialAt < 0 || truncated) {
+      return;
+    }
+    int block = 0;
+    while (blocks.start(block + 1) <= blocks.serialAt) {
+      block++;
+    }
+    out.setU32(start + offsets[block] + blocks.serialAt - blocks.start(block), serial);
+  }
+}

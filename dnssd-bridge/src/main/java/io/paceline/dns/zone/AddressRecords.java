@@ -1,0 +1,58 @@
+package io.paceline.dns.zone;
+
+import io.paceline.dns.records.IpAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.TextParseException;
+
+/**
+ * The records of a host with one address.
+ *
+ * @param owner the host's name
+ * @param ip its address
+ * @param ttl of the records, in seconds
+ * @param addsOtherFamily whether a query for the other family gets this address as an additional
+ *     record, as Consul does at {@code addr} names
+ */
+public record AddressRecords(Name owner, IpAddress ip, long ttl, boolean addsOtherFamily)
+    implements NameRecords {
+  @Override
+  public RecordSet of(int type) {
+    List<Record> address = List.of(ip.record(owner, ttl));
+    if (type == ip.type()) {
+      return RecordSet.of(address);
+    }
+    return addsOtherFamily ? RecordSet.of(List.of(), address) : RecordSet.EMPTY;
+  }
+
+  @Override
+  public List<Integer> types() {
+    return List.of(ip.type());
+  }
+
+  /** The address, or the alias if the address is a host name; none for neither. */
+  public static List<Record> of(Name owner, String address, long ttl) {
+    IpAddress ip = IpAddress.parse(address);
+    if (ip != null) {
+      return List.of(ip.record(owner, ttl));
+    }
+    Name alias = hostName(address);
+    return alias == null ? List.of() : List.of(new CNAMERecord(owner, DClass.IN, ttl, alias));
+  }
+
+  /** Parses a host name that is registered as an address; null if it is invalid. */
+  static @Nullable Name hostName(String text) {
+    if (text.isEmpty() || IpAddress.parse(text) != null) {
+      return null;
+    }
+    try {
+      return Name.fromString(text, Name.root);
+    } catch (TextParseException e) {
+      return null;
+    }
+  }
+}

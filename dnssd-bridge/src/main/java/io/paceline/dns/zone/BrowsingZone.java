@@ -1,0 +1,269 @@
+package io.paceline.dns.zone;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.TtlConfig;
+import io.paceline.dns.records.CacheDependency;
+import io.paceline.dns.records.InstanceName;
+import io.paceline.dns.records.Labels;
+import io.paceline.dns.records.ServiceType;
+import io.paceline.dns.records.SrvRecords;
+import io.paceline.dns.records.TxtRecords;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.PTRRecord;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
+
+/**
+ * A domain for DNS service discovery (RFC 6763): service types, instances, subtypes and the domain
+ * enumeration itself, with the hosts that its SRV records point at. Immutable.
+ */
+final class BrowsingZone implements Zone {
+  private static final String DNS_SD = "_dns-sd";
+  private static final String SUBTYPE = "_sub";
+
+  private final Name origin;
+  private final HostNames hosts;
+  private final TtlConfig ttls;
+  private final SelectionPolicy policy;
+
+  BrowsingZone(Name origin, DnsConfig config, HostNames hosts) {
+    this.origin = origin;
+    this.hosts = hosts;
+    this.ttls = config.ttls();
+    this.policy = SelectedInstances.narrowed(config.selection().browsing(), config.responses());
+  }
+
+  @Override
+  public Name origin() {
+    return origin;
+  }
+
+  @Override
+  public @Nullable NameRecords find(Lookup lookup) {
+    List<String> labels = lookup.labels();
+    int size = labels.size();
+    String last = Labels.lowerCase(labels.get(size - 1));
+    if (!last.equals("_tcp") && !last.equals("_udp")) {
+      return host(lookup);
+    }
+    if (size == 1) {
+      return NameRecords.NONE;
+    }
+    if (last.equals("_udp") && Labels.same(labels.get(size - 2), DNS_SD)) {
+      return size > 3 ? null : meta(size == 2 ? "" : labels.get(0), lookup);
+    }
+    ServiceType type = ServiceType.parse(labels.get(size - 2), last);
+    return type == null ? null : service(type, lookup);
+  }
+
+  private @Nullable NameRecords host(Lookup lookup) {
+    ConsulName name = ConsulName.parse(lookup.labels());
+    if (name == null || !hosts.isDatacenter(name.datacenter(), lookup.index())) {
+      return null;
+    }
+    return switch (name.kind()) {
+      case NODE -> hosts.node(name, lookup);
+      case ADDRESS -> hosts.address(name, lookup);
+      case DATACENTER -> NameRecords.NONE;
+      case SERVICE, SERVICE_IMPLIED -> null;
+    };
+  }
+
+  /** Below {@code _dns-sd._udp}: all types (section 9), and the domains to use (section 11). */
+  private @Nullable NameRecords meta(String label, Lookup lookup) {
+    return switch (Labels.lowerCase(label)) {
+      case "" -> NameRecords.NONE;
+      case "_services" -> new PointerRecords(types(lookup), CacheDependency.of(lookup.catalog()));
+      case "b", "db", "r", "dr", "lb" ->
+          new PointerRecords(List.of(pointer(lookup.name(), 0, lookup.origin())), null);
+      default -> null;
+    };
+  }
+
+  private List<Record> types(Lookup lookup) {
+    List<Record> pointers = new ArrayList<>();
+    for (ServiceView view : lookup.catalog().services()) {
+      for (Transport transport : Transport.values()) {
+        boolean offered = view.entries().stream().anyMatch(e -> isListed(e, transport));
+        Name type = offered ? new ServiceType(view.service(), transport).in(lookup.origin()) : null;
+        if (type != null) {
+          pointers.add(pointer(lookup.name(), ttls.service(view.service()).toSeconds(), type));
+        }
+      }
+    }
+    return pointers;
+  }
+
+  private boolean isListed(ServiceEntry entry, Transport transport) {
+    return entry.instance().transport() == transport
+        && entry.instance().health().compareTo(policy.worstHealth()) <= 0;
+  }
+
+  private @Nullable NameRecords service(ServiceType type, Lookup lookup) {
+    List<String> labels = lookup.labels();
+    return switch (labels.size()) {
+      case 2 -> pointers(type, lookup, entry -> true);
+      case 3 -> instance(labels.get(0), type, lookup);
+      case 4 ->
+          Labels.same(labels.get(1), SUBTYPE)
+              ? pointers(type, lookup, entry -> hasSubtype(entry, labels.get(0)))
+              : null;
+      default -> null;
+    };
+  }
+
+  /** Lists only the selected instances. The others resolve by name only. */
+  private @Nullable NameRecords pointers(
+      ServiceType type, Lookup lookup, Predicate<ServiceEntry> wanted) {
+    ServiceView view = lookup.catalog().service(type.service());
+    List<ServiceEntry> all =
+        view.select(e -> e.instance().transport() == type.transport() && wanted.test(e));
+    SelectedInstances selected = SelectedInstances.of(all, policy, lookup.context());
+    if (selected.isEmpty()) {
+      boolean above = all.stream().anyMatch(e -> isListed(e, type.transport()));
+      return above ? NameRecords.NONE : null;
+    }
+    Map<ServiceEntry, InstanceRecords> named = instances(type, lookup);
+    List<InstanceRecords> instances = new ArrayList<>();
+    List<Record> pointers = new ArrayList<>();
+    List<Integer> weights = new ArrayList<>();
+    for (int i = 0; i < selected.entries().size(); i++) {
+      InstanceRecords instance = named.get(selected.entries().get(i));
+      if (instance != null) {
+        instances.add(instance);
+        pointers.add(pointer(lookup.name(), instance.ttl(), instance.owner()));
+        weights.add(selected.weights().get(i));
+      }
+    }
+    CacheDependency dependency = CacheDependency.of(view, selected.validUntilEpochMillis());
+    return pointers.isEmpty()
+        ? null
+        : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), dependency);
+  }
+
+  /** The instances in good enough health, by their names, in the order of the view. */
+  private Map<ServiceEntry, InstanceRecords> instances(ServiceType type, Lookup lookup) {
+    Name domain = type.in(lookup.origin());
+    ServiceView view = lookup.catalog().service(type.service());
+    List<ServiceEntry> all = view.entries();
+    List<String> names = InstanceName.of(all); // of all: a name must not depend on health
+    long ttl = ttls.service(type.service()).toSeconds();
+    Map<ServiceEntry, InstanceRecords> instances = new LinkedHashMap<>();
+    for (int i = 0; i < all.size(); i++) {
+      ServiceEntry entry = all.get(i);
+      Name name = Labels.prepend(names.get(i), domain);
+      if (name != null && isListed(entry, type.transport())) {
+        instances.put(
+            entry,
+            new InstanceRecords(
+                name, lookup.origin(), entry, ttl, hosts, CacheDependency.of(view)));
+      }
+    }
+    return instances;
+  }
+
+  /** SRV and TXT of each instance, then the addresses of the targets (section 12.1). */
+  private static List<Record> additional(List<InstanceRecords> instances) {
+    Set<Record> records = new LinkedHashSet<>();
+    instances.forEach(i -> records.addAll(i.srv()));
+    instances.forEach(i -> records.add(i.txt()));
+    instances.forEach(i -> records.addAll(i.addresses()));
+    return List.copyOf(records);
+  }
+
+  private @Nullable NameRecords instance(String label, ServiceType type, Lookup lookup) {
+    Map<ServiceEntry, InstanceRecords> instances = instances(type, lookup);
+    for (InstanceRecords instance : instances.values()) {
+      if (instance.owner().equals(lookup.name())) {
+        return instance.ownedBy(lookup.name());
+      }
+    }
+    boolean aboveSubtypes =
+        Labels.same(label, SUBTYPE)
+            && instances.keySet().stream().anyMatch(e -> !e.instance().tags().isEmpty());
+    return aboveSubtypes ? NameRecords.NONE : null;
+  }
+
+  /** Section 7.1: each tag is a subtype, with or without an underscore before it. */
+  private static boolean hasSubtype(ServiceEntry entry, String label) {
+    String tag = label.startsWith("_") ? label.substring(1) : label;
+    return entry.instance().tags().stream()
+        .anyMatch(each -> Labels.same(each, tag) || Labels.same(each, label));
+  }
+
+  private static Record pointer(Name owner, long ttl, Name target) {
+    return new PTRRecord(owner, DClass.IN, ttl, target);
+  }
+
+  /**
+   * The records of a service instance name: where it listens and its attributes (RFC 6763 sections
+   * 5 and 6).
+   *
+   * @param owner the instance name
+   * @param origin the domain that its target is named in
+   * @param entry the instance
+   * @param ttl in seconds
+   * @param hosts names the target
+   * @param dependency the service's view
+   */
+  private record InstanceRecords(
+      Name owner,
+      Name origin,
+      ServiceEntry entry,
+      long ttl,
+      HostNames hosts,
+      CacheDependency dependency)
+      implements NameRecords {
+
+    @Override
+    public RecordSet of(int type) {
+      return switch (type) {
+        case Type.SRV -> RecordSet.of(srv(), addresses());
+        case Type.TXT -> RecordSet.of(List.of(txt()));
+        default -> RecordSet.EMPTY;
+      };
+    }
+
+    @Override
+    public List<Integer> types() {
+      return List.of(Type.SRV, Type.TXT);
+    }
+
+    /** The same in the letter case of a question. */
+    InstanceRecords ownedBy(Name queryName) {
+      return new InstanceRecords(queryName, origin, entry, ttl, hosts, dependency);
+    }
+
+    /** None where no legal name leads to it. */
+    List<Record> srv() {
+      Name target = target();
+      return target == null ? List.of() : List.of(SrvRecords.of(owner, ttl, entry, target));
+    }
+
+    Record txt() {
+      return TxtRecords.of(owner, ttl, entry.instance().attributes());
+    }
+
+    List<Record> addresses() {
+      Name target = target();
+      return target == null ? List.of() : hosts.addresses(target, entry);
+    }
+
+    private @Nullable Name target() {
+      return hosts.target(entry, origin, true);
+    }
+  }
+}

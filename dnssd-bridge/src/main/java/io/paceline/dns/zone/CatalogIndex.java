@@ -1,0 +1,187 @@
+package io.paceline.dns.zone;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.collect.SortedTree;
+import io.paceline.dns.records.IpAddress;
+import io.paceline.dns.records.Labels;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Indexes of one catalog snapshot for queries that name no service or node: the owners of
+ * addresses, and the datacenters. Each index is built lazily and passed on to the next snapshot.
+ * Thread-safe.
+ */
+final class CatalogIndex {
+  /** A service at an address, as PTR records name it. */
+  record Located(String name, String datacenter) {}
+
+  /** Separates the parts of a key. */
+  private static final String END = "\0";
+
+  private static final class Indexes {
+    final PrefixIndex<NodeEntry, NodeEntry> byDatacenter =
+        new PrefixIndex<>(
+            Difference::ofNodes, node -> Labels.lowerCase(node.datacenter()) + END + node.name());
+    final PrefixIndex<NodeEntry, NodeEntry> byReversedName =
+        new PrefixIndex<>(Difference::ofNodes, node -> reverse(node.name()));
+    final PrefixIndex<NodeEntry, NodeEntry> byAddress =
+        new PrefixIndex<>(
+            Difference::ofNodes, node -> addressKey(node.address(), Labels.lowerCase(node.name())));
+    final PrefixIndex<ServiceView, ServiceEntry> instancesByAddress =
+        new PrefixIndex<>(
+            (before, after) -> Difference.ofInstances(before, after).toList(),
+            CatalogIndex::instanceKey);
+  }
+
+  private final CatalogSnapshot catalog;
+  private final Indexes indexes;
+
+  CatalogIndex(CatalogSnapshot catalog, @Nullable CatalogIndex previous) {
+    this.catalog = catalog;
+    this.indexes = previous == null ? new Indexes() : previous.indexes;
+  }
+
+  CatalogSnapshot catalog() {
+    return catalog;
+  }
+
+  boolean hasDatacenter(String datacenter) {
+    return !indexes
+        .byDatacenter
+        .find(catalog.nodes(), Labels.lowerCase(datacenter) + END)
+        .isEmpty();
+  }
+
+  /** Whether some node's name ends in a dot and this text. */
+  boolean hasNodeBelow(String suffix) {
+    return !indexes.byReversedName.find(catalog.nodes(), reverse("." + suffix)).isEmpty();
+  }
+
+  /** The nodes with an address, by its {@link IpAddress#hex}. */
+  List<Located> nodesAt(String hex) {
+    return nodes(hex, hex.length()).stream()
+        .map(node -> new Located(node.name(), node.datacenter()))
+        .toList();
+  }
+
+  /** The services with an instance that has this address of its own. */
+  List<Located> servicesAt(String hex) {
+    return instances(hex, hex.length()).stream().map(this::service).distinct().toList();
+  }
+
+  private Located service(ServiceEntry entry) {
+    ServiceView view = catalog.service(entry.instance().service());
+    return new Located(view.service(), entry.node().datacenter());
+  }
+
+  /**
+   * The first node with an address in a network; null if there is none.
+   *
+   * @param hex the network's address
+   * @param bits the length of its prefix, at least 1
+   */
+  @Nullable String memberIn(String hex, int bits) {
+    int last = (bits - 1) / 4;
+    int hostMask = 0xf >> (bits - 4 * last);
+    int digit = Character.digit(hex.charAt(last), 16);
+    for (int value = digit & ~hostMask; value <= (digit | hostMask); value++) {
+      List<NodeEntry> found =
+          nodes(hex.substring(0, last) + Character.forDigit(value, 16), hex.length());
+      if (!found.isEmpty()) {
+        return found.get(0).name();
+      }
+    }
+    return null;
+  }
+
+  /** Whether an address is known whose hexadecimal form has as many digits and begins like this. */
+  boolean hasAddressBelow(String hexPrefix, int digits) {
+    return !nodes(hexPrefix, digits).isEmpty() || !instances(hexPrefix, digits).isEmpty();
+  }
+
+  private List<NodeEntry> nodes(String hexPrefix, int digits) {
+    return indexes.byAddress.find(catalog.nodes(), digits + END + hexPrefix);
+  }
+
+  private List<ServiceEntry> instances(String hexPrefix, int digits) {
+    return indexes.instancesByAddress.find(catalog.services(), digits + END + hexPrefix);
+  }
+
+  private static String instanceKey(ServiceEntry entry) {
+    ServiceInstance instance = entry.instance();
+    String owner =
+        String.join(END, Labels.lowerCase(instance.service()), entry.node().name(), instance.id());
+    return addressKey(instance.address().orElse(""), owner);
+  }
+
+  /** The number of digits separates IPv4 from IPv6. A host name has no key. */
+  private static String addressKey(String text, String owner) {
+    IpAddress address = text.isEmpty() ? null : IpAddress.parse(text);
+    return address == null ? "" : address.hex().length() + END + address.hex() + END + owner;
+  }
+
+  private static String reverse(String name) {
+    return new StringBuilder(Labels.lowerCase(name)).reverse().toString();
+  }
+
+  /**
+   * Finds elements of a catalog by the beginning of a key. It is built at the first lookup, and
+   * later lookups apply only what has changed. Thread-safe; two threads may apply the same changes.
+   *
+   * @param <S> the snapshot's nodes or services
+   * @param <T> the indexed elements
+   */
+  private static final class PrefixIndex<S, T> {
+    private record Version<S, T>(Collection<S> source, SortedTree<String, T> tree) {}
+
+    private final BiFunction<Collection<S>, Collection<S>, List<Difference<T>>> differences;
+    private final Function<T, String> key;
+    private volatile Version<S, T> last = new Version<>(List.of(), SortedTree.empty());
+
+    /**
+     * @param key distinct for each element; empty for one that is not indexed
+     */
+    PrefixIndex(
+        BiFunction<Collection<S>, Collection<S>, List<Difference<T>>> differences,
+        Function<T, String> key) {
+      this.differences = differences;
+      this.key = key;
+    }
+
+    /** The elements of a source whose key has this prefix, ordered by key. */
+    @SuppressWarnings("ReferenceEquality") // an equal source merely has no differences
+    List<T> find(Collection<S> source, String prefix) {
+      Version<S, T> version = last;
+      if (version.source != source) {
+        version =
+            new Version<>(source, apply(differences.apply(version.source, source), version.tree));
+        last = version;
+      }
+      return version.tree.range(prefix, prefix + Character.MAX_VALUE);
+    }
+
+    /**
+     * Removes first: a catalog with another collation may report an element as added and removed.
+     */
+    private SortedTree<String, T> apply(List<Difference<T>> changes, SortedTree<String, T> old) {
+      SortedTree<String, T> tree = old;
+      for (Difference<T> change : changes) {
+        tree = change.before() == null ? tree : tree.without(key.apply(change.before()));
+      }
+      for (Difference<T> change : changes) {
+        String added = change.after() == null ? "" : key.apply(change.after());
+        tree = added.isEmpty() ? tree : tree.with(added, change.latest());
+      }
+      return tree;
+    }
+  }
+}

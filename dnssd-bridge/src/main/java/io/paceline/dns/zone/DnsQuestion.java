@@ -1,0 +1,24 @@
+package io.paceline.dns.zone;
+
+import io.paceline.dns.resolve.HostCache;
+import org.xbill.DNS.Name;
+
+/**
+ * A valid question of class IN.
+ *
+ * @param name in its original letter case
+ * @param type the QTYPE
+ * @param overTcp whether the query arrived over TCP
+ * @param source the client, if responses depend on it
+ * @param hosts what is known of host names outside our zones
+ * @param imports the services of linked datacenters
+ * @param nowEpochMillis the time of the query
+ */
+public record DnsQuestion(
+    Name name,
+    int type,
+    boolean overTcp,
+    QuerySource source,
+    HostCache.Lookups hosts,
+    ServiceImports imports,
+    long nowEpochMillis) {}

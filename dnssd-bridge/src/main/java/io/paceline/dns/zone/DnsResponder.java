@@ -1,0 +1,415 @@
+package io.paceline.dns.zone;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.config.SelectionConfig;
+import io.paceline.dns.records.CacheDependency;
+import io.paceline.dns.records.DnsResponse;
+import io.paceline.dns.records.Labels;
+import io.paceline.dns.resolve.HostRecords;
+import io.paceline.dns.wire.DnsQuery;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Type;
+
+/**
+ * Computes the response to a question from a catalog snapshot, without I/O or size limits.
+ * Thread-safe.
+ */
+public final class DnsResponder {
+  /** The longest origin comes first. */
+  private final List<Zone> zones;
+
+  private final ZoneAuthority authority;
+  private final ResponseConfig settings;
+  private final SelectionConfig selection;
+  private final String node;
+  private final Name domain;
+
+  /** Derived from the newest snapshot that was queried; another one replaces it. */
+  private volatile @Nullable CatalogIndex index;
+
+  public DnsResponder(DnsConfig config) {
+    this.zones = zones(config);
+    this.authority = new ZoneAuthority(config);
+    this.settings = config.responses();
+    this.selection = config.selection();
+    this.node = config.node().orElse("");
+    this.domain = Labels.absolute(config.domain());
+  }
+
+  private static List<Zone> zones(DnsConfig config) {
+    HostNames hosts = new HostNames(config);
+    List<Zone> zones = new ArrayList<>();
+    zones.add(new ConsulZone(Labels.absolute(config.domain()), config, hosts));
+    config
+        .alternativeDomain()
+        .ifPresent(d -> zones.add(new ConsulZone(Labels.absolute(d), config, hosts)));
+    config
+        .browsingDomains()
+        .forEach(d -> zones.add(new BrowsingZone(Labels.absolute(d), config, hosts)));
+    config.reverseZones().forEach(d -> zones.add(new ReverseZone(Labels.absolute(d), config)));
+    zones.sort(Comparator.comparingInt((Zone zone) -> zone.origin().labels()).reversed());
+    return List.copyOf(zones);
+  }
+
+  /**
+   * A name in one of our zones.
+   *
+   * @param origin the topmost name of that zone
+   * @param records null if there is no such name
+   */
+  public record Located(Name origin, @Nullable NameRecords records) {}
+
+  public DnsResponse respond(DnsQuestion question, CatalogSnapshot catalog) {
+    Located located = locate(question.name(), question, catalog);
+    if (located == null) {
+      return unzoned(question, catalog);
+    }
+    Name origin = located.origin();
+    NameRecords found = located.records();
+    return found == null
+        ? negative(Rcode.NXDOMAIN, origin, origin, catalog, List.of(), null)
+        : positive(question, found, origin, catalog);
+  }
+
+  /** A name that a question is about or leads to; null if it lies outside our zones. */
+  public @Nullable Located locate(Name name, DnsQuestion question, CatalogSnapshot catalog) {
+    Zone zone = zoneOf(name);
+    if (zone == null) {
+      return null;
+    }
+    Name origin = new Name(name, name.labels() - zone.origin().labels());
+    List<String> labels = Labels.before(name, origin);
+    SelectionContext context = context(question);
+    var lookup =
+        new Zone.Lookup(
+            name, origin, labels, catalog, indexOf(catalog), context, question.imports());
+    return new Located(origin, find(zone, lookup));
+  }
+
+  /** The zone with the longest matching origin; null if the name is in none of ours. */
+  private @Nullable Zone zoneOf(Name name) {
+    for (Zone zone : zones) {
+      if (name.subdomain(zone.origin())) {
+        return zone;
+      }
+    }
+    return null;
+  }
+
+  private @Nullable NameRecords find(Zone zone, Zone.Lookup lookup) {
+    List<String> labels = lookup.labels();
+    if (labels.isEmpty()) {
+      return authority.apex(lookup.origin(), lookup.catalog());
+    }
+    NameRecords found = zone.find(lookup);
+    boolean server = labels.size() == 1 && Labels.same(labels.get(0), ZoneAuthority.NAME_SERVER);
+    boolean ownServer = server && !ReverseName.isBelowArpa(lookup.origin());
+    return found == null && ownServer ? authority.server(lookup.name(), lookup.catalog()) : found;
+  }
+
+  /** An address that the catalog knows has a PTR in any case: a zone of that one name. */
+  private DnsResponse unzoned(DnsQuestion question, CatalogSnapshot catalog) {
+    ReverseName reverse = ReverseName.parse(question.name());
+    if (reverse == null || !reverse.isWhole()) {
+      return DnsResponse.REFUSED;
+    }
+    Name name = question.name();
+    NameRecords found = ReverseZone.pointers(name, reverse, domain, indexOf(catalog));
+    return found == null ? DnsResponse.REFUSED : positive(question, found, name, catalog);
+  }
+
+  private DnsResponse positive(
+      DnsQuestion question, NameRecords found, Name origin, CatalogSnapshot catalog) {
+    int type = question.type();
+    RecordSet set = type == Type.ANY ? RecordSet.of(any(question, found)) : found.of(type);
+    List<Record> records = set.records();
+    // ANY differs from transport to transport
+    CacheDependency dependency = type == Type.ANY ? null : found.dependency();
+    var targets = new Targets(question, catalog, dependency, found.isStale());
+    CNAMERecord alias = set.alias();
+    if (alias != null && type != Type.CNAME && type != Type.ANY) {
+      return targets.follow(alias, NameRecords.configuredLimit(type, settings), origin.length());
+    }
+    List<Record> additional = new ArrayList<>(set.additional());
+    additional.addAll(targets.addresses(records, additional));
+    additional.addAll(targets.addresses(additional, additional));
+    if (records.isEmpty()) {
+      return negative(Rcode.NOERROR, question.name(), origin, catalog, additional, dependency);
+    }
+    // Consul and most servers show the name servers beside the SOA
+    List<Record> beside = type == Type.SOA ? List.of(authority.ns(origin)) : List.of();
+    return new DnsResponse(
+        Rcode.NOERROR,
+        true,
+        List.of(),
+        records,
+        set.weights(),
+        found.limit(type, settings),
+        beside,
+        additional,
+        targets.extendedError(),
+        origin.length(),
+        targets.dependency());
+  }
+
+  /** One RRset over UDP, to limit amplification; all RRsets over TCP (RFC 8482). */
+  private List<Record> any(DnsQuestion question, NameRecords found) {
+    List<Record> records = new ArrayList<>();
+    for (int type : found.types()) {
+      List<Record> all = found.of(type).records();
+      List<Record> more = all.subList(0, Math.min(all.size(), found.limit(type, settings)));
+      records.addAll(more);
+      if (!more.isEmpty() && !question.overTcp()) {
+        break;
+      }
+    }
+    return records;
+  }
+
+  /**
+   * The SOA of a zone for a negative response.
+   *
+   * @param owner the name that it is given at. Where the name exists, that is the name itself: a
+   *     forwarder for a part of the zone accepts no SOA from above that part, and BIND no response
+   *     without one
+   */
+  private Record soa(Name owner, Name origin, CatalogSnapshot catalog) {
+    return authority.soa(owner, origin, catalog);
+  }
+
+  private DnsResponse negative(
+      int rcode,
+      Name owner,
+      Name origin,
+      CatalogSnapshot catalog,
+      List<Record> additional,
+      @Nullable CacheDependency dependency) {
+    List<Record> soa = List.of(soa(owner, origin, catalog));
+    return new DnsResponse(
+        rcode,
+        true,
+        List.of(),
+        List.of(),
+        List.of(),
+        Integer.MAX_VALUE,
+        soa,
+        additional,
+        -1,
+        origin.length(),
+        dependency);
+  }
+
+  public boolean dependsOnSource() {
+    return dependsOnSource(selection.consul()) || dependsOnSource(selection.browsing());
+  }
+
+  private static boolean dependsOnSource(SelectionPolicy policy) {
+    return policy.locality() == Locality.SHORTEST_ROUND_TRIP || policy.subsetMax().isPresent();
+  }
+
+  public QuerySource source(DnsQuery query, CatalogSnapshot catalog) {
+    return QuerySource.of(query, indexOf(catalog), node);
+  }
+
+  private SelectionContext context(DnsQuestion question) {
+    QuerySource source = question.source();
+    String caller = source.name().isEmpty() ? node : source.name();
+    RoundTrips roundTrips =
+        source.isMember() ? selection.roundTrips().apply(caller) : RoundTrips.UNKNOWN;
+    return SelectionContext.builder(Instant.ofEpochMilli(question.nowEpochMillis()))
+        .caller(caller)
+        .zone(selection.zone().orElse(""))
+        .roundTrips(roundTrips)
+        .build();
+  }
+
+  private CatalogIndex indexOf(CatalogSnapshot catalog) {
+    CatalogIndex known = index;
+    if (known == null || known.catalog() != catalog) {
+      known = new CatalogIndex(catalog, known);
+      index = known;
+    }
+    return known;
+  }
+
+  /**
+   * Completes one response with the records of the names that it leads to: an alias with those of
+   * its target (RFC 1034 section 4.3.2), and SRV records with the addresses of theirs (RFC 2782).
+   * Stub resolvers do not look further. The names may lie in our zones or outside, and one may lead
+   * to the other. Used by one query.
+   */
+  private final class Targets {
+    /** The limit of host names resolved for an SRV response; clients look the others up. */
+    private static final int SERVERS_MAX = 100;
+
+    /** TTLs count down, so a response with upstream records is valid for a second. */
+    private static final long RESOLVED_MILLIS = 1_000;
+
+    private final DnsQuestion question;
+    private final CatalogSnapshot catalog;
+
+    private @Nullable CacheDependency dependency;
+    private boolean stale;
+
+    // where the last alias led to
+    private final List<Record> aliases = new ArrayList<>();
+    private int rcode;
+    private List<Record> records = List.of();
+    private List<Integer> weights = List.of();
+    private List<Record> authority = List.of();
+
+    /**
+     * @param dependency of the incomplete response
+     * @param stale whether its records are stale
+     */
+    Targets(
+        DnsQuestion question,
+        CatalogSnapshot catalog,
+        @Nullable CacheDependency dependency,
+        boolean stale) {
+      this.question = question;
+      this.catalog = catalog;
+      this.dependency = dependency;
+      this.stale = stale;
+    }
+
+    /** The dependency of the completed response; null if it must not be cached. */
+    @Nullable CacheDependency dependency() {
+      return dependency;
+    }
+
+    /** The extended error of the completed response; -1 for none. */
+    int extendedError() {
+      return stale ? DnsResponse.STALE_ANSWER : -1;
+    }
+
+    /** The response that begins with an alias of the question's name. */
+    DnsResponse follow(CNAMERecord alias, int limit, int originBytes) {
+      follow(alias.getTarget(), question.type(), question.name());
+      aliases.add(0, alias);
+      return new DnsResponse(
+          rcode,
+          true,
+          List.copyOf(aliases),
+          records,
+          weights,
+          limit,
+          authority,
+          List.of(),
+          extendedError(),
+          originBytes,
+          dependency);
+    }
+
+    /**
+     * The addresses of SRV targets that have none among the additional records yet.
+     *
+     * @param servers records of any type
+     */
+    List<Record> addresses(List<Record> servers, List<Record> additional) {
+      Set<Name> done = new HashSet<>();
+      additional.stream().filter(Targets::isAddress).forEach(each -> done.add(each.getName()));
+      List<Record> found = new ArrayList<>();
+      int resolved = 0;
+      for (Record each : servers) {
+        if (each instanceof SRVRecord server
+            && resolved < SERVERS_MAX
+            && done.add(server.getTarget())) {
+          resolved++;
+          // at the target's own name, even if that is an alias: clients look for nothing else
+          for (int type : new int[] {Type.A, Type.AAAA}) {
+            follow(server.getTarget(), type, Name.root);
+            records.stream()
+                .limit(HostRecords.RECORDS_MAX)
+                .forEach(address -> found.add(address.withName(server.getTarget())));
+          }
+        }
+      }
+      return found;
+    }
+
+    private static boolean isAddress(Record each) {
+      return each.getType() == Type.A || each.getType() == Type.AAAA;
+    }
+
+    private void follow(Name first, int type, Name from) {
+      aliases.clear();
+      rcode = Rcode.NOERROR;
+      records = List.of();
+      weights = List.of();
+      authority = List.of();
+      Set<Name> seen = new HashSet<>(List.of(from));
+      @Nullable Name next = first;
+      while (next != null && seen.add(next) && seen.size() <= HostRecords.ALIASES_MAX) {
+        Located own = locate(next, question, catalog);
+        next = own == null ? resolved(next, type) : own(next, own, type);
+      }
+    }
+
+    /** Takes over the records of a name in our zones; the next name if it is an alias. */
+    private @Nullable Name own(Name name, Located own, int type) {
+      NameRecords found = own.records();
+      dependOn(found == null ? null : found.dependency());
+      stale |= found != null && found.isStale();
+      RecordSet set = found == null ? RecordSet.EMPTY : found.of(type);
+      CNAMERecord alias = set.alias();
+      if (alias != null) {
+        aliases.add(alias);
+        return alias.getTarget();
+      }
+      if (set.records().isEmpty()) {
+        rcode = found == null ? Rcode.NXDOMAIN : Rcode.NOERROR;
+        authority = List.of(soa(found == null ? own.origin() : name, own.origin(), catalog));
+      } else {
+        records = set.records();
+        weights = set.weights();
+      }
+      return null;
+    }
+
+    /** The same for the response of a resolver, which may not know our zones. */
+    private @Nullable Name resolved(Name name, int type) {
+      HostRecords found = question.hosts().find(name, type);
+      if (found == null || found.isFailure()) {
+        dependency = null;
+        return null;
+      }
+      long now = question.nowEpochMillis();
+      dependOn(
+          CacheDependency.until(Math.min(found.validUntilEpochMillis(), now + RESOLVED_MILLIS)));
+      aliases.addAll(found.withTtl(found.aliases(), now));
+      if (found.records().isEmpty() && !found.aliases().isEmpty()) {
+        Record last = found.aliases().get(found.aliases().size() - 1);
+        Name target = ((CNAMERecord) last).getTarget();
+        if (zoneOf(target) != null) {
+          return target;
+        }
+      }
+      rcode = found.rcode();
+      records = found.withTtl(found.records(), now);
+      authority = found.withTtl(found.authority(), now);
+      return null;
+    }
+
+    private void dependOn(@Nullable CacheDependency more) {
+      dependency = dependency == null || more == null ? null : dependency.and(more);
+    }
+  }
+}

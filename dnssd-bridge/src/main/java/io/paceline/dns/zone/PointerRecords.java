@@ -1,0 +1,30 @@
+package io.paceline.dns.zone;
+
+import io.paceline.dns.records.CacheDependency;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
+
+/**
+ * A name that has nothing but PTR records.
+ *
+ * @param pointers the records
+ * @param dependency what they were made from, if that is known
+ */
+record PointerRecords(RecordSet pointers, @Nullable CacheDependency dependency)
+    implements NameRecords {
+  PointerRecords(List<Record> pointers, @Nullable CacheDependency dependency) {
+    this(RecordSet.of(pointers), dependency);
+  }
+
+  @Override
+  public RecordSet of(int type) {
+    return type == Type.PTR ? pointers : RecordSet.EMPTY;
+  }
+
+  @Override
+  public List<Integer> types() {
+    return List.of(Type.PTR);
+  }
+}

@@ -1,0 +1,45 @@
+package io.paceline.dns.zone;
+
+import io.paceline.dns.records.Labels;
+import io.paceline.dns.wire.DnsQuery;
+import java.net.InetAddress;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client of a query: a member, identified by its address or by the client subnet (RFC 7871), or
+ * else a plain address. It is looked up only if responses depend on the client.
+ *
+ * @param name the member's name, or the address or subnet as digits; empty for this host itself
+ * @param isMember whether it is a name
+ */
+public record QuerySource(String name, boolean isMember) {
+  /** This host, or an unspecified client. */
+  public static final QuerySource HERE = new QuerySource("", true);
+
+  public boolean isHere() {
+    return name.isEmpty();
+  }
+
+  static QuerySource of(DnsQuery query, CatalogIndex index, String node) {
+    byte @Nullable [] subnet = query.subnet();
+    if (subnet == null) {
+      return query.client.isLoopbackAddress() ? HERE : of(query.client, index, node);
+    }
+    return of(subnet, query.subnetSource(), index, node);
+  }
+
+  private static QuerySource of(InetAddress client, CatalogIndex index, String node) {
+    byte[] address = client.getAddress();
+    return of(address, 8 * address.length, index, node);
+  }
+
+  private static QuerySource of(byte[] address, int bits, CatalogIndex index, String node) {
+    String hex = HexFormat.of().formatHex(address);
+    String member = index.memberIn(hex, bits);
+    if (member == null) {
+      return new QuerySource(hex + "/" + bits, false);
+    }
+    return Labels.same(member, node) ? HERE : new QuerySource(member, true);
+  }
+}

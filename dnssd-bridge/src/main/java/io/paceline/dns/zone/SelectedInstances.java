@@ -1,0 +1,113 @@
+package io.paceline.dns.zone;
+
+import static io.paceline.dns.records.SrvRecords.configuredWeight;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.Selection;
+import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.selection.Selector;
+import io.paceline.dns.config.ResponseConfig;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The instances that a response contains, and the weight of each in SRV records (RFC 2782).
+ * Configured weights are used unchanged, as in Consul. If warm-up or zone preference reduces one,
+ * all are scaled so that the greatest is 65,535: a weight of 1 cannot be halved, and HAProxy tells
+ * weights apart by the upper byte only.
+ *
+ * <p>Weight 0 is RFC 2782's last resort: such instances are returned with the others, with that
+ * weight, so that clients decide; they are never the first. Immutable.
+ *
+ * <p>The order is by a hash of the instance: a client that gets a part of a large service gets
+ * neighbours in this order, which should not be neighbours in one rack. An instance that is added
+ * or removed moves the others by one place at most.
+ *
+ * @param entries those of weight 0 come last
+ * @param weights one for each, 0 to 65,535
+ * @param validUntilEpochMillis when drain or warm-up changes it though no view has changed
+ */
+record SelectedInstances(
+    List<ServiceEntry> entries, List<Integer> weights, long validUntilEpochMillis) {
+  private static final int WEIGHT_MAX = 65_535;
+
+  /** Shares are sums of floating-point numbers. */
+  private static final double EXACT = 1 - 1e-9;
+
+  static SelectedInstances of(
+      List<ServiceEntry> all, SelectionPolicy policy, SelectionContext context) {
+    List<ServiceEntry> weightless = all.stream().filter(e -> configuredWeight(e) == 0).toList();
+    List<ServiceEntry> weighted = all.stream().filter(e -> configuredWeight(e) > 0).toList();
+    Selection first = Selector.select(weighted, policy, context);
+    Selection last = Selector.select(weightless, policy, context);
+    List<Integer> selectedWeights = weights(first);
+    List<ServiceEntry> entries = new ArrayList<>();
+    List<Integer> weights = new ArrayList<>();
+    for (int i : order(first.entries())) {
+      entries.add(first.entries().get(i));
+      weights.add(selectedWeights.get(i));
+    }
+    for (int i : order(last.entries())) {
+      entries.add(last.entries().get(i));
+      weights.add(0);
+    }
+    long until = Math.min(expiryMillis(first), expiryMillis(last));
+    return new SelectedInstances(entries, weights, until);
+  }
+
+  /** Restricts a policy to the health states that responses may include. */
+  static SelectionPolicy narrowed(SelectionPolicy policy, ResponseConfig responses) {
+    return responses.onlyPassing()
+        ? policy.toBuilder().worstHealth(HealthStatus.PASSING).build()
+        : policy;
+  }
+
+  boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
+  private static int[] order(List<ServiceEntry> entries) {
+    return IntStream.range(0, entries.size())
+        .boxed()
+        .sorted(Comparator.comparingInt(i -> hash(entries.get(i))))
+        .mapToInt(Integer::intValue)
+        .toArray();
+  }
+
+  private static int hash(ServiceEntry entry) {
+    int hash = 31 * entry.node().name().hashCode() + entry.instance().id().hashCode();
+    hash = (hash ^ hash >>> 16) * 0x85ebca6b; // MurmurHash3's finalizer: names differ at their end
+    hash = (hash ^ hash >>> 13) * 0xc2b2ae35;
+    return hash ^ hash >>> 16;
+  }
+
+  private static List<Integer> weights(Selection selection) {
+    double most = 0; // share for a weight of 1, among instances at their full weight
+    double greatest = 0;
+    double least = Double.MAX_VALUE;
+    for (int i = 0; i < selection.size(); i++) {
+      double perWeight = selection.share(i) / configuredWeight(selection.entries().get(i));
+      most = Math.max(most, perWeight);
+      least = Math.min(least, perWeight);
+      greatest = Math.max(greatest, selection.share(i));
+    }
+    List<Integer> weights = new ArrayList<>(selection.size());
+    for (int i = 0; i < selection.size(); i++) {
+      boolean asConfigured = least > most * EXACT;
+      weights.add(
+          asConfigured
+              ? configuredWeight(selection.entries().get(i))
+              : Math.max(1, (int) Math.round(selection.share(i) / greatest * WEIGHT_MAX)));
+    }
+    return weights;
+  }
+
+  private static long expiryMillis(Selection selection) {
+    return selection.validUntil().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE);
+  }
+}

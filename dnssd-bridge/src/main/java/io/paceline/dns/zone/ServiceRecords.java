@@ -1,0 +1,183 @@
+package io.paceline.dns.zone;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.records.CacheDependency;
+import io.paceline.dns.records.IpAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Type;
+
+/**
+ * The records of a service under Consul's domain: the addresses of its instances, where each of
+ * them listens, and their attributes. Used by one query.
+ */
+public final class ServiceRecords implements NameRecords {
+
+  private final Zone.Lookup lookup;
+  private final List<ServiceEntry> entries;
+  private final List<Integer> weights;
+  private final int priority;
+  private final HostNames hosts;
+  private final ResponseConfig settings;
+  private final long ttl;
+  private final CacheDependency dependency;
+
+  ServiceRecords(
+      Zone.Lookup lookup,
+      SelectedInstances selected,
+      int priority,
+      HostNames hosts,
+      ResponseConfig settings,
+      long ttl,
+      CacheDependency dependency) {
+    this.lookup = lookup;
+    this.entries = selected.entries();
+    this.weights = selected.weights();
+    this.priority = priority;
+    this.hosts = hosts;
+    this.settings = settings;
+    this.ttl = ttl;
+    this.dependency = dependency;
+  }
+
+  @Override
+  public RecordSet of(int type) {
+    return switch (type) {
+      case Type.A, Type.AAAA -> addressesOrAlias(type);
+      case Type.CNAME -> RecordSet.of(alias());
+      case Type.SRV -> srvRecords();
+      case Type.TXT -> txtRecords();
+      default -> RecordSet.EMPTY;
+    };
+  }
+
+  @Override
+  public List<Integer> types() {
+    boolean alias = !alias().isEmpty();
+    return alias
+        ? List.of(Type.CNAME, Type.SRV, Type.TXT)
+        : List.of(Type.A, Type.AAAA, Type.SRV, Type.TXT);
+  }
+
+  /** TXT has the limit of SRV, so that both describe the same instances. */
+  @Override
+  public int limit(int type, ResponseConfig config) {
+    return NameRecords.configuredLimit(type == Type.TXT ? Type.SRV : type, config);
+  }
+
+  /** Instances that share an address share a record, which comes first as often as they all. */
+  private RecordSet addressesOrAlias(int type) {
+    Map<Record, Integer> sums = new LinkedHashMap<>();
+    for (int i = 0; i < entries.size(); i++) {
+      IpAddress ip = IpAddress.parse(entries.get(i).address());
+      if (ip != null && ip.type() == type) {
+        sums.merge(ip.record(lookup.name(), ttl), weights.get(i), ServiceRecords::sum);
+      }
+    }
+    return sums.isEmpty() ? RecordSet.of(alias()) : weighted(sums, List.of());
+  }
+
+  private static int sum(int a, int b) {
+    return (int) Math.min(Integer.MAX_VALUE, (long) a + b);
+  }
+
+  @Override
+  public CacheDependency dependency() {
+    return dependency;
+  }
+
+  @Override
+  public boolean isStale() {
+    return entries.get(0).isStale();
+  }
+
+  /**
+   * A host name in the place of an address. An alias must be alone at its name (RFC 1034 section
+   * 3.6.2), so one instance with an address suppresses it, and there is one at most.
+   */
+  private List<Record> alias() {
+    Name target = null;
+    for (ServiceEntry entry : entries) {
+      if (IpAddress.parse(entry.address()) != null) {
+        return List.of();
+      }
+      target = target == null ? AddressRecords.hostName(entry.address()) : target;
+    }
+    return target == null
+        ? List.of()
+        : List.of(new CNAMERecord(lookup.name(), DClass.IN, ttl, target));
+  }
+
+  private RecordSet srvRecords() {
+    Map<Record, Integer> records = new LinkedHashMap<>();
+    Set<Record> addresses = new LinkedHashSet<>();
+    for (Server server : onePerEndpoint(servers())) {
+      records.put(server.srv(), server.srv().getWeight());
+      addresses.addAll(hosts.addresses(server.srv().getTarget(), server.entry()));
+    }
+    return weighted(records, List.copyOf(addresses));
+  }
+
+  /**
+   * A client's subset of a large service is chosen by position and weight. So where a limit
+   * applies, the TXT records must match the SRV records one to one, and instances that share an SRV
+   * record cannot each have their own.
+   */
+  private RecordSet txtRecords() {
+    List<Server> all = servers();
+    boolean limited = all.size() > Math.min(settings.srvRecordLimit(), settings.udpAnswerLimit());
+    Map<Record, Integer> records = new LinkedHashMap<>();
+    for (Server server : limited ? onePerEndpoint(all) : all) {
+      Record txt =
+          ServiceTxt.of(server.srv(), server.entry().instance(), settings.txtTagsAndMeta());
+      records.putIfAbsent(txt, server.srv().getWeight());
+    }
+    return weighted(records, List.of());
+  }
+
+  /** The instances that a legal name leads to. */
+  private List<Server> servers() {
+    List<Server> servers = new ArrayList<>(entries.size());
+    for (int i = 0; i < entries.size(); i++) {
+      ServiceEntry entry = entries.get(i);
+      Name target = hosts.target(entry, lookup.origin(), false);
+      if (target != null) {
+        int port = entry.instance().port();
+        var srv =
+            new SRVRecord(lookup.name(), DClass.IN, ttl, priority, weights.get(i), port, target);
+        servers.add(new Server(entry, srv));
+      }
+    }
+    return servers;
+  }
+
+  /** Instances with the same target and port share the SRV record of the first. */
+  private static List<Server> onePerEndpoint(List<Server> servers) {
+    Map<Endpoint, Server> first = new LinkedHashMap<>();
+    servers.forEach(server -> first.putIfAbsent(server.endpoint(), server));
+    return List.copyOf(first.values());
+  }
+
+  private static RecordSet weighted(Map<Record, Integer> weights, List<Record> additional) {
+    return new RecordSet(List.copyOf(weights.keySet()), List.copyOf(weights.values()), additional);
+  }
+
+  /** An instance with its SRV record. */
+  private record Server(ServiceEntry entry, SRVRecord srv) {
+    Endpoint endpoint() {
+      return new Endpoint(srv.getTarget(), srv.getPort());
+    }
+  }
+
+  private record Endpoint(Name target, int port) {}
+}

@@ -1,0 +1,132 @@
+package io.paceline.dns.zone;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.records.IpAddress;
+import io.paceline.dns.records.Labels;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.NSRecord;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SOARecord;
+import org.xbill.DNS.Type;
+
+/**
+ * The SOA and NS records of every zone. No file holds them: the serial is the catalog's version,
+ * the name server is {@code ns} below the zone, and that name resolves. Immutable.
+ */
+final class ZoneAuthority {
+  // Consul's SOA timers. Only secondaries use them, and this server has no zone transfer.
+  private static final long REFRESH_SECONDS = 3_600;
+  private static final long RETRY_SECONDS = 600;
+  private static final long EXPIRE_SECONDS = 86_400;
+
+  static final String NAME_SERVER = "ns";
+
+  private static final String MAILBOX = "hostmaster";
+
+  private final Name domain;
+  private final String node;
+  private final @Nullable IpAddress bound;
+  private final long negativeTtl;
+  private final long nodeTtl;
+
+  ZoneAuthority(DnsConfig config) {
+    this.domain = Labels.absolute(config.domain());
+    this.node = config.node().orElse("");
+    this.negativeTtl = config.ttls().negative().toSeconds();
+    this.nodeTtl = config.ttls().node().toSeconds();
+    boolean wildcard = config.bind().getAddress().isAnyLocalAddress();
+    this.bound = wildcard ? null : IpAddress.parse(config.bind().getAddress().getHostAddress());
+  }
+
+  /**
+   * The SOA of a zone. Its TTL is its minimum field: that of negative responses (RFC 2308 section
+   * 5).
+   *
+   * @param owner the name that it is given at
+   */
+  Record soa(Name owner, Name origin, CatalogSnapshot catalog) {
+    Name below = serverDomain(origin);
+    return new SOARecord(
+        owner,
+        DClass.IN,
+        negativeTtl,
+        below(NAME_SERVER, below),
+        below(MAILBOX, below),
+        catalog.version() & 0xffff_ffffL,
+        REFRESH_SECONDS,
+        RETRY_SECONDS,
+        EXPIRE_SECONDS,
+        negativeTtl);
+  }
+
+  Record ns(Name origin) {
+    return new NSRecord(origin, DClass.IN, nodeTtl, below(NAME_SERVER, serverDomain(origin)));
+  }
+
+  /** The address of the name server, which is this one; none where it is not known. */
+  List<Record> glue(Name origin, CatalogSnapshot catalog) {
+    IpAddress address = address(catalog);
+    Name owner = below(NAME_SERVER, serverDomain(origin));
+    return address == null ? List.of() : List.of(address.record(owner, nodeTtl));
+  }
+
+  /** The name server's own name. */
+  NameRecords server(Name owner, CatalogSnapshot catalog) {
+    IpAddress address = address(catalog);
+    return address == null ? NameRecords.NONE : new AddressRecords(owner, address, nodeTtl, false);
+  }
+
+  /** The records at the zone apex. */
+  NameRecords apex(Name origin, CatalogSnapshot catalog) {
+    return new Apex(origin, catalog);
+  }
+
+  private @Nullable IpAddress address(CatalogSnapshot catalog) {
+    Optional<NodeEntry> self = node.isEmpty() ? Optional.empty() : catalog.node(node);
+    IpAddress announced = self.map(n -> IpAddress.parse(n.address())).orElse(null);
+    return announced == null ? bound : announced;
+  }
+
+  /** Reverse zones have no hosts of their own. */
+  private Name serverDomain(Name origin) {
+    return ReverseName.isBelowArpa(origin) ? domain : origin;
+  }
+
+  private static Name below(String label, Name origin) {
+    Name name = Labels.prepend(label, origin);
+    if (name == null) {
+      throw new IllegalStateException("a zone's name leaves no room for " + label);
+    }
+    return name;
+  }
+
+  private final class Apex implements NameRecords {
+    private final Name origin;
+    private final CatalogSnapshot catalog;
+
+    private Apex(Name origin, CatalogSnapshot catalog) {
+      this.origin = origin;
+      this.catalog = catalog;
+    }
+
+    @Override
+    public RecordSet of(int type) {
+      return switch (type) {
+        case Type.SOA -> RecordSet.of(List.of(soa(origin, origin, catalog)), glue(origin, catalog));
+        case Type.NS -> RecordSet.of(List.of(ns(origin)), glue(origin, catalog));
+        default -> RecordSet.EMPTY;
+      };
+    }
+
+    @Override
+    public List<Integer> types() {
+      return List.of(Type.SOA, Type.NS);
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package io.paceline.dns.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.paceline.dns.FixedCatalog;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.config.UpdateConfig;
+import io.paceline.dns.config.UpdateKey;
+import io.paceline.dns.query.QueryOutcome.Answered;
+import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
+import io.paceline.dns.query.QueryOutcome.AwaitsImport;
+import io.paceline.dns.query.QueryOutcome.Deferred;
+import io.paceline.dns.query.QueryOutcome.Dropped;
+import io.paceline.dns.query.QueryOutcome.Forwarded;
+import io.paceline.dns.query.QueryOutcome.Signed;
+import io.paceline.dns.resolve.HostQuery;
+import io.paceline.dns.wire.DnsQuery;
+import io.paceline.testing.fakes.FakeDatacenters;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.xbill.DNS.Type;
+import org.xbill.DNS.Update;
+
+/** The outcome of a message says what it waits for. */
+class QueryProcessorTest {
+  private final DnsConfig.Builder config = DnsConfig.builder();
+
+  private static DnsQuery received(byte[] message) {
+    var query = new DnsQuery();
+    query.read(Unpooled.wrappedBuffer(message), WireExchange.CLIENT, false);
+    return query;
+  }
+
+  private static QueryOutcome ask(WireExchange server, String name) {
+    return server.processor.respond(received(WireExchange.query(name, Type.A)), 0);
+  }
+
+  @Test
+  void name_outside_the_zones_is_forwarded_only_if_there_are_recursors() {
+    var plain = new WireExchange(config.build(), new FixedCatalog());
+    config.recursors(RecursorConfig.builder().servers(List.of("192.0.2.1")).build());
+    var recursive = new WireExchange(config.build(), new FixedCatalog());
+
+    assertThat(ask(plain, "example.org")).isInstanceOf(Answered.class);
+    assertThat(ask(recursive, "example.org")).isInstanceOf(Forwarded.class);
+  }
+
+  @Test
+  void query_for_a_node_at_a_host_name_waits_for_that_name() {
+    var catalog = new FixedCatalog().node("n1", "db.example", Map.of());
+    var server = new WireExchange(config.build(), catalog);
+
+    var waiting = (AwaitsHosts) ask(server, "n1.node.consul");
+
+    assertThat(waiting.missing())
+        .containsExactly(new HostQuery(WireExchange.name("db.example"), Type.A));
+    assertThat(server.processor.resume(waiting, false, 0)).isInstanceOf(Answered.class);
+  }
+
+  @Test
+  void update_is_deferred_if_there_are_keys() {
+    var keys = List.of(UpdateKey.of("web", new byte[32], List.of("web")));
+    config.updates(UpdateConfig.builder().keys(keys).build());
+    var server = new WireExchange(config.build(), new FixedCatalog());
+    byte[] update = new Update(WireExchange.name("dnssd.consul")).toWire();
+
+    assertThat(server.processor.respond(received(update), 0)).isInstanceOf(Signed.class);
+  }
+
+  @Test
+  void queries_that_wait_for_an_import_are_limited() {
+    var world = new FakeDatacenters();
+    world.linkSlowly("dc2");
+    var server = new WireExchange(config.build(), world.catalog);
+    var first = (Deferred) ask(server, "first.service.consul");
+    for (int i = 1; i < QueryProcessor.AWAITING_IMPORT_MAX; i++) {
+      assertThat(ask(server, "s" + i + ".service.consul")).isInstanceOf(AwaitsImport.class);
+    }
+
+    assertThat(ask(server, "web.service.consul")).isInstanceOf(Answered.class);
+    server.processor.resume(first, false, 0);
+    assertThat(ask(server, "db.service.consul")).isInstanceOf(AwaitsImport.class);
+  }
+
+  @Test
+  void exception_in_the_parser_is_counted_as_a_failure() {
+    var server = new WireExchange(config.build(), new FixedCatalog());
+    DnsQuery query = received(WireExchange.query("web.service.consul", Type.A));
+    query.bytes = new byte[1]; // shorter than its size, which no message can cause
+
+    assertThat(server.processor.respond(query, 0)).isInstanceOf(Dropped.class);
+    assertThat(server.counters.failures.sum()).isOne();
+  }
+}

@@ -1,0 +1,121 @@
+package io.paceline.dns.query;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.query.QueryOutcome.Answered;
+import io.paceline.dns.query.QueryOutcome.Deferred;
+import io.paceline.dns.wire.DnsQuery;
+import io.paceline.dns.wire.EdnsWriter;
+import io.paceline.dns.wire.ServerCookies;
+import io.paceline.dns.wire.WireBuffer;
+import io.paceline.dns.zone.DnsResponder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.Random;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.TextParseException;
+
+/** Processes queries in wire format, without sockets. */
+public final class WireExchange {
+  public static final long NOW_SECONDS = 1_700_000_000;
+  public static final InetAddress CLIENT = InetAddress.getLoopbackAddress();
+
+  final QueryProcessor processor;
+  private final DnsQuery query = new DnsQuery();
+  public final DnsCounters counters = new DnsCounters();
+
+  public WireExchange(DnsConfig config, ServiceCatalog catalog) {
+    var cookies = new ServerCookies(new Random(7), NOW_SECONDS);
+    var edns =
+        new EdnsWriter(
+            cookies, config.responses().udpPayloadMax(), config.clientLimits().idleTimeout());
+    processor =
+        new QueryProcessor(
+            new DnsResponder(config),
+            catalog,
+            new ResponseCache(1 << 20),
+            config,
+            edns,
+            counters,
+            ResponseRateLimit.of(config.clientLimits(), new Random(8)),
+            new SplittableRandom(1));
+  }
+
+  /** The response's bytes; null where there is none. */
+  byte @Nullable [] send(byte[] query, boolean tcp) {
+    return send(query, CLIENT, tcp, NOW_SECONDS);
+  }
+
+  /** There is no resolver here, so host names outside the zones are unknown. */
+  public byte @Nullable [] send(byte[] message, InetAddress from, boolean tcp, long nowSeconds) {
+    query.read(Unpooled.wrappedBuffer(message), from, tcp);
+    QueryOutcome outcome = processor.respond(query, 1_000 * nowSeconds);
+    if (outcome instanceof Deferred deferred) {
+      outcome = processor.resume(deferred, false, 1_000 * nowSeconds);
+    }
+    return outcome instanceof Answered answered
+        ? Arrays.copyOfRange(answered.response().array(), tcp ? 2 : 0, answered.response().size())
+        : null;
+  }
+
+  /** A UDP response, valid until the next one. */
+  WireBuffer respond(ByteBuf message) {
+    query.read(message, CLIENT, false);
+    return ((Answered) processor.respond(query, 1_000 * NOW_SECONDS)).response();
+  }
+
+  public Message udp(byte[] query) {
+    return parse(send(query, false));
+  }
+
+  public Message tcp(byte[] query) {
+    return parse(send(query, true));
+  }
+
+  /** A missing or unparsable response fails the test. */
+  public static Message parse(byte @Nullable [] response) {
+    if (response == null) {
+      throw new AssertionError("no response");
+    }
+    try {
+      return new Message(response);
+    } catch (IOException e) {
+      throw new UncheckedIOException("unparsable response", e);
+    }
+  }
+
+  public static byte[] query(String name, int type) {
+    return message(name, type, DClass.IN).toWire();
+  }
+
+  public static byte[] query(String name, int type, int udpPayload) {
+    Message message = message(name, type, DClass.IN);
+    message.addRecord(new OPTRecord(udpPayload, 0, 0), org.xbill.DNS.Section.ADDITIONAL);
+    return message.toWire();
+  }
+
+  public static Message message(String name, int type, int dclass) {
+    Message message = new Message(4711);
+    message.getHeader().setFlag(org.xbill.DNS.Flags.RD);
+    message.addRecord(Record.newRecord(name(name), type, dclass), org.xbill.DNS.Section.QUESTION);
+    return message;
+  }
+
+  public static Name name(String text) {
+    try {
+      return Name.fromString(text, Name.root);
+    } catch (TextParseException e) {
+      throw new IllegalArgumentException(text, e);
+    }
+  }
+}

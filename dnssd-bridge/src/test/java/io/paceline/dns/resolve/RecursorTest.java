@@ -1,0 +1,249 @@
+package io.paceline.dns.resolve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.util.NetUtil;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.dns.ConsulVectorCatalog;
+import io.paceline.dns.DnsServer;
+import io.paceline.dns.FixedCatalog;
+import io.paceline.dns.RawQuery;
+import io.paceline.dns.RemoteServer;
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.query.WireExchange;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.EDNSOption;
+import org.xbill.DNS.ExtendedErrorCodeOption;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/** External names, forwarded to another server: here one of ours that has the zone "example". */
+class RecursorTest {
+  private static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+  private DnsServer resolver;
+
+  @BeforeEach
+  void startResolver() throws IOException {
+    FixedCatalog external = new FixedCatalog().node("n1", "192.0.2.1", Map.of());
+    for (int i = 1; i <= 100; i++) {
+      external.instance(
+          ServiceInstance.builder("many").id("i" + i).node("n1").address("192.0.2." + i));
+    }
+    resolver =
+        DnsServer.start(DnsConfig.builder().bind(ANY_PORT).domain("example").build(), external);
+  }
+
+  @AfterEach
+  void stopResolver() {
+    resolver.close();
+  }
+
+  private static DnsServer start(InetSocketAddress... recursors) throws IOException {
+    var settings =
+        RecursorConfig.builder()
+            .servers(Stream.of(recursors).map(NetUtil::toSocketAddressString).toList())
+            .timeout(Duration.ofSeconds(10))
+            .build();
+    DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
+    return DnsServer.start(config, ConsulVectorCatalog.load());
+  }
+
+  private static Message udp(DnsServer server, byte[] query) throws IOException {
+    return new RemoteServer(server.address()).udp(query);
+  }
+
+  private static Message tcp(DnsServer server, byte[] query) throws IOException {
+    return new RemoteServer(server.address()).tcp(query);
+  }
+
+  @Test
+  void external_name_gets_the_recursors_response_and_our_own_names_are_not_forwarded()
+      throws IOException {
+    try (DnsServer server = start(resolver.address())) {
+      Message response = udp(server, WireExchange.query("N1.node.ExAmple", Type.A));
+      assertThat(response.getHeader().getID()).isEqualTo(4711);
+      assertThat(response.getRcode()).isEqualTo(Rcode.NOERROR);
+      assertThat(response.getQuestion().getName()).hasToString("N1.node.ExAmple.");
+      assertThat(
+              ((ARecord) response.getSection(Section.ANSWER).get(0)).getAddress().getHostAddress())
+          .isEqualTo("192.0.2.1");
+      assertThat(response.getHeader().getFlag(Flags.RA)).isTrue();
+      assertThat(response.getHeader().getFlag(Flags.AA)).isFalse();
+      assertThat(response.getOPT()).as("the client has no EDNS").isNull();
+      Message own = udp(server, WireExchange.query("web.service.consul", Type.A));
+      assertThat(own.getSection(Section.ANSWER)).hasSize(3);
+      assertThat(own.getHeader().getFlag(Flags.RA)).isTrue();
+      assertThat(own.getHeader().getFlag(Flags.AA)).isTrue();
+      assertThat(server.statistics().forwarded()).isEqualTo(1);
+      assertThat(resolver.statistics().udpQueries()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void name_that_the_recursor_does_not_know_does_not_exist() throws IOException {
+    try (DnsServer server = start(resolver.address())) {
+      Message response = udp(server, WireExchange.query("x.node.example", Type.A, 1_232));
+      assertThat(response.getRcode()).isEqualTo(Rcode.NXDOMAIN);
+      assertThat(response.getSection(Section.AUTHORITY)).hasSize(1);
+      assertThat(response.getOPT()).isNotNull();
+    }
+  }
+
+  @Test
+  void response_is_truncated_to_the_clients_size_and_complete_over_tcp() throws IOException {
+    try (DnsServer server = start(resolver.address())) {
+      byte[] query = WireExchange.query("many.service.example", Type.A);
+      Message cut = udp(server, query);
+      assertThat(cut.getHeader().getFlag(Flags.TC)).isTrue();
+      assertThat(cut.toWire().length).isLessThanOrEqualTo(512);
+      Message whole = tcp(server, query);
+      assertThat(whole.getHeader().getFlag(Flags.TC)).isFalse();
+      assertThat(whole.getSection(Section.ANSWER)).hasSize(100);
+    }
+  }
+
+  @Test
+  void next_recursor_is_queried_when_one_refuses_or_its_port_is_closed() throws IOException {
+    try (Socket held = new Socket(); // bound to reserve the port, but not listening
+        DnsServer refuses = DnsServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
+        DnsServer server = start(closed(held), refuses.address(), resolver.address())) {
+      byte[] query = WireExchange.query("n1.node.example", Type.A);
+      assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(1);
+      assertThat(tcp(server, query).getSection(Section.ANSWER)).hasSize(1);
+      assertThat(refuses.statistics().refused()).isEqualTo(2);
+    }
+  }
+
+  private static InetSocketAddress closed(Socket held) throws IOException {
+    held.bind(ANY_PORT);
+    return (InetSocketAddress) held.getLocalSocketAddress();
+  }
+
+  private static FixedCatalog empty() {
+    return new FixedCatalog();
+  }
+
+  @Test
+  void servfail_reports_that_no_recursor_was_reachable() throws IOException {
+    try (DnsServer refuses = DnsServer.start(DnsConfig.builder().bind(ANY_PORT).build(), empty());
+        DnsServer server = start(refuses.address())) {
+      Message response = udp(server, WireExchange.query("n1.node.example", Type.A, 1_232));
+      assertThat(response.getRcode()).isEqualTo(Rcode.SERVFAIL);
+      assertThat(response.getHeader().getFlag(Flags.RA)).isTrue();
+      var reasons = response.getOPT().getOptions(EDNSOption.Code.EDNS_EXTENDED_ERROR);
+      assertThat(((ExtendedErrorCodeOption) reasons.get(0)).getErrorCode()).isEqualTo(22);
+    }
+  }
+
+  @Test
+  void silent_recursor_times_out() throws IOException {
+    try (DatagramSocket silent = new DatagramSocket(ANY_PORT)) {
+      var settings =
+          RecursorConfig.builder()
+              .servers(
+                  List.of(
+                      NetUtil.toSocketAddressString(
+                          (InetSocketAddress) silent.getLocalSocketAddress())))
+              .timeout(Duration.ofMillis(50))
+              .build();
+      DnsConfig config = DnsConfig.builder().bind(ANY_PORT).recursors(settings).build();
+      try (DnsServer server = DnsServer.start(config, empty())) {
+        byte[] query = WireExchange.query("n1.node.example", Type.A);
+        assertThat(udp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
+        assertThat(tcp(server, query).getRcode()).isEqualTo(Rcode.SERVFAIL);
+        assertThat(server.statistics().forwarded()).isEqualTo(2);
+      }
+    }
+  }
+
+  @Test
+  void connection_is_not_idle_while_a_recursor_is_queried() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
+      var settings =
+          RecursorConfig.builder()
+              .servers(
+                  List.of(
+                      NetUtil.toSocketAddressString(
+                          (InetSocketAddress) silent.getLocalSocketAddress())))
+              .timeout(Duration.ofMillis(300))
+              .build();
+      ClientLimits impatient = ClientLimits.builder().idleTimeout(Duration.ofMillis(50)).build();
+      DnsConfig config =
+          DnsConfig.builder().bind(ANY_PORT).recursors(settings).clientLimits(impatient).build();
+      try (DnsServer server = DnsServer.start(config, empty())) {
+        Message response = tcp(server, WireExchange.query("n1.node.example", Type.A));
+        assertThat(response.getRcode()).isEqualTo(Rcode.SERVFAIL);
+      }
+    }
+  }
+
+  @Test
+  void query_without_rd_is_refused() throws IOException {
+    try (DnsServer server = start(resolver.address())) {
+      Message response = udp(server, RawQuery.of("n1.node.example", Type.A).flags(0).build());
+      assertThat(response.getRcode()).isEqualTo(Rcode.REFUSED);
+      assertThat(resolver.statistics().udpQueries()).isZero();
+    }
+  }
+
+  @Test
+  void half_closed_connection_gets_its_forwarded_responses_and_then_eof() throws IOException {
+    try (DnsServer server = start(resolver.address());
+        Socket socket = new Socket()) {
+      socket.setSoTimeout(20_000);
+      socket.connect(server.address());
+      DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+      for (String name : List.of("n1.node.example", "web.service.consul", "x.node.example")) {
+        byte[] query = WireExchange.query(name, Type.A);
+        out.writeShort(query.length);
+        out.write(query);
+      }
+      socket.shutdownOutput();
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      int records = 0;
+      for (int i = 0; i < 3; i++) {
+        byte[] response = new byte[in.readUnsignedShort()];
+        in.readFully(response);
+        records += WireExchange.parse(response).getSection(Section.ANSWER).size();
+      }
+      assertThat(records).isEqualTo(1 + 3);
+      assertThat(in.read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void recursor_without_an_address_is_rejected() {
+
+    assertThatThrownBy(
+            () ->
+                RecursorConfig.builder()
+                    .servers(List.of("resolver:53"))
+                    .timeout(Duration.ofSeconds(2))
+                    .build())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("must be an IP address");
+  }
+}

@@ -1,0 +1,206 @@
+package io.paceline.dns.server;
+
+import static io.paceline.dns.LoopbackDns.TIMEOUT_MILLIS;
+import static io.paceline.dns.LoopbackDns.connect;
+import static io.paceline.dns.LoopbackDns.framed;
+import static io.paceline.dns.LoopbackDns.readEnd;
+import static io.paceline.dns.LoopbackDns.receive;
+import static io.paceline.dns.LoopbackDns.receiveBytes;
+import static io.paceline.dns.LoopbackDns.send;
+import static io.paceline.dns.LoopbackDns.start;
+import static io.paceline.dns.LoopbackDns.udp;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.dns.DnsServer;
+import io.paceline.dns.RawQuery;
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.query.WireExchange;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/** The server's TCP connections on each transport: framing, limits and back pressure. */
+class DnsTcpServerTest {
+  @EachTransport
+  void tcp_takes_queries_in_pieces_of_one_byte(NettyTransport transport) throws IOException {
+    try (DnsServer server = start(transport, ClientLimits.builder().build());
+        Socket socket = connect(server)) {
+      socket.setTcpNoDelay(true);
+      byte[] query = WireExchange.query("web.service.consul", Type.A);
+      byte[] framed = framed(query, query);
+      for (byte each : framed) {
+        socket.getOutputStream().write(each);
+        socket.getOutputStream().flush();
+      }
+      assertThat(receive(socket).getSection(Section.ANSWER)).hasSize(3);
+      assertThat(receive(socket).getSection(Section.ANSWER)).hasSize(3);
+    }
+  }
+
+  @EachTransport
+  void answered_queries_are_freed_although_each_read_ends_inside_the_next(NettyTransport transport)
+      throws IOException {
+    byte[] query =
+        RawQuery.of("web.service.consul", Type.A)
+            .opt(1_232, RawQuery.option(12, new int[1_400]))
+            .build();
+    byte high = (byte) (query.length >> 8);
+    byte[] shifted =
+        ByteBuffer.allocate(query.length + 2).put((byte) query.length).put(query).put(high).array();
+    try (DnsServer server = start(transport, ClientLimits.builder().build());
+        Socket socket = connect(server)) {
+      long before = Listeners.BUFFERS.metric().usedDirectMemory();
+      socket.getOutputStream().write(high);
+      for (int i = 0; i < 1_500; i++) {
+        socket.getOutputStream().write(shifted);
+        receive(socket);
+      }
+      assertThat(Listeners.BUFFERS.metric().usedDirectMemory() - before).isLessThan(1 << 20);
+    }
+  }
+
+  @EachTransport
+  void tcp_client_that_announces_more_than_a_query_is_closed(NettyTransport transport)
+      throws IOException {
+    try (DnsServer server = start(transport, ClientLimits.builder().build());
+        Socket socket = connect(server)) {
+      byte[] query = WireExchange.query("web.service.consul", Type.A);
+      socket.getOutputStream().write(framed(query));
+      socket.getOutputStream().write(new byte[] {(byte) 0xff, (byte) 0xff, 0});
+      assertThat(receive(socket).getSection(Section.ANSWER)).hasSize(3);
+      assertThat(readEnd(socket)).isTrue();
+    }
+  }
+
+  @EachTransport
+  void half_closed_client_gets_all_its_responses_and_then_eof(NettyTransport transport)
+      throws IOException {
+    try (DnsServer server = start(transport, ClientLimits.builder().build());
+        Socket socket = connect(server)) {
+      byte[] query = WireExchange.query("many.service.consul", Type.SRV);
+      byte[][] pipelined = new byte[500][];
+      java.util.Arrays.fill(pipelined, query);
+      socket.getOutputStream().write(framed(pipelined));
+      socket.shutdownOutput();
+      for (int i = 0; i < pipelined.length; i++) {
+        assertThat(receive(socket).getSection(Section.ANSWER)).hasSize(20);
+      }
+      assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @EachTransport
+  void idle_connection_is_closed(NettyTransport transport) throws IOException {
+    var quick = ClientLimits.builder().idleTimeout(Duration.ofMillis(100)).build();
+    try (DnsServer server = start(transport, quick);
+        Socket socket = connect(server)) {
+      socket.getOutputStream().write(0); // half a length keeps nothing alive
+      assertThat(socket.getInputStream().read()).isEqualTo(-1);
+      assertThat(server.statistics().connectionsTimedOut()).isEqualTo(1);
+    }
+  }
+
+  @EachTransport
+  void connection_beyond_the_limit_of_an_address_is_closed_until_a_slot_is_free(
+      NettyTransport transport) throws IOException {
+    var narrow = ClientLimits.builder().connectionsMax(8).connectionsPerAddressMax(2).build();
+    byte[] query = WireExchange.query("web.service.consul", Type.A);
+    try (DnsServer server = start(transport, narrow);
+        Socket first = connect(server);
+        Socket second = connect(server)) {
+      send(first, query);
+      receive(first);
+      send(second, query);
+      receive(second);
+      try (Socket third = connect(server)) {
+        assertThat(readEnd(third)).isTrue();
+      }
+      assertThat(server.statistics().connectionsRejected()).isEqualTo(1);
+      first.shutdownOutput();
+      assertThat(first.getInputStream().read()).isEqualTo(-1);
+      org.awaitility.Awaitility.await().until(() -> isServed(server, query));
+    }
+  }
+
+  private static boolean isServed(DnsServer server, byte[] query) {
+    try (Socket socket = connect(server)) {
+      send(socket, query);
+      receive(socket);
+      return true;
+    } catch (IOException e) {
+      return false; // the slot of the closed connection is not free yet
+    }
+  }
+
+  @EachTransport
+  void client_that_does_not_read_stops_being_answered_and_gets_the_rest_later(
+      NettyTransport transport) throws IOException {
+    int queries = 20_000;
+    byte[] query = WireExchange.query("many.service.consul", Type.SRV);
+    try (DnsServer server = start(transport, ClientLimits.builder().build());
+        Socket greedy = new Socket()) {
+      greedy.setReceiveBufferSize(8 * 1024);
+      greedy.setSoTimeout(TIMEOUT_MILLIS);
+      greedy.connect(server.address());
+      Thread writer = new Thread(() -> sendMany(greedy, query, queries));
+      writer.start();
+      // another client is served meanwhile
+      assertThat(udp(server, query).getHeader().getFlag(Flags.TC)).isTrue();
+      assertStalls(server);
+      assertThat(server.statistics().tcpQueries()).isLessThan(queries);
+      for (int i = 0; i < queries; i++) {
+        receiveBytes(greedy);
+      }
+      assertThat(server.statistics().tcpQueries()).isEqualTo(queries);
+    }
+  }
+
+  /** The count of answered queries stands still, though the client has sent more. */
+  private static void assertStalls(DnsServer server) {
+    long[] last = {-1};
+    org.awaitility.Awaitility.await()
+        .pollInterval(Duration.ofMillis(200))
+        .until(
+            () -> {
+              long now = server.statistics().tcpQueries();
+              boolean same = now == last[0] && now > 0;
+              last[0] = now;
+              return same;
+            });
+  }
+
+  @EachTransport
+  void three_hundred_idle_connections_delay_no_client(NettyTransport transport) throws IOException {
+    List<Socket> idle = new java.util.ArrayList<>();
+    byte[] query = WireExchange.query("web.service.consul", Type.A);
+    try (DnsServer server = start(transport, ClientLimits.builder().build())) {
+      for (int i = 0; i < 300; i++) {
+        idle.add(connect(server));
+      }
+      assertThat(udp(server, query).getSection(Section.ANSWER)).hasSize(3);
+      Socket last = idle.get(299);
+      send(last, query);
+      assertThat(receive(last).getSection(Section.ANSWER)).hasSize(3);
+      assertThat(server.statistics().connections()).isEqualTo(300);
+    } finally {
+      for (Socket socket : idle) {
+        socket.close();
+      }
+    }
+  }
+
+  private static void sendMany(Socket socket, byte[] query, int times) {
+    try {
+      for (int i = 0; i < times; i++) {
+        socket.getOutputStream().write(framed(query));
+      }
+    } catch (IOException e) {
+      // the reader will miss what was not sent
+    }
+  }
+}
