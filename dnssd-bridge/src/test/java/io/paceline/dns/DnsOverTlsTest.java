@@ -203,7 +203,7 @@ class DnsOverTlsTest {
 
   @Test
   void settings_are_validated_and_copied() {
-    assertThatThrownBy(() -> tls.handshakesPerSecond(0))
+    assertThatThrownBy(tls.handshakesPerSecond(0)::build)
         .hasMessage("TLS handshakes per second (0) must be positive");
     tls.handshakesPerSecond(7).connectionsMax(9).idleTimeout(PATIENCE);
     assertThat(DnsConfig.builder().tls(tls.build()).build().toBuilder().build().tls())

@@ -1,7 +1,6 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.dns.DnsServer;
 import io.paceline.dns.records.Labels;
 import io.paceline.validation.Arguments;
 import java.net.InetAddress;
@@ -14,7 +13,7 @@ import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
 /**
- * The configuration of a {@link DnsServer}. Zone names have at most 128 bytes, and are returned
+ * The configuration of a {@code DnsServer}. Zone names have at most 128 bytes, and are returned
  * with a trailing dot. Immutable.
  */
 @AutoValue

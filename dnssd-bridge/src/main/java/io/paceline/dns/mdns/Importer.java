@@ -5,7 +5,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.dns.MdnsStatus;
 import io.paceline.dns.config.MdnsConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +31,7 @@ public final class Importer implements AutoCloseable {
   private static final long TICK_SECONDS = 5;
   private static final long CLOSE_SECONDS_MAX = 15;
 
-  /** The importer's part of {@link MdnsStatus}. */
+  /** The importer's part of {@code MdnsStatus}. */
   public record Status(List<String> imported, long dropped, long restarts) {
     public static final Status NONE = new Status(List.of(), 0, 0);
   }
@@ -62,7 +61,6 @@ public final class Importer implements AutoCloseable {
     this.registry = registry;
     this.ownHost = ownHost;
     imports = new ImportCandidates(node);
-
     browser = new Browser(config, this::onFound, this::onLost);
     loop.execute(this::recover);
     loop.scheduleWithFixedDelay(this::tick, 0, TICK_SECONDS, TimeUnit.SECONDS);

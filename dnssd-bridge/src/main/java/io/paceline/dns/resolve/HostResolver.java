@@ -46,7 +46,6 @@ public final class HostResolver {
 
   private final HostCache cache;
   private final Recursor recursor;
-
   private final EventLoop loop;
 
   /**

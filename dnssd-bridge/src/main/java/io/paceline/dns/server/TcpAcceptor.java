@@ -36,7 +36,6 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private static final int RECEIVE_BUFFER_BYTES = 64 * 1024;
 
   private final List<ServerLoop> loops;
-
   private final ClientLimits settings;
   private final DnsCounters counters;
   private final @Nullable TlsHandshakes tls;
@@ -51,7 +50,6 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
       DnsCounters counters,
       @Nullable TlsHandshakes tls) {
     this.loops = loops;
-
     this.settings = settings;
     this.counters = counters;
     this.tls = tls;

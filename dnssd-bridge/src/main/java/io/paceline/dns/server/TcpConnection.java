@@ -41,7 +41,6 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
 
   private final ServerLoop loop;
   private final InetAddress client;
-
   private final long idleNanosMax;
   private final DnsCounters counters;
 
@@ -56,7 +55,6 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
   private int waiting;
 
   TcpConnection(ServerLoop loop, InetAddress client, ClientLimits settings, DnsCounters counters) {
-
     this.loop = loop;
     this.client = client;
     this.idleNanosMax = settings.idleTimeout().toNanos();

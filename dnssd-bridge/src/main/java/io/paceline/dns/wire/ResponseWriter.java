@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * stride coprime to their count. This visits each once and needs only two random numbers.
  *
  * <p>The set of records is stable. If a response cannot hold all, a client gets those that follow
- * its {@link SubsetOffset}, in any order. HAProxy, for instance, removes a server that the next
+ * its {@code SubsetOffset}, in any order. HAProxy, for instance, removes a server that the next
  * response does not name.
  */
 public final class ResponseWriter {
@@ -99,7 +99,7 @@ public final class ResponseWriter {
   /**
    * Writes as many of the answers as one response can have.
    *
-   * @param subsetOffset the start of this client's subset: {@link SubsetOffset}
+   * @param subsetOffset the start of this client's subset: {@code SubsetOffset}
    */
   public void writeSubset(
       ResponseTemplate template,

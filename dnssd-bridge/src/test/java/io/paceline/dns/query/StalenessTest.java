@@ -103,7 +103,7 @@ class StalenessTest {
 
   @Test
   void negative_limit_is_rejected() {
-    assertThatThrownBy(() -> DnsConfig.builder().maxStale(Duration.ofSeconds(-1)))
+    assertThatThrownBy(DnsConfig.builder().maxStale(Duration.ofSeconds(-1))::build)
         .hasMessage("maximum staleness (PT-1S) must not be negative");
   }
 }

@@ -23,7 +23,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 
-/** {@link DnsServerTest} shows that it answers as the other transports do. */
+/** {@code DnsServerTest} shows that it answers as the other transports do. */
 @Interop
 class BatchedUdpHandlerTest {
   private static final int TIMEOUT_MILLIS = 20_000;

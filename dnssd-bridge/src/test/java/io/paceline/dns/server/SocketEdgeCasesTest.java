@@ -31,8 +31,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * The odd queries again, through the sockets: UDP and TCP, IPv4 and IPv6. {@link
- * QueryEdgeCasesTest} and {@link EdnsEdgeCasesTest} verify the responses in detail.
+ * The odd queries again, through the sockets: UDP and TCP, IPv4 and IPv6. {@code
+ * QueryEdgeCasesTest} and {@code EdnsEdgeCasesTest} verify the responses in detail.
  */
 @BothSuites
 class SocketEdgeCasesTest {
