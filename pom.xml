@@ -733,9 +733,9 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!--
                   Off: EnumOrdinal (a wire enum is declared in the order of its codes), FutureReturnValueIgnored (nearly every
-                  write on a Netty channel), StringSplitter (its remedy is Guava).
+                  write on a Netty channel), StringSplitter and AutoValueImmutableFields (their remedy is Guava).
                 -->
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paceline</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:AutoValueImmutableFields:OFF -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.paceline</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>
