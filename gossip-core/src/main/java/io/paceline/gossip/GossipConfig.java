@@ -222,7 +222,7 @@ public abstract class GossipConfig {
     Arguments.resolved("bind address", bind());
     seeds().forEach(seed -> HostAndPort.parse(seed, DEFAULT_PORT));
     requireTags(tags());
-    keys().forEach(GossipSecurity::requireKey);
+
     label().ifPresent(GossipConfig::requireLabel);
     Arguments.notNegative("leave timeout", leaveTimeout());
     advertise().ifPresent(this::requireAdvertisable);

@@ -69,7 +69,7 @@ public final class GossipNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GossipNode.class);
 
   private final GossipConfig config;
-  private final NodeStore memory;
+  private final NodeStore store;
   private final NodeEvents events;
   private final NettyDriver driver;
   private final NodeWan wan;
@@ -84,16 +84,16 @@ public final class GossipNode implements AutoCloseable {
   /** Before it is set, a leave would notify no peer and only erase the stored peer list. */
   private volatile boolean gossiping;
 
-  private GossipNode(GossipConfig config, NodeStore memory) throws IOException {
+  private GossipNode(GossipConfig config, NodeStore store) throws IOException {
     this.config = config;
-    this.memory = memory;
-    this.lastPeers = memory.lastPeers(); // before the first state replaces them
-    this.events = new NodeEvents(memory, config.seeds().isEmpty(), this::onNameLost);
-    Optional<StoredKeys> keys = memory.keys(config.keys());
+    this.store = store;
+    this.lastPeers = store.lastPeers(); // before the first state replaces them
+    this.events = new NodeEvents(store, config.seeds().isEmpty(), this::onNameLost);
+    Optional<StoredKeys> keys = store.keys(config.keys());
     this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
     this.wan = new NodeWan(config.wan(), config.network().isPresent(), driver, events);
     this.catalog =
-        new NodeCatalog(config.name(), driver, events, wan, memory, config.checkTargets());
+        new NodeCatalog(config.name(), driver, events, wan, store, config.checkTargets());
     this.rules = new RequestRules(config.serf(), config.name());
     this.queries = new NodeQueries(driver, events, rules);
     this.keyring = new ClusterKeyring(queries, keys.isPresent());
@@ -123,11 +123,11 @@ public final class GossipNode implements AutoCloseable {
 
   private void startEngine(Optional<StoredKeys> stored, PeerAddress address) throws IOException {
     EngineConfig configured = config.engine(address, stored.isPresent(), wan.port());
-    EngineConfig engineConfig = configured.withLastEpoch(memory.lastEpoch());
+    EngineConfig engineConfig = configured.withLastEpoch(store.lastEpoch());
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     driver.start((out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out));
-    catalog.restore(memory.lastRegistrations()).join(); // before any other request
+    catalog.restore(store.lastRegistrations()).join(); // before any other request
   }
 
   /**
@@ -150,11 +150,11 @@ public final class GossipNode implements AutoCloseable {
    */
   public static GossipNode bind(GossipConfig config) throws IOException {
     config.requireReachableSeeds();
-    NodeStore memory = NodeStore.open(config.name(), config.dataDirectory());
+    NodeStore store = NodeStore.open(config.name(), config.dataDirectory());
     try {
-      return new GossipNode(config, memory);
+      return new GossipNode(config, store);
     } catch (IOException | RuntimeException e) {
-      memory.close();
+      store.close();
       throw e;
     }
   }
@@ -442,7 +442,7 @@ public final class GossipNode implements AutoCloseable {
           wan.close();
           driver.close();
           events.close();
-          memory.close();
+          store.close();
         });
   }
 

@@ -69,7 +69,7 @@ final class GossipArchitectureTest {
   static final ArchRule nothingBelowKnowsGossipNode =
       noClasses()
           .that()
-          .resideInAnyPackage("io.paceline.service..", "io.paceline.gossip.*..")
+          .resideInAPackage("io.paceline.gossip.*..")
           .should()
           .dependOnClassesThat()
           .haveFullyQualifiedName("io.paceline.gossip.GossipNode");

@@ -39,7 +39,7 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   private final NettyDriver driver;
   private final NodeEvents events;
   private final LinkedCatalog linked;
-  private final NodeStore memory;
+  private final NodeStore store;
   private final LocalRegistry registry;
   private final EstimatedRoundTrips roundTrips;
 
@@ -51,13 +51,13 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
       NettyDriver driver,
       NodeEvents events,
       RemoteCatalogs remotes,
-      NodeStore memory,
+      NodeStore store,
       Predicate<? super InetAddress> checkTargets) {
     this.nodeName = nodeName;
     this.driver = driver;
     this.events = events;
     this.linked = LinkedCatalog.of(events.watches(), remotes);
-    this.memory = memory;
+    this.store = store;
     this.registry =
         LocalRegistry.of(nodeName, new Owner(), new NettyProber(nodeName, checkTargets));
     this.roundTrips =
@@ -169,7 +169,7 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> store(Map<String, RegisteredService> services) {
-      return memory.keepRegistrations(services.values());
+      return store.keepRegistrations(services.values());
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class NodeEvents implements EngineOwner {
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
   private final CountDownLatch leftOrClosed = new CountDownLatch(1);
-  private final NodeStore memory;
+  private final NodeStore store;
   private final Consumer<PeerAddress> onNameLost;
 
   private volatile @Nullable NodeState state;
@@ -58,8 +58,8 @@ public final class NodeEvents implements EngineOwner {
    * @param onNameLost gets the address of the process that keeps the node's name, on the engine's
    *     thread
    */
-  public NodeEvents(NodeStore memory, boolean alone, Consumer<PeerAddress> onNameLost) {
-    this.memory = memory;
+  public NodeEvents(NodeStore store, boolean alone, Consumer<PeerAddress> onNameLost) {
+    this.store = store;
     this.seeds = new SeedLog(alone);
     this.onNameLost = onNameLost;
   }
@@ -80,7 +80,7 @@ public final class NodeEvents implements EngineOwner {
       watches.publish(newState.catalog());
     }
     if (last == null || last.members() != newState.members()) {
-      memory.keepPeers(newState.members());
+      store.keepPeers(newState.members());
       if (newState.members().size() > 1) {
         seeds.onPeer();
       }
@@ -124,7 +124,7 @@ public final class NodeEvents implements EngineOwner {
       joins.onLocal(local.seed());
       seeds.onLocal(local.seed());
     } else if (event instanceof EngineEvent.LeaveFinished) {
-      memory.onLeft();
+      store.onLeft();
       leftOrClosed.countDown();
       SharedThreads.complete(left, null);
     } else if (event instanceof EngineEvent.NameLost lost) {
@@ -132,7 +132,7 @@ public final class NodeEvents implements EngineOwner {
       feeds.forEach(feed -> feed.offerNameLost(lost.winner().toSocketAddress()));
       onNameLost.accept(lost.winner());
     } else if (event instanceof EngineEvent.EpochChosen chosen) {
-      memory.keepEpoch(chosen.epoch());
+      store.keepEpoch(chosen.epoch());
     } else if (event instanceof EngineEvent.TransportBlocked blocked) {
       warn(blocked);
     }
