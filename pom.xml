@@ -204,11 +204,6 @@
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>jcl-over-slf4j</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>1.0.1</version>
@@ -263,20 +258,14 @@
       </dependency>
 
       <dependency>
-        <groupId>org.apache.httpcomponents</groupId>
-        <artifactId>httpclient</artifactId>
-        <version>4.5.14</version>
-        <exclusions>
-          <exclusion>
-            <groupId>commons-logging</groupId>
-            <artifactId>commons-logging</artifactId>
-          </exclusion>
-        </exclusions>
+        <groupId>org.apache.httpcomponents.client5</groupId>
+        <artifactId>httpclient5</artifactId>
+        <version>5.6.5</version>
       </dependency>
       <dependency>
-        <groupId>org.apache.httpcomponents</groupId>
-        <artifactId>httpcore</artifactId>
-        <version>4.4.16</version>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>5.4.4</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
@@ -295,10 +284,25 @@
         <version>1.4.5</version>
       </dependency>
       <dependency>
-        <!-- httpclient depends on an old version. consul-agentless declares this one, so that its users get it too. -->
+        <!-- This and the next three are for Ecwid's client, which asks for older ones. -->
+        <groupId>org.apache.httpcomponents</groupId>
+        <artifactId>httpclient</artifactId>
+        <version>4.5.14</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents</groupId>
+        <artifactId>httpcore</artifactId>
+        <version>4.4.16</version>
+      </dependency>
+      <dependency>
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
         <version>1.23.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-logging</groupId>
+        <artifactId>commons-logging</artifactId>
+        <version>1.4.0</version>
       </dependency>
 
       <dependency>
@@ -566,8 +570,7 @@
                   <exclude>META-INF/maven/**</exclude>
                   <exclude>module-info.class</exclude>
                   <!-- Phonetic rules and the public suffix list. -->
-                  <exclude>org/apache/commons/codec/language/**</exclude>
-                  <exclude>mozilla/**</exclude>
+                  <exclude>org/publicsuffix/**</exclude>
                   <!-- JNA's native libraries for platforms on which it is not used. -->
                   <exclude>%regex[com/sun/jna/(?!linux-x86-64/|linux-aarch64/).*jnidispatch.*]</exclude>
                   <!-- Unused classes for newer JVMs, and metadata for other tools. -->
@@ -650,16 +653,6 @@
                 </requireMavenVersion>
                 <banDuplicatePomDependencyVersions />
                 <dependencyConvergence />
-                <bannedDependencies>
-                  <excludes>
-                    <!-- jcl-over-slf4j stands in for it. -->
-                    <exclude>commons-logging:commons-logging</exclude>
-                  </excludes>
-                  <includes>
-                    <!-- Spring 7 needs it; from 1.3 on it logs through SLF4J itself. -->
-                    <include>commons-logging:commons-logging:[1.3,)</include>
-                  </includes>
-                </bannedDependencies>
               </rules>
             </configuration>
           </execution>

@@ -35,6 +35,23 @@
       <artifactId>consul-api</artifactId>
     </dependency>
     <dependency>
+      <!-- This and the next three are declared so that users get current versions, not Ecwid's. -->
+      <groupId>org.apache.httpcomponents</groupId>
+      <artifactId>httpclient</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.httpcomponents</groupId>
+      <artifactId>httpcore</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>commons-codec</groupId>
+      <artifactId>commons-codec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>commons-logging</groupId>
+      <artifactId>commons-logging</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>testkit</artifactId>
       <scope>test</scope>

@@ -11,16 +11,10 @@ module io.paceline.consul {
   requires io.paceline.tls;
   requires com.github.benmanes.caffeine;
   requires com.google.gson;
-  requires jdk.net;
-  requires org.apache.httpcomponents.httpclient;
-  requires org.apache.httpcomponents.httpcore;
+  requires jdk.net; // for the keepalive options of HttpClient, which cannot declare it
+  requires org.apache.httpcomponents.client5.httpclient5;
+  requires org.apache.httpcomponents.core5.httpcore5;
   requires org.slf4j;
-
-  // HttpClient needs these and cannot declare them.
-  requires java.naming;
-  requires java.security.jgss;
-  requires org.apache.commons.codec;
-  requires org.apache.commons.logging;
 
   exports io.paceline.consul;
   exports io.paceline.consul.config;

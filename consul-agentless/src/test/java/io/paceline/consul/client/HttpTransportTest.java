@@ -106,7 +106,8 @@ final class HttpTransportTest {
 
   @Test
   void token_is_in_no_log_even_if_httpclient_may_write_headers_there() throws ConsulException {
-    assertThat(LoggerFactory.getLogger("org.apache.http.headers").isDebugEnabled()).isTrue();
+    assertThat(LoggerFactory.getLogger("org.apache.hc.client5.http.headers").isDebugEnabled())
+        .isTrue();
     PrintStream console = System.err;
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));

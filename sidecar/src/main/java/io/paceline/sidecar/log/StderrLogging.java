@@ -79,7 +79,7 @@ public final class StderrLogging implements SLF4JServiceProvider {
     return logger.startsWith("io.netty.")
         || logger.startsWith("javax.jmdns.")
         || logger.startsWith("org.xbill.") // at debug it logs the correct signature of a forgery
-        || logger.startsWith("org.apache.http.");
+        || logger.startsWith("org.apache.hc.");
   }
 
   /** Below these levels, library messages are internal details or can be triggered remotely. */
