@@ -478,7 +478,8 @@ public abstract class GossipConfig {
     /**
      * Restricts the addresses that health checks may connect to, for nodes that accept check
      * definitions from clients. Default: all addresses. A host name is resolved on each run. Unless
-     * all of its addresses are allowed, the result is critical and nothing is sent.
+     * all of its addresses are allowed, the result is critical and nothing is sent. The predicate
+     * must not block.
      */
     public abstract Builder checkTargets(Predicate<? super InetAddress> value);
 

@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The prober's threads and sockets, while targets or the resolver hang. */
 @Timeout(120)
@@ -93,18 +95,20 @@ class NettyProberTest {
 
   @Test
   void the_next_address_is_tried_if_one_does_not_accept() throws IOException {
-    InetAddress[] addresses = {InetAddress.getByName("::1"), LOOPBACK};
+    InetAddress[] addresses = {InetAddress.getAllByName("::1")[0], LOOPBACK};
     try (Prober both = new NettyProber("both", address -> true, host -> addresses)) {
       Probe probe = ProbesTest.probe(HealthCheck.tcp("both", port).build());
       assertThat(both.run(probe, LONG).join().status()).isEqualTo(HealthStatus.PASSING);
     }
   }
 
-  @Test
-  void a_cancelled_run_closes_its_connection() throws IOException {
-    CompletableFuture<CheckResult> run = run(HealthCheck.grpc("127.0.0.1", port, ""));
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_cancelled_run_closes_its_connection(boolean tls) throws IOException {
+    HealthCheck.Builder check = HealthCheck.grpc("127.0.0.1", port, "");
+    CompletableFuture<CheckResult> run = run(tls ? check.tls(CheckTls.UNVERIFIED) : check);
     Socket socket = accept();
-    assertThat(socket.getInputStream().read()).isEqualTo('P'); // the preface has begun
+    assertThat(socket.getInputStream().read()).as("the first byte").isNotNegative();
     run.cancel(true);
     assertThat(socket.getInputStream().readAllBytes()).as("up to the end").isNotEmpty();
   }

@@ -15,6 +15,7 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.testing.Ports;
 import java.io.IOException;
+import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -103,6 +104,20 @@ class ProbesTest {
       assertThat(execute(check, SHORT).status()).isEqualTo(HealthStatus.PASSING);
     }
     assertThat(execute(check, LONG).status()).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void a_udp_check_passes_on_a_response() throws Exception {
+    try (DatagramSocket echo = new DatagramSocket(0, LOOPBACK);
+        Prober prober = new NettyProber("test", address -> true)) {
+      var run = prober.run(probe(HealthCheck.udp("127.0.0.1", echo.getLocalPort()).build()), LONG);
+      DatagramPacket packet = new DatagramPacket(new byte[2], 2);
+      echo.setSoTimeout((int) LONG.toMillis());
+      echo.receive(packet);
+      echo.send(packet);
+      assertThat(packet.getLength()).isEqualTo(1);
+      assertThat(run.join().status()).isEqualTo(HealthStatus.PASSING);
+    }
   }
 
   // HTTP.

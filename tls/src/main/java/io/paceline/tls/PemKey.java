@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
  * two is PKCS #8 (RFC 5958) once the algorithm's name is put before it:
  *
  * <pre>SEQUENCE { INTEGER 0, SEQUENCE { algorithm, parameters }, OCTET STRING { old form } }</pre>
+ *
+ * <p>Bouncy Castle would do the same for 9.5 MB of jars (ADR 62).
  */
 final class PemKey {
   private static final Pattern BLOCK =

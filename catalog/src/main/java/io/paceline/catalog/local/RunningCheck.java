@@ -197,7 +197,7 @@ final class RunningCheck {
 
   private void onCameBack(Future<CheckResult> run) {
     busy = false;
-    if (run.equals(awaited)) {
+    if (isAwaited(run)) {
       awaited = null;
       timeout.cancel();
       onResult(resultOf(run));
@@ -205,10 +205,15 @@ final class RunningCheck {
   }
 
   private void onTimeout(Future<CheckResult> run) {
-    if (run.equals(awaited)) {
+    if (isAwaited(run)) {
       abandon();
       onResult(CheckResult.critical("no response within " + text(check.timeout())));
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // each run has its own future
+  private boolean isAwaited(Future<CheckResult> run) {
+    return run == awaited;
   }
 
   private void abandon() {
