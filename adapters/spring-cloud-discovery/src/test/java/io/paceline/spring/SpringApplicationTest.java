@@ -207,7 +207,9 @@ class SpringApplicationTest {
     return context.getBean(GossipNode.class).catalog().lookup("orders").entries();
   }
 
-  /** The probes use Netty's codecs for HTTP/1 and HTTP/2; this server speaks only the first. */
+  /**
+   * The probes use Netty's codecs for HTTP/1 and HTTP/2; Tomcat closes a connection of the second.
+   */
   @Test
   void health_checks_run_on_the_netty_of_spring_boot() {
     ConfigurableApplicationContext shop = start("shop");
@@ -232,7 +234,8 @@ class SpringApplicationTest {
                     .flatExtracting(entry -> entry.instance().checks())
                     .extracting(CheckReport::output)
                     .containsExactlyInAnyOrder(
-                        "HTTP GET " + url + ": 200", "not HTTP/2, or an invalid frame"));
+                        "HTTP GET " + url + ": 200",
+                        "the connection was closed without a response"));
   }
 
   /** See docs/adr/0007: the whole of this class ran on it. */
