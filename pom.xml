@@ -71,6 +71,8 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- Of the same line as Spring Boot's. -->
     <micrometer.version>1.15.12</micrometer.version>
+    <!-- Not in dependencyManagement, which would override the version of Spring Boot's modules. -->
+    <logback.version>1.6.8</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Spring Cloud 2025.0 is the release train for Spring Boot 3.5. -->
     <spring-boot.version>3.5.16</spring-boot.version>

@@ -21,6 +21,8 @@
     <cyclonedx.skip>true</cyclonedx.skip>
     <!-- ReleaseIT takes longest, and so starts first. -->
     <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
+    <!-- Logback is the provider of SLF4J here, also in tests. -->
+    <maven.test.dependency.excludes>org.slf4j:slf4j-simple</maven.test.dependency.excludes>
   </properties>
 
   <dependencies>
@@ -45,9 +47,10 @@
       <artifactId>dnsjava</artifactId>
     </dependency>
     <dependency>
-      <!-- So that an example shows which seed it joined through, or why it could not. -->
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
+      <!-- The agent's log. An example also shows in it which seed it joined through, or why it could not. -->
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>${logback.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

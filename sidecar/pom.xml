@@ -14,6 +14,8 @@
 
   <properties>
     <module.name>io.paceline.sidecar</module.name>
+    <!-- Logback is the provider of SLF4J here, also in tests. -->
+    <maven.test.dependency.excludes>org.slf4j:slf4j-simple</maven.test.dependency.excludes>
   </properties>
 
   <dependencies>
@@ -74,6 +76,13 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Optional, so that a dependent module chooses its own provider. paceline.jar contains it. -->
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>${logback.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

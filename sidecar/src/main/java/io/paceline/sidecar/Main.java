@@ -1,7 +1,6 @@
 package io.paceline.sidecar;
 
 import io.paceline.sidecar.cli.PacelineCommand;
-import io.paceline.sidecar.log.StderrLogging;
 import java.util.List;
 
 /** The entry point of {@code paceline}: the agent and its command-line client. */
@@ -9,7 +8,6 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
-    StderrLogging.install();
     System.exit(PacelineCommand.run(List.of(args)));
   }
 }

@@ -1,19 +1,20 @@
 package io.paceline.sidecar.api;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.paceline.catalog.Bytes;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
 import io.paceline.http.routing.Router;
-import io.paceline.sidecar.log.LogLine;
-import io.paceline.sidecar.log.LogSubscribers;
-import java.util.Locale;
+import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.LogFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
-import org.slf4j.event.Level;
 
 /**
  * {@code /v1/agent/monitor}: streams the agent's log at the requested level, independent of the
@@ -27,38 +28,50 @@ public final class MonitorApi {
 
   private CompletionStage<HttpReply> monitor(HttpCall call) {
     Level level = level(call.parameter("loglevel").orElse("info"));
-    Function<LogLine, String> text = call.has("logjson") ? LogLine::json : LogLine::text;
-    Function<LogLine, Bytes> form = text.andThen(Bytes::utf8);
-    CompletableFuture<Runnable> stop = new CompletableFuture<>();
-    HttpStream stream = new HttpStream(closed -> stop.thenAccept(Runnable::run));
-    AtomicInteger lost = new AtomicInteger();
-    stop.complete(LogSubscribers.add(level, line -> publish(stream, form, lost, line)));
-    String type = call.has("logjson") ? "application/x-ndjson" : "text/plain; charset=utf-8";
-    return CompletableFuture.completedStage(HttpReply.following(type, stream));
-  }
-
-  private static void publish(
-      HttpStream stream, Function<LogLine, Bytes> form, AtomicInteger lost, LogLine line) {
-    int before = lost.getAndSet(0);
-    if (before > 0 && !stream.offer(form.apply(missing(line, before)))) {
-      lost.addAndGet(before + 1);
-    } else if (!stream.offer(form.apply(line))) {
-      lost.incrementAndGet();
-    }
-  }
-
-  private static LogLine missing(LogLine next, int lines) {
-    String message = lines + " lines were dropped: the client reads too slowly";
-    return new LogLine(next.at(), Level.WARN, "Monitor", message, "");
+    boolean json = call.has("logjson");
+    StreamAppender appender = new StreamAppender(json ? LogFormat.JSON : LogFormat.TEXT);
+    AgentLog.follow(appender, level);
+    String type = json ? "application/x-ndjson" : "text/plain; charset=utf-8";
+    return CompletableFuture.completedStage(HttpReply.following(type, appender.stream));
   }
 
   private static Level level(String name) {
-    String wanted = name.isEmpty() ? "INFO" : name.toUpperCase(Locale.ROOT);
-    for (Level level : Level.values()) {
-      if (level.name().equals(wanted) || (wanted.equals("ERR") && level == Level.ERROR)) {
-        return level;
+    String known = name.isEmpty() ? "info" : name.equalsIgnoreCase("err") ? "error" : name;
+    return AgentLog.level(known) // Consul's status and message
+        .orElseThrow(() -> new HttpProblem(400, "Unknown log level: " + name));
+  }
+
+  /** Writes to one client, until that disconnects. */
+  private static final class StreamAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
+    private final HttpStream stream = new HttpStream(closed -> AgentLog.unfollow(this));
+    private final AtomicInteger dropped = new AtomicInteger();
+    private final LogFormat format;
+
+    StreamAppender(LogFormat format) {
+      this.format = format;
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+      int before = dropped.getAndSet(0);
+      if (before > 0 && !offer(warning(before, event))) {
+        dropped.addAndGet(before + 1);
+      } else if (!offer(event)) {
+        dropped.incrementAndGet();
       }
     }
-    throw new HttpProblem(400, "Unknown log level: " + name); // Consul's status and message
+
+    private boolean offer(ILoggingEvent event) {
+      return stream.offer(Bytes.utf8(format.line(event)));
+    }
+
+    private static ILoggingEvent warning(int lines, ILoggingEvent next) {
+      LoggingEvent warning = new LoggingEvent();
+      warning.setTimeStamp(next.getTimeStamp());
+      warning.setLevel(Level.WARN);
+      warning.setLoggerName("Monitor");
+      warning.setMessage(lines + " lines were dropped: the client reads too slowly");
+      return warning;
+    }
   }
 }

@@ -17,7 +17,8 @@ import io.paceline.sidecar.agent.NameTakenException;
 import io.paceline.sidecar.agent.Profile;
 import io.paceline.sidecar.agent.TlsFiles;
 import io.paceline.sidecar.agent.UnsafeBindException;
-import io.paceline.sidecar.log.StderrLogging;
+import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.LogFormat;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.BindException;
@@ -145,8 +146,11 @@ final class AgentRun {
 
   /** Must run before any logging, because a logger keeps its initial settings. */
   private static boolean setLogging(AgentArguments arguments) {
-    arguments.value(AgentOption.LOG_LEVEL).ifPresent(StderrLogging::setLevel);
-    arguments.value(AgentOption.LOG_FORMAT).ifPresent(StderrLogging::setFormat);
+    String level = arguments.value(AgentOption.LOG_LEVEL).orElse("info");
+    String format = arguments.value(AgentOption.LOG_FORMAT).orElse("text");
+    AgentLog.setStderr(
+        AgentLog.level(level).orElseThrow(IllegalArgumentException::new),
+        LogFormat.valueOf(format.toUpperCase(java.util.Locale.ROOT)));
     return true;
   }
 

@@ -1,22 +1,23 @@
 package io.paceline.sidecar.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
+import org.slf4j.LoggerFactory;
 
-class StderrLoggerTest {
+class AgentLogTest {
   private final PrintStream before = System.err;
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 
@@ -28,6 +29,7 @@ class StderrLoggerTest {
   @AfterEach
   void release() {
     System.setErr(before);
+    AgentLog.setStderr(Level.INFO, LogFormat.TEXT);
   }
 
   @Test
@@ -57,19 +59,14 @@ class StderrLoggerTest {
 
   @Test
   void json_format_has_one_object_per_line() {
-    StderrLogging.setFormat("json");
-    try {
-      logger(Level.INFO).error("member {}", "x\ny", new IllegalStateException("why"));
-    } finally {
-      StderrLogging.setFormat("text");
-    }
+    Logger logger = logger(Level.INFO);
+    AgentLog.setStderr(Level.INFO, LogFormat.JSON);
+    logger.error("member {}", "x\ny", new IllegalStateException("why"));
     JsonObject line = JsonParser.parseString(text()).getAsJsonObject();
     assertThat(text()).hasLineCount(1);
     assertThat(line.get("@level").getAsString()).isEqualTo("error");
     assertThat(line.get("@message").getAsString()).isEqualTo("member x\ny");
     assertThat(line.get("stacktrace").getAsString()).contains("IllegalStateException: why");
-    assertThatIllegalArgumentException().isThrownBy(() -> StderrLogging.setFormat("xml"));
-    assertThatIllegalArgumentException().isThrownBy(() -> StderrLogging.setLevel("loud"));
   }
 
   @Test
@@ -86,31 +83,51 @@ class StderrLoggerTest {
   }
 
   @Test
-  void subscriber_receives_messages_below_the_stderr_threshold() {
-    List<String> followed = new ArrayList<>();
+  void follower_receives_messages_below_the_stderr_threshold() {
+    ListAppender<ILoggingEvent> follower = new ListAppender<>();
     Logger logger = logger(Level.INFO);
-    Runnable stop = LogSubscribers.add(Level.DEBUG, line -> followed.add(line.message()));
+    AgentLog.follow(follower, Level.DEBUG);
     logger.debug("detail {}", 1);
     logger.trace("no");
-    assertThat(new StderrLogger("io.netty.X", Level.WARN, false).isDebugEnabled()).isFalse();
-    stop.run();
+    AgentLog.unfollow(follower);
     assertThat(logger.isDebugEnabled()).isFalse();
     logger.info("afterwards");
-    assertThat(followed).containsExactly("detail 1");
+    assertThat(messages(follower)).containsExactly("detail 1");
     assertThat(text()).hasLineCount(1).endsWith("afterwards\n");
   }
 
   @Test
-  void follower_cannot_make_dnsjava_log_valid_signatures() {
-    Logger logger = new StderrLogging().getLoggerFactory().getLogger("org.xbill.DNS.TSIG");
-    Runnable stop = LogSubscribers.add(Level.DEBUG, line -> {});
-    boolean enabled = logger.isDebugEnabled();
-    stop.run();
-    assertThat(enabled).isFalse();
+  void follower_does_not_receive_messages_below_its_own_level() {
+    ListAppender<ILoggingEvent> follower = new ListAppender<>();
+    Logger logger = logger(Level.INFO);
+    AgentLog.follow(follower, Level.WARN);
+    logger.info("no");
+    logger.warn("yes");
+    AgentLog.unfollow(follower);
+    assertThat(messages(follower)).containsExactly("yes");
+  }
+
+  @Test
+  void no_level_makes_a_library_log_details_such_as_valid_signatures() {
+    ListAppender<ILoggingEvent> follower = new ListAppender<>();
+    AgentLog.setStderr(Level.TRACE, LogFormat.TEXT);
+    AgentLog.follow(follower, Level.TRACE);
+    try {
+      assertThat(LoggerFactory.getLogger("org.xbill.DNS.TSIG").isInfoEnabled()).isFalse();
+      assertThat(LoggerFactory.getLogger("io.netty.X").isInfoEnabled()).isFalse();
+      assertThat(LoggerFactory.getLogger("javax.jmdns.X").isWarnEnabled()).isFalse();
+    } finally {
+      AgentLog.unfollow(follower);
+    }
   }
 
   private static Logger logger(Level threshold) {
-    return new StderrLogger("a.B", threshold);
+    AgentLog.setStderr(threshold, LogFormat.TEXT);
+    return LoggerFactory.getLogger("io.paceline.B");
+  }
+
+  private static List<String> messages(ListAppender<ILoggingEvent> follower) {
+    return follower.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
   private String text() {

@@ -1,0 +1,124 @@
+package io.paceline.sidecar.log;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.filter.ThresholdFilter;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.FilterReply;
+import ch.qos.logback.core.status.NopStatusListener;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Configures Logback: one line per event on standard error, and further appenders with levels of
+ * their own. Logback finds this class as a service, and then loads no XML parser. Thread-safe.
+ */
+public final class AgentLog extends ContextAwareBase implements Configurator {
+  private static final String OURS = "io.paceline";
+
+  // The log belongs to the process, and so does its state.
+  private static final Map<Appender<ILoggingEvent>, Level> followers = new HashMap<>();
+  private static volatile LogFormat stderrFormat = LogFormat.TEXT;
+  private static volatile Level stderrLevel = Level.INFO;
+
+  @Override
+  public ExecutionStatus configure(LoggerContext context) {
+    context.getStatusManager().add(new NopStatusListener()); // standard output is for results
+
+    // No level changes those of the libraries. Their details can be triggered remotely or reveal
+    // secrets: at debug, dnsjava logs the correct signature of a forged update.
+    Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.setLevel(Level.WARN);
+    context.getLogger("javax.jmdns").setLevel(Level.ERROR);
+    context.getLogger(OURS).setLevel(stderrLevel);
+
+    LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+    encoder.setLayout(new StderrLayout());
+    ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
+    stderr.setContext(context);
+    stderr.setTarget("System.err");
+    stderr.setEncoder(encoder);
+    stderr.addFilter(new StderrFilter());
+    stderr.start();
+    root.addAppender(stderr);
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /** The level of this name, in any case. */
+  public static Optional<Level> level(String name) {
+    return Stream.of(Level.TRACE, Level.DEBUG, Level.INFO, Level.WARN, Level.ERROR)
+        .filter(level -> level.toString().equalsIgnoreCase(name))
+        .findFirst();
+  }
+
+  /** Sets what standard error shows of Paceline's own events, and how. */
+  public static synchronized void setStderr(Level level, LogFormat format) {
+    stderrLevel = level;
+    stderrFormat = format;
+    enableLowestLevel();
+  }
+
+  /**
+   * Adds an appender, which is called on the logging thread and must not block.
+   *
+   * @param level the lowest level that it receives, independent of that of standard error
+   */
+  public static synchronized void follow(Appender<ILoggingEvent> appender, Level level) {
+    ThresholdFilter threshold = new ThresholdFilter();
+    threshold.setLevel(level.toString());
+    threshold.start();
+    appender.addFilter(threshold);
+    appender.start();
+    logger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
+    followers.put(appender, level);
+    enableLowestLevel();
+  }
+
+  /** Removes an appender of {@link #follow}. */
+  public static synchronized void unfollow(Appender<ILoggingEvent> appender) {
+    logger(Logger.ROOT_LOGGER_NAME).detachAppender(appender);
+    followers.remove(appender);
+    enableLowestLevel();
+  }
+
+  private static void enableLowestLevel() {
+    Level lowest = stderrLevel;
+    for (Level wanted : followers.values()) {
+      lowest = wanted.isGreaterOrEqual(lowest) ? lowest : wanted;
+    }
+    logger(OURS).setLevel(lowest);
+  }
+
+  private static Logger logger(String name) {
+    return (Logger) LoggerFactory.getLogger(name);
+  }
+
+  private static final class StderrLayout extends LayoutBase<ILoggingEvent> {
+    @Override
+    public String doLayout(ILoggingEvent event) {
+      return stderrFormat.line(event);
+    }
+  }
+
+  /** Drops the events that are enabled only for a follower. */
+  private static final class StderrFilter extends Filter<ILoggingEvent> {
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+      boolean ours = event.getLoggerName().startsWith(OURS);
+      return ours && !event.getLevel().isGreaterOrEqual(stderrLevel)
+          ? FilterReply.DENY
+          : FilterReply.NEUTRAL;
+    }
+  }
+}

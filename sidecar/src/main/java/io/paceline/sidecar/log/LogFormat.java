@@ -1,0 +1,75 @@
+package io.paceline.sidecar.log;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import com.google.gson.JsonObject;
+import io.paceline.validation.DisplayText;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.util.Locale;
+
+/**
+ * The forms of a log line. A message may contain text from a peer, so control characters are
+ * replaced. Logback's patterns do not do that, and their dates would load the JDK's locale support:
+ * a sixth of the time from the start of the process to the first response.
+ */
+public enum LogFormat {
+  /**
+   * {@code 2026-01-31T12:00:00.000Z [INFO] Class message}. The lines of a trace begin with a tab,
+   * so that the message of an exception cannot forge a line of the log.
+   */
+  TEXT,
+  /** One object with the fields of Consul's own lines. */
+  JSON;
+
+  /** The event, ended by a line feed. */
+  public String line(ILoggingEvent event) {
+    return this == TEXT ? text(event) : json(event);
+  }
+
+  private static String text(ILoggingEvent event) {
+    String head = time(event) + " [" + event.getLevel() + "] " + module(event);
+    String line = head + " " + DisplayText.line(message(event)) + "\n";
+    String trace = trace(event);
+    return trace.isEmpty()
+        ? line
+        : line + "\t" + DisplayText.lines(trace).strip().replace("\n", "\n\t") + "\n";
+  }
+
+  private static String json(ILoggingEvent event) {
+    JsonObject line = new JsonObject();
+    line.addProperty("@level", event.getLevel().toString().toLowerCase(Locale.ROOT));
+    line.addProperty("@message", message(event));
+    line.addProperty("@module", module(event));
+    line.addProperty("@timestamp", time(event));
+    String trace = trace(event);
+    if (!trace.isEmpty()) {
+      line.addProperty("stacktrace", trace);
+    }
+    return DisplayText.json(line.toString()) + "\n";
+  }
+
+  private static String time(ILoggingEvent event) {
+    return Instant.ofEpochMilli(event.getTimeStamp()).toString();
+  }
+
+  /** The last part of a logger's name is enough to find the class. */
+  private static String module(ILoggingEvent event) {
+    String name = event.getLoggerName();
+    return name.substring(name.lastIndexOf('.') + 1);
+  }
+
+  private static String message(ILoggingEvent event) {
+    return String.valueOf(event.getFormattedMessage());
+  }
+
+  private static String trace(ILoggingEvent event) {
+    if (!(event.getThrowableProxy() instanceof ThrowableProxy failure)) {
+      return "";
+    }
+    StringWriter text = new StringWriter();
+    failure.getThrowable().printStackTrace(new PrintWriter(text));
+    return text.toString().replace(System.lineSeparator(), "\n");
+  }
+}
