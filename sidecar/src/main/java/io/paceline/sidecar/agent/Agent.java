@@ -24,6 +24,8 @@ import io.paceline.sidecar.api.MetricsApi;
 import io.paceline.sidecar.api.MonitorApi;
 import io.paceline.sidecar.api.OverviewApi;
 import io.paceline.sidecar.api.PageApi;
+import io.paceline.sidecar.secrets.KeyFileException;
+import io.paceline.sidecar.secrets.UpdateKeyFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

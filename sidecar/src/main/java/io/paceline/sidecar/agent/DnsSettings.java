@@ -10,6 +10,8 @@ import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.config.SelectionConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.config.UpdateConfig;
+import io.paceline.sidecar.secrets.KeyFileException;
+import io.paceline.sidecar.secrets.TlsFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

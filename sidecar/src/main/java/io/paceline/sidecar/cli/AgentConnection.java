@@ -1,8 +1,8 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.consul.config.ConsulAddress;
-import io.paceline.sidecar.agent.KeyFileException;
-import io.paceline.sidecar.agent.SecretFile;
+import io.paceline.sidecar.secrets.KeyFileException;
+import io.paceline.sidecar.secrets.SecretFile;
 import io.paceline.tls.PemTls;
 import io.paceline.validation.DisplayText;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.config.UpdateConfig;
 import io.paceline.dns.config.UpdateKey;
 import io.paceline.sidecar.agent.DnsSettings;
-import io.paceline.sidecar.agent.UpdateKeyFile;
+import io.paceline.sidecar.secrets.UpdateKeyFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

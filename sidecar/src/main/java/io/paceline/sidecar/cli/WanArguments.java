@@ -1,8 +1,8 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.gossip.wan.WanConfig;
-import io.paceline.sidecar.agent.TlsFiles;
 import io.paceline.sidecar.agent.UnsafeBindException;
+import io.paceline.sidecar.secrets.TlsFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

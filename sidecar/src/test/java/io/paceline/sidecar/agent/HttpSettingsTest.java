@@ -8,6 +8,8 @@ import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.server.HttpServer;
 import io.paceline.sidecar.cli.PacelineCommand;
+import io.paceline.sidecar.secrets.KeyFileException;
+import io.paceline.sidecar.secrets.TlsFiles;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Secrets;
 import io.paceline.testing.TestCa;

@@ -11,7 +11,7 @@ import io.paceline.dns.config.TtlConfig;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.agent.DnsSettings;
-import io.paceline.sidecar.agent.KeyFileException;
+import io.paceline.sidecar.secrets.KeyFileException;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

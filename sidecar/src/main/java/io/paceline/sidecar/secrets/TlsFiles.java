@@ -1,4 +1,4 @@
-package io.paceline.sidecar.agent;
+package io.paceline.sidecar.secrets;
 
 import io.paceline.tls.PemTls;
 import java.io.IOException;

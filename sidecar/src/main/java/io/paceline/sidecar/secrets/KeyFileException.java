@@ -1,4 +1,4 @@
-package io.paceline.sidecar.agent;
+package io.paceline.sidecar.secrets;
 
 import java.io.IOException;
 
@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class KeyFileException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  KeyFileException(String message) {
+  public KeyFileException(String message) {
     super(message);
   }
 }

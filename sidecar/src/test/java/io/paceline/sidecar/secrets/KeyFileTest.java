@@ -1,4 +1,4 @@
-package io.paceline.sidecar.agent;
+package io.paceline.sidecar.secrets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.paceline.sidecar.agent;
+package io.paceline.sidecar.secrets;
 
 import io.paceline.dns.config.UpdateKey;
 import java.nio.file.Path;
