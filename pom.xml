@@ -35,6 +35,7 @@
     <module>dnssd-bridge</module>
     <module>consul-agentless</module>
     <module>consul-http</module>
+    <module>paceline</module>
     <module>sidecar</module>
     <module>tools/simulator</module>
     <module>adapters/paceline-bom</module>

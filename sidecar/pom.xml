@@ -10,7 +10,7 @@
 
   <artifactId>sidecar</artifactId>
   <name>Paceline sidecar</name>
-  <description>The agent: command line, HTTP API, wiring</description>
+  <description>The agent: command line, configuration files, logging, the page</description>
 
   <properties>
     <module.name>io.paceline.sidecar</module.name>
@@ -21,19 +21,11 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>paceline</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>tls</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>dnssd-bridge</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.paceline</groupId>
-      <artifactId>consul-agentless</artifactId>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>

@@ -75,6 +75,11 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
+        <artifactId>paceline</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
         <artifactId>sidecar</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -15,6 +15,7 @@ module io.paceline.catalog {
 
   // Not API.
   exports io.paceline.catalog.failover to
+      io.paceline,
       io.paceline.gossip;
   exports io.paceline.catalog.local to
       io.paceline.consulapi,
@@ -23,11 +24,13 @@ module io.paceline.catalog {
   exports io.paceline.catalog.probe to
       io.paceline.probes;
   exports io.paceline.catalog.snapshot to
+      io.paceline,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.catalog.watch to
+      io.paceline,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip;
@@ -37,12 +40,14 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.concurrent to
+      io.paceline,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
       io.paceline.probes;
   exports io.paceline.files to
+      io.paceline,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,

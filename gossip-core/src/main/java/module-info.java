@@ -39,10 +39,12 @@ module io.paceline.gossip {
   exports io.paceline.gossip.regex to
       io.paceline.http;
   exports io.paceline.gossip.replication to
+      io.paceline,
       io.paceline.benchmarks,
       io.paceline.http,
       io.paceline.sidecar;
   exports io.paceline.gossip.serf to
+      io.paceline,
       io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator;

@@ -1,6 +1,7 @@
 package io.paceline.sidecar;
 
 import io.paceline.sidecar.cli.PacelineCommand;
+import java.io.File;
 import java.util.List;
 
 /** The entry point of {@code paceline}: the agent and its command-line client. */
@@ -8,6 +9,39 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
+    tuneLibraries();
     System.exit(PacelineCommand.run(List.of(args)));
+  }
+
+  /** For a small process that starts often. Properties set with {@code -D} take precedence. */
+  private static void tuneLibraries() {
+    setIfAbsent("sun.net.inetaddr.ttl", "10"); // seconds, not 30: seeds are resolved every 15 s
+
+    // No option has these types, whose classes picocli would load by reflection.
+    setIfAbsent("picocli.converters.excludes", "java.sql.*,java.time.*");
+    setIfAbsent("picocli.disable.closures", "true"); // Groovy's
+
+    // Unpooled buffers save a measured 80 ms of startup and 2.6 MB.
+    setIfAbsent("io.netty.allocator.type", "unpooled");
+    setIfAbsent("io.netty.noPreferDirect", "true");
+    // Buffer events load all of Flight Recorder, which delays the first packet by 0.2 s.
+    setIfAbsent("io.netty.jfr.enabled", "false");
+    // Leak detection wraps one buffer in 128 in another class, so call sites are not monomorphic.
+    setIfAbsent("io.netty.leakDetection.level", "disabled");
+
+    // By default, JNA runs ldconfig and unpacks its native library into the home directory.
+    setIfAbsent("jna.platform.library.path", "");
+    setIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
+    File installed = new File(System.getProperty("java.home"), "lib/libjnidispatch.so");
+    if (installed.exists()) { // by deploy/launcher/build
+      setIfAbsent("jna.boot.library.path", installed.getParent());
+      setIfAbsent("jna.nounpack", "true");
+    }
+  }
+
+  private static void setIfAbsent(String property, String value) {
+    if (System.getProperty(property) == null) {
+      System.setProperty(property, value);
+    }
   }
 }

@@ -1,21 +1,62 @@
 package io.paceline.sidecar;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.paceline.Paceline;
+import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.ConsulCatalog;
+import io.paceline.dns.DnsServer;
+import io.paceline.dns.MdnsBridge;
 import io.paceline.gossip.GossipNode;
+import io.paceline.sidecar.agent.Agent;
 
-/** Endpoints read services from the agent's one catalog (docs/ARCHITECTURE.md). */
+/** The agent adds only HTTP, files and signals to {@link Paceline} (docs/ARCHITECTURE.md). */
 @AnalyzeClasses(packages = "io.paceline.sidecar", importOptions = DoNotIncludeTests.class)
 final class SidecarArchitectureTest {
   @ArchTest
-  static final ArchRule onlyWiringTakesTheCatalogFromTheNode =
+  static final ArchRule onlyPacelineStartsTheLibraries =
+      noClasses()
+          .should()
+          .callMethodWhere(
+              target(nameMatching("start|bind"))
+                  .and(
+                      target(
+                          owner(
+                              belongToAnyOf(
+                                  GossipNode.class,
+                                  DnsServer.class,
+                                  MdnsBridge.class,
+                                  ConsulCatalog.class,
+                                  AgentlessRegistration.class)))));
+
+  /** Endpoints read services from the agent's one catalog. */
+  @ArchTest
+  static final ArchRule onlyTheAgentTakesTheCatalogFromTheNode =
       noClasses()
           .that()
-          .haveNameNotMatching(".*\\.(Agent|ConsulIntegration|MemberServiceCatalog)(\\$.*)?")
+          .doNotBelongToAnyOf(Agent.class)
           .should()
           .callMethod(GossipNode.class, "catalog");
+
+  @ArchTest
+  static final ArchRule onlyCommandsAndOptionsKnowPicocli =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("..cli", "..options")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("picocli..");
+
+  @ArchTest
+  static final ArchRule packagesHaveNoCycle =
+      slices().matching("io.paceline.(**)").should().beFreeOfCycles();
 }

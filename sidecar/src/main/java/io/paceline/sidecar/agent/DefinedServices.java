@@ -4,6 +4,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.http.registration.Registration;
+import io.paceline.wiring.StoredNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-/** The running agent: a gossip node, a DNS server and an HTTP server wired together. */
+/** The running agent: what it adds to {@link io.paceline.Paceline} is HTTP, files and signals. */
 @NullMarked
 package io.paceline.sidecar.agent;
 

@@ -1,78 +1,68 @@
 package io.paceline.sidecar.cli;
 
-import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.options.AgentOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /**
- * A command that takes the options of an agent: {@code agent}, where {@link AgentArguments} leaves
- * the parsing to picocli, and {@code validate}.
+ * Runs an agent in the foreground until it has left: by {@code paceline leave}, or by SIGTERM or
+ * SIGINT, which leave gracefully too.
  */
+@Command(
+    name = "agent",
+    description = "Run an agent: a member of the cluster that serves DNS and HTTP.")
 final class AgentCommand implements Callable<Integer> {
-  /** What the command does with its options. */
-  interface Action {
-    void run(AgentArguments flags, PrintWriter out) throws CommandFailure;
-  }
-
-  private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
-  private final Action action;
-
-  private AgentCommand(Action action) {
-    this.action = action;
-  }
-
-  static CommandSpec spec() {
-    return spec(
-        "agent",
-        "Run an agent: a member of the cluster that serves DNS and HTTP.",
-        (flags, out) -> AgentRun.run(flags, System.out));
-  }
-
-  static CommandSpec spec(String name, String description, Action action) {
-    CommandSpec spec = new AgentCommand(action).spec.name(name);
-    spec.usageMessage().description(description);
-    for (AgentOption option : AgentOption.values()) {
-      spec.addOption(optionSpec(option));
-    }
-    AgentHelp.addTo(spec);
-    return spec;
-  }
-
-  private static OptionSpec optionSpec(AgentOption option) {
-    OptionSpec.Builder builder =
-        OptionSpec.builder(option.flag()).description(option.description());
-    if (!option.takesValue()) {
-      return builder.type(boolean.class).build();
-    }
-    builder.paramLabel(option.parameter()).arity("1");
-    return option.isRepeatable()
-        ? builder.type(List.class).auxiliaryTypes(String.class).build()
-        : builder.type(String.class).build();
-  }
+  @Mixin private final AgentOptions options = new AgentOptions();
 
   @Override
-  public Integer call() throws CommandFailure {
-    CommandLine command = spec.commandLine();
-    action.run(arguments(command.getParseResult()), command.getOut());
-    return CommandLine.ExitCode.OK;
+  public Integer call() throws IOException, CommandFailure, InterruptedException {
+    options.complete(System.getenv());
+    options.files.configureLog();
+    ShutdownSignal signal =
+        new ShutdownSignal(
+            options.cluster.leavesOnInterrupt(), options.cluster.leavesOnTerminate());
+    @Nullable Agent agent = null;
+    try {
+      agent = Agent.start(options);
+    } finally {
+      signal.onStarted(agent);
+    }
+    System.out.println(banner(agent));
+    System.out.flush();
+
+    agent.awaitLeft();
+    if (!signal.wasReceived()) {
+      agent.close();
+      requireName(agent);
+    }
+    return ExitCode.OK.status();
   }
 
-  /** What picocli read, in the form of the plain reader. */
-  static AgentArguments arguments(ParseResult parsed) {
-    Map<AgentOption, List<String>> values = new EnumMap<>(AgentOption.class);
-    for (AgentOption option : AgentOption.values()) {
-      if (parsed.hasMatchedOption(option.flag())) {
-        List<String> texts = new ArrayList<>(parsed.matchedOption(option.flag()).stringValues());
-        values.put(option, option.takesValue() ? texts : List.of(""));
-      }
+  private static String banner(Agent agent) {
+    return agent.name()
+        + " is up: gossip "
+        + PeerAddress.of(agent.gossipAddress())
+        + ", DNS "
+        + PeerAddress.of(agent.dnsAddress())
+        + ", HTTP "
+        + PeerAddress.of(agent.httpAddress())
+        + agent.wanAddress().map(wan -> ", WAN " + PeerAddress.of(wan)).orElse("");
+  }
+
+  private static void requireName(Agent agent) throws CommandFailure {
+    Optional<InetSocketAddress> winner = agent.nameConflictWinner();
+    if (winner.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.NAME_TAKEN,
+          "the name \"%s\" belongs to the process at %s: give this agent another name with --node"
+              .formatted(agent.name(), PeerAddress.of(winner.get())));
     }
-    return new AgentArguments(values);
   }
 }

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.consul.config.ConsulAddress;
+import io.paceline.sidecar.options.HttpOptions;
 import io.paceline.sidecar.secrets.KeyFileException;
 import io.paceline.sidecar.secrets.SecretFile;
 import io.paceline.tls.PemTls;
@@ -19,9 +20,8 @@ final class AgentConnection {
       names = "--http-addr",
       paramLabel = "[https://]HOST[:PORT]",
       description = "the agent's HTTP address (default: ${DEFAULT-VALUE})",
-      defaultValue =
-          "${env:PACELINE_HTTP_ADDR:-" + AgentRun.LOOPBACK + ":" + AgentRun.HTTP_PORT + "}")
-  private String address = AgentRun.LOOPBACK;
+      defaultValue = "${env:PACELINE_HTTP_ADDR:-" + HttpOptions.DEFAULT_ADDRESS + "}")
+  private String address = HttpOptions.DEFAULT_ADDRESS;
 
   @Option(
       names = "--http-token-file",
@@ -56,7 +56,7 @@ final class AgentConnection {
   /** An agent has one port for HTTP, whether it speaks TLS or not. */
   private ConsulAddress parsed() {
     try {
-      return ConsulAddress.parse(address, AgentRun.HTTP_PORT, AgentRun.HTTP_PORT);
+      return ConsulAddress.parse(address, HttpOptions.PORT, HttpOptions.PORT);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--http-addr: " + e.getMessage(), e);
     }

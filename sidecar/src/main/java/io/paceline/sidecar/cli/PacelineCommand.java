@@ -1,15 +1,21 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.catalog.ListenException;
+import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.sidecar.agent.AgentVersion;
-import java.io.PrintWriter;
+import io.paceline.sidecar.options.UnsafeBindException;
+import io.paceline.sidecar.secrets.KeyFileException;
+import java.io.IOException;
+import java.net.BindException;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
@@ -35,34 +41,17 @@ public final class PacelineCommand implements Runnable {
 
   /** Runs a command line to its end and returns the exit status. */
   public static int run(List<String> words) {
-    Optional<AgentArguments> agent = plainAgent(words);
-    return agent.isPresent()
-        ? runAgent(agent.get())
-        : commandLine().execute(words.toArray(String[]::new));
-  }
-
-  private static Optional<AgentArguments> plainAgent(List<String> words) {
-    return !words.isEmpty() && words.get(0).equals("agent")
-        ? AgentArguments.readPlain(words.subList(1, words.size()))
-        : Optional.empty();
-  }
-
-  private static int runAgent(AgentArguments arguments) {
-    try {
-      AgentRun.run(arguments, System.out);
-      return ExitCode.OK.status();
-    } catch (CommandFailure e) {
-      System.err.println("paceline: " + e.getMessage());
-      return e.exitCode().status();
-    }
+    // The models of all commands would delay the agent's first answer (ADR 67).
+    boolean agent = !words.isEmpty() && words.get(0).equals("agent");
+    CommandLine commandLine = agent ? commandLine(List.of(new AgentCommand())) : commandLine();
+    return commandLine.execute(words.toArray(String[]::new));
   }
 
   static CommandLine commandLine() {
-    CommandLine commandLine = new CommandLine(new PacelineCommand());
-    commandLine.addSubcommand("agent", new CommandLine(AgentCommand.spec()));
-    commandLine.addSubcommand("validate", new CommandLine(ValidateCommand.spec()));
-    for (Object command :
+    return commandLine(
         List.of(
+            new AgentCommand(),
+            new ValidateCommand(),
             new KeygenCommand(),
             new JoinCommand(),
             new MembersCommand(),
@@ -83,9 +72,12 @@ public final class PacelineCommand implements Runnable {
             new LeaveCommand(),
             new VersionCommand(),
             new GenerateCompletion(),
-            new HelpCommand())) {
-      commandLine.addSubcommand(command);
-    }
+            new HelpCommand()));
+  }
+
+  private static CommandLine commandLine(List<Object> commands) {
+    CommandLine commandLine = new CommandLine(new PacelineCommand());
+    commands.forEach(commandLine::addSubcommand);
     return commandLine
         .setExpandAtFiles(false)
         .setParameterExceptionHandler(PacelineCommand::onMisuse)
@@ -100,18 +92,16 @@ public final class PacelineCommand implements Runnable {
 
   private static int onMisuse(ParameterException misuse, String[] words) {
     CommandLine command = misuse.getCommandLine();
-    PrintWriter err = command.getErr();
-    String message = String.valueOf(misuse.getMessage()).lines().findFirst().orElse("");
-    if (misuse instanceof UnmatchedArgumentException unmatched) {
-      message = unknown(unmatched);
+    if (misuse.getCause() instanceof IllegalArgumentException value
+        && misuse.getArgSpec() instanceof OptionSpec option) { // from one of OptionValues
+      return report(command, ExitCode.USAGE, option.longestName() + " " + value.getMessage());
     }
-    err.println(
-        "paceline: "
-            + message
-            + " (see '"
-            + command.getCommandSpec().qualifiedName()
-            + " --help')");
-    return ExitCode.USAGE.status();
+    String message =
+        misuse instanceof UnmatchedArgumentException unmatched
+            ? unknown(unmatched)
+            : String.valueOf(misuse.getMessage()).lines().findFirst().orElse("");
+    String help = " (see '" + command.getCommandSpec().qualifiedName() + " --help')";
+    return report(command, ExitCode.USAGE, message + help);
   }
 
   private static String unknown(UnmatchedArgumentException unmatched) {
@@ -124,18 +114,49 @@ public final class PacelineCommand implements Runnable {
   }
 
   private static int onFailure(Exception failure, CommandLine command, ParseResult parsed) {
-    PrintWriter err = command.getErr();
+    if (failure instanceof ListenException listen) {
+      String message = listen.getMessage() + " with " + flag(listen.protocol());
+      return report(command, ExitCode.UNAVAILABLE, message);
+    }
+    if (failure instanceof CommandFailure
+        || failure instanceof IllegalArgumentException
+        || failure instanceof IOException) {
+      String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+      return report(command, exitCode(failure), message);
+    }
+    int status = report(command, ExitCode.FAILED, "internal error");
+    failure.printStackTrace(command.getErr());
+    return status;
+  }
+
+  private static ExitCode exitCode(Exception failure) {
     if (failure instanceof CommandFailure known) {
-      err.println("paceline: " + known.getMessage());
-      return known.exitCode().status();
+      return known.exitCode();
+    } else if (failure instanceof KeyFileException) {
+      return ExitCode.BAD_KEY;
+    } else if (failure instanceof UnsafeBindException) {
+      return ExitCode.UNSAFE;
+    } else if (failure instanceof BindException) {
+      return ExitCode.UNAVAILABLE;
+    } else if (failure instanceof DataDirectoryException directory) {
+      return directory.isInUse() ? ExitCode.UNAVAILABLE : ExitCode.DATA_DIRECTORY;
     }
-    if (failure instanceof IllegalArgumentException) {
-      err.println("paceline: " + failure.getMessage());
-      return ExitCode.USAGE.status();
-    }
-    err.println("paceline: internal error");
-    failure.printStackTrace(err);
-    return ExitCode.FAILED.status();
+    return failure instanceof IllegalArgumentException ? ExitCode.USAGE : ExitCode.FAILED;
+  }
+
+  private static String flag(ListenException.Protocol protocol) {
+    return switch (protocol) {
+      case GOSSIP -> "--bind";
+      case WAN -> "--wan-bind";
+      case DNS -> "--dns";
+      case DNS_OVER_TLS -> "--dns-tls";
+      case HTTP -> "--http";
+    };
+  }
+
+  private static int report(CommandLine command, ExitCode code, String message) {
+    command.getErr().println("paceline: " + message);
+    return code.status();
   }
 
   /** For {@code --version}. */

@@ -2,8 +2,10 @@ package io.paceline.sidecar.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.paceline.sidecar.options.OptionValues;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,8 +18,12 @@ import picocli.CommandLine.Option;
 final class TagsCommand implements Callable<Integer> {
   @Mixin private final AgentConnection agent = new AgentConnection();
 
-  @Option(names = "--set", paramLabel = "KEY=VALUE", description = "may be repeated")
-  private List<String> set = new ArrayList<>();
+  @Option(
+      names = "--set",
+      converter = OptionValues.Pair.class,
+      paramLabel = "KEY=VALUE",
+      description = "may be repeated")
+  private List<Map.Entry<String, String>> set = new ArrayList<>();
 
   @Option(names = "--delete", paramLabel = "KEY", description = "may be repeated")
   private List<String> deleted = new ArrayList<>();
@@ -35,10 +41,7 @@ final class TagsCommand implements Callable<Integer> {
       throw new IllegalArgumentException("nothing to change: give --set or --delete");
     }
     JsonObject pairs = new JsonObject();
-    for (String tag : set) {
-      KeyValue pair = KeyValue.parse("--set", tag);
-      pairs.addProperty(pair.key(), pair.value());
-    }
+    set.forEach(tag -> pairs.addProperty(tag.getKey(), tag.getValue()));
     JsonArray keys = new JsonArray();
     deleted.forEach(keys::add);
     JsonObject body = new JsonObject();

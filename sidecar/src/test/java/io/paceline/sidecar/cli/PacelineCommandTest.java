@@ -9,7 +9,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,9 +109,33 @@ class PacelineCommandTest {
   @Test
   void help_all_shows_every_option() {
     assertThat(run("agent", "--help-all")).isZero();
-    for (AgentOption option : AgentOption.values()) {
-      assertThat(out.toString()).contains(option.flag());
-    }
+    assertThat(out.toString()).contains(Agents.allFlags()).contains("(default: dc1)");
+  }
+
+  @Test
+  void the_readme_lists_every_option() throws IOException {
+    String readme = Files.readString(Path.of("README.md"));
+    assertThat(Agents.allFlags())
+        .hasSizeGreaterThan(70)
+        .allMatch(flag -> readme.contains("`" + flag));
+  }
+
+  /** Every new exit code must be classified as restartable or not. */
+  @Test
+  void the_unit_restarts_an_agent_only_if_that_can_help() throws IOException {
+    EnumSet<ExitCode> restarted =
+        EnumSet.of(
+            ExitCode.OK, // not a failure
+            ExitCode.FAILED,
+            ExitCode.UNAVAILABLE,
+            ExitCode.AGENT_UNREACHABLE, // of other commands
+            ExitCode.REFUSED);
+    String others =
+        EnumSet.complementOf(restarted).stream()
+            .map(code -> Integer.toString(code.status()))
+            .collect(Collectors.joining(" "));
+    assertThat(Files.readAllLines(Path.of("../deploy/systemd/paceline.service")))
+        .contains("RestartPreventExitStatus=" + others, "StartLimitIntervalSec=0");
   }
 
   @Test

@@ -28,14 +28,13 @@ final class InProcessCommand {
     System.setErr(new PrintStream(errBytes, true, UTF_8));
     try {
       int exitCode = PacelineCommand.run(all);
-      return new Result(exitCode, text(outBytes), text(errBytes));
+      return new Result(
+          exitCode,
+          PacelineJar.text(outBytes.toByteArray()),
+          PacelineJar.text(errBytes.toByteArray()));
     } finally {
       System.setOut(out);
       System.setErr(err);
     }
-  }
-
-  private static String text(ByteArrayOutputStream output) {
-    return output.toString(UTF_8).replace("\r\n", "\n");
   }
 }

@@ -35,8 +35,12 @@ final class PacelineJar {
   static ProcessBuilder command(List<String> words) {
     List<String> command = new ArrayList<>(program());
     command.addAll(words);
+    return process(command);
+  }
+
+  /** Without the variables that a JVM announces on standard error, which tests compare. */
+  static ProcessBuilder process(List<String> command) {
     ProcessBuilder process = new ProcessBuilder(command);
-    // A JVM announces these variables on standard error, which tests compare.
     process.environment().keySet().removeAll(JVM_OPTION_VARIABLES);
     return process;
   }
@@ -97,8 +101,12 @@ final class PacelineJar {
     return new Result(process.exitValue(), text(out), text(err));
   }
 
-  /** The content of an output file, with the line endings of Unix. */
   static String text(Path file) throws IOException {
-    return Files.readString(file, StandardCharsets.UTF_8).replace("\r\n", "\n");
+    return text(Files.readAllBytes(file));
+  }
+
+  /** The output of a command, with the line endings of Unix. */
+  static String text(byte[] output) {
+    return new String(output, StandardCharsets.UTF_8).replace("\r\n", "\n");
   }
 }

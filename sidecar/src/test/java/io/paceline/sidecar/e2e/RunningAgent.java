@@ -58,7 +58,7 @@ final class RunningAgent implements AutoCloseable {
     Path log = directory.resolve(name + ".log");
     try {
       Process process =
-          new ProcessBuilder(words)
+          PacelineJar.process(words)
               .redirectOutput(out.toFile())
               .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
               .start();

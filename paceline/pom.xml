@@ -1,0 +1,69 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.paceline</groupId>
+    <artifactId>paceline-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>paceline</artifactId>
+  <name>Paceline</name>
+  <description>Gossip, DNS and agentless Consul together, started and closed in the right order</description>
+
+  <properties>
+    <module.name>io.paceline</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>gossip-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>dnssd-bridge</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>consul-agentless</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
+      <!-- javac needs the annotations that gson's class files refer to; they are not needed at run time. -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.auto.value</groupId>
+      <artifactId>auto-value-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- MemberServiceCatalogTest also reads the members as Consul's clients do. -->
+      <groupId>io.paceline</groupId>
+      <artifactId>consul-http</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- For io.paceline.testing.ConsulProcess, when Consul runs in a container. -->
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,207 @@
+package io.paceline;
+
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.consul.AgentlessRegistration;
+import io.paceline.consul.CatalogMirror;
+import io.paceline.consul.ConsulCatalog;
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.DeadPeerReaper;
+import io.paceline.consul.MergedCatalog;
+import io.paceline.consul.ServerDiscovery;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.MirrorConfig;
+import io.paceline.consul.config.ReaperConfig;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.config.ServiceNameStore;
+import io.paceline.consul.config.SharedServices;
+import io.paceline.consul.gossip.GossipCluster;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.wiring.Parts;
+import io.paceline.wiring.StoredNames;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of a {@link Paceline} that use Consul's servers: they read the catalog, register the
+ * local services and report dead peers. They are closed with it. Thread-safe.
+ */
+public final class ConsulIntegration {
+  private static final Logger log = LoggerFactory.getLogger(ConsulIntegration.class);
+
+  private final AgentlessConfig config;
+  private final GossipNode node;
+  private final String datacenter;
+  private final String cluster;
+  private final boolean inLanPool;
+  private final Parts parts;
+
+  private final ConsulServers servers;
+  private final RegistrationConfig ownNode;
+  private final Optional<ConsulCatalog> catalog;
+  private final ServiceCatalog shown;
+  private final CompletableFuture<Void> nodeRegistered = new CompletableFuture<>();
+
+  private volatile Optional<AgentlessRegistration> registration = Optional.empty();
+  private volatile Optional<DeadPeerReaper> reaper = Optional.empty();
+  private Optional<CatalogMirror> mirror = Optional.empty(); // guarded by this
+  private volatile boolean ended;
+
+  /**
+   * Starts reading, without waiting for a server. Nothing is written before {@link #register}.
+   *
+   * @param parts receives everything that must be closed
+   */
+  ConsulIntegration(
+      AgentlessConfig config,
+      GossipNode node,
+      GossipConfig gossip,
+      String datacenter,
+      Parts parts) {
+    this.config = config;
+    this.node = node;
+    this.datacenter = datacenter;
+    this.cluster = gossip.label().orElse("");
+    this.inLanPool = gossip.consulLanPool().isPresent();
+    this.parts = parts;
+
+    servers = parts.add(ConsulServers.of(config.servers()));
+    parts.add(ServerDiscovery.start(servers));
+    ownNode = describeNode();
+    if (inLanPool) { // the servers register the members of their pool
+      nodeRegistered.complete(null);
+    }
+    catalog =
+        config.showsConsul() || config.mirror() ? Optional.of(read(gossip)) : Optional.empty();
+    shown =
+        switch (config.source()) {
+          case GOSSIP -> node.catalog();
+          case CONSUL -> catalog.orElseThrow();
+          case BOTH -> merge(catalog.orElseThrow());
+        };
+    if (config.showsConsul() && gossip.wan().isCandidate()) {
+      export(catalog.orElseThrow());
+    }
+  }
+
+  private RegistrationConfig describeNode() {
+    RegistrationConfig.Builder own =
+        RegistrationConfig.builder(node.name(), node.address().getAddress().getHostAddress())
+            .cluster(cluster);
+    String poolId = node.localMember().tags().get("id");
+    if (inLanPool && poolId != null) {
+      own.lanPoolNode(poolId);
+    }
+    return own.build();
+  }
+
+  private ConsulCatalog read(GossipConfig gossip) {
+    ServiceNameStore names =
+        gossip
+            .dataDirectory()
+            .<ServiceNameStore>map(data -> new StoredNames(data.resolve("consul-services")))
+            .orElse(ServiceNameStore.NONE);
+    ConsulCatalogConfig all = config.reads().toBuilder().followAll(true).build();
+    return parts.add(ConsulCatalog.start(servers, all, names));
+  }
+
+  private ServiceCatalog merge(ConsulCatalog consul) {
+    return parts.add(MergedCatalog.start(GossipCluster.of(node), consul, config.shared(), cluster));
+  }
+
+  /** Only after the first response: an empty export would delete the services elsewhere. */
+  private void export(ConsulCatalog consul) {
+    consul
+        .fetch("consul")
+        .thenCompose(loaded -> shown.caughtUp())
+        .thenRun(() -> node.wan().exportFrom(shown));
+  }
+
+  /** Starts all writes to Consul, unless they are turned off or the member has left already. */
+  synchronized void register() {
+    if (!config.register() || ended) {
+      return;
+    }
+    AgentlessRegistration own = AgentlessRegistration.start(servers, ownNode);
+    parts.<AutoCloseable>add(own::shutdown); // only leave() deregisters
+    registration = Optional.of(own);
+    own.nodeRegistered().thenRun(() -> nodeRegistered.complete(null));
+    mirror = Optional.of(parts.add(startMirror(own)));
+    if (!inLanPool) { // in the LAN pool, the servers detect failures themselves
+      ReaperConfig peers = ReaperConfig.builder(datacenter).peersOf(ownNode).build();
+      reaper = Optional.of(parts.add(DeadPeerReaper.start(servers, peers, GossipCluster.of(node))));
+    }
+  }
+
+  /** Without shared services, it carries only the local ones to Consul. */
+  private CatalogMirror startMirror(AgentlessRegistration own) {
+    MirrorConfig carried =
+        MirrorConfig.builder(datacenter)
+            .cluster(cluster)
+            .shared(config.mirror() ? config.shared() : SharedServices.NONE)
+            .build();
+    return catalog.isEmpty()
+        ? CatalogMirror.start(GossipCluster.of(node), own, carried)
+        : CatalogMirror.start(GossipCluster.of(node), own, catalog.get(), carried);
+  }
+
+  /** Takes this member's node out of Consul, once; blocks for at most 5 s. */
+  synchronized void leave() {
+    if (ended) {
+      return;
+    }
+    ended = true;
+    mirror.ifPresent(CatalogMirror::close); // it would otherwise write to the removed node
+    if (registration.isPresent() && registration.get().leave(Duration.ZERO)) {
+      log.info("left Consul's catalog");
+    }
+  }
+
+  /** Makes a later {@link #leave} do nothing. */
+  void keepRegistrations() {
+    ended = true;
+  }
+
+  /** The services of gossip, of Consul or of both. */
+  ServiceCatalog shown() {
+    return shown;
+  }
+
+  /** The configuration that it was started with. */
+  public AgentlessConfig config() {
+    return config;
+  }
+
+  /** The connections to the servers, also for requests of the application's own. */
+  public ConsulServers servers() {
+    return servers;
+  }
+
+  /** Consul's catalog alone; absent if it is neither shown nor mirrored. */
+  public Optional<ConsulCatalog> catalog() {
+    return catalog;
+  }
+
+  /** This member's node in Consul; absent if it neither registers nor is in Consul's LAN pool. */
+  public Optional<RegistrationConfig> ownNode() {
+    return config.register() || inLanPool ? Optional.of(ownNode) : Optional.empty();
+  }
+
+  /** Completes when Consul has {@link #ownNode} for the first time, and never if that is absent. */
+  public CompletableFuture<Void> nodeRegistered() {
+    return nodeRegistered.copy();
+  }
+
+  /** The registration of the local services; absent before the start, or if it is turned off. */
+  public Optional<AgentlessRegistration> registration() {
+    return registration;
+  }
+
+  /** Reports dead peers; present as {@link #registration} is, but not in Consul's LAN pool. */
+  public Optional<DeadPeerReaper> reaper() {
+    return reaper;
+  }
+}

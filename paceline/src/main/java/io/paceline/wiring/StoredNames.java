@@ -1,0 +1,53 @@
+package io.paceline.wiring;
+
+import com.google.gson.Gson;
+import io.paceline.consul.config.ServiceNameStore;
+import io.paceline.files.AtomicFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A list of names in a file of the data directory, replaced as a whole. Only its owner may read it.
+ * Not thread-safe.
+ */
+public final class StoredNames implements ServiceNameStore {
+  private static final Logger log = LoggerFactory.getLogger(StoredNames.class);
+
+  private final Path file;
+
+  public StoredNames(Path file) {
+    this.file = file;
+  }
+
+  @Override
+  public Optional<Set<String>> read() {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    try {
+      String text = Files.readString(file, StandardCharsets.UTF_8);
+      return Optional.of(
+          new LinkedHashSet<>(Arrays.asList(new Gson().fromJson(text, String[].class))));
+    } catch (IOException | RuntimeException e) {
+      log.warn("could not read {}; continuing without it: {}", file, e.toString());
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void write(Set<String> names) {
+    try {
+      new AtomicFile(file).write(new Gson().toJson(names).getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      log.warn("could not write {}; retrying on the next change: {}", file, e.toString());
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.paceline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.status.ClusterMember;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
+import io.paceline.testing.Ports;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/** Real sockets on 127.0.0.1. */
+class PacelineTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final AgentlessConfig UNREACHABLE_CONSUL =
+      AgentlessConfig.builder(ConsulConfig.of("127.0.0.1:1")).build();
+
+  @Test
+  void dns_answers_with_the_service_of_a_peer_until_that_closes() throws Exception {
+    try (Paceline a = member(gossip("a").tag("dc", "east")).start()) {
+      try (Paceline b = member(gossip("b").tag("dc", "east").seeds(address(a))).start()) {
+        b.registry().register(ServiceInstance.builder("web").port(8080).build()).join();
+        eventually(() -> srv(a, "web").equals(List.of("b.node.east.consul.:8080")));
+        assertThat(a.catalog().lookup("consul").entries()).as("the members").hasSize(2);
+      }
+      eventually(() -> a.node().member("b").orElseThrow().status() == MemberStatus.LEFT);
+      eventually(() -> srv(a, "web").isEmpty());
+    }
+  }
+
+  @Test
+  void peers_see_a_shutdown_as_a_failure() throws Exception {
+    try (Paceline a = member(gossip("a")).start();
+        Paceline b = member(gossip("b").seeds(address(a))).start()) {
+      eventually(() -> a.node().member("b").isPresent());
+      b.shutdown();
+      eventually(() -> a.node().member("b").orElseThrow().status() == MemberStatus.FAILED);
+    }
+  }
+
+  @Test
+  void prepared_member_answers_dns_but_neither_joins_nor_registers() throws Exception {
+    try (Paceline a = member(gossip("a")).start();
+        Paceline b = member(gossip("b").seeds(address(a))).consul(UNREACHABLE_CONSUL).prepare()) {
+      ConsulIntegration consul = b.consul().orElseThrow();
+      assertThat(srv(b, "web")).isEmpty();
+      assertThat(a.node().member("b")).isEmpty();
+      assertThat(consul.registration()).isEmpty();
+
+      b.start();
+      assertThat(consul.registration()).isPresent();
+      eventually(() -> a.node().member("b").isPresent());
+      assertThat(a.node().member("b").orElseThrow().tags())
+          .containsEntry("dc", "dc1")
+          .containsEntry(ClusterMember.ACCESS_TAG, "dc1");
+      assertThatIllegalStateException().isThrownBy(b::start);
+      b.shutdown(); // a leave would wait for Consul
+    }
+  }
+
+  @Test
+  void failed_start_releases_the_ports_and_is_not_seen_by_peers() throws Exception {
+    try (Paceline a = member(gossip("a")).start()) {
+      GossipConfig.Builder b = gossip("b").bind("127.0.0.1", Ports.free()).seeds(address(a));
+      DnsConfig taken = DnsConfig.builder().bind(a.dns().orElseThrow().address()).build();
+      assertThatThrownBy(member(b).consul(UNREACHABLE_CONSUL).dns(taken)::start)
+          .isInstanceOf(BindException.class);
+      assertThat(a.node().member("b")).isEmpty();
+
+      try (Paceline again = member(b).start()) {
+        eventually(again.node()::hasJoined);
+      }
+    }
+  }
+
+  @Test
+  void closed_member_cannot_be_started() throws IOException {
+    Paceline prepared = member(gossip("a")).prepare();
+    prepared.close();
+    assertThatIllegalStateException().isThrownBy(prepared::start);
+  }
+
+  @Test
+  void gossip_is_required() {
+    assertThatIllegalStateException().isThrownBy(Paceline.builder()::validate);
+  }
+
+  @Test
+  @Interop
+  void services_pass_between_dns_and_consul_until_it_is_closed() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev()) {
+      consul.put("/v1/agent/service/register", "{\"Name\":\"legacy\",\"Port\":70}");
+      AgentlessConfig servers = AgentlessConfig.builder(ConsulConfig.of(consul.http())).build();
+      try (Paceline a = member(gossip("a")).consul(servers).start()) {
+        a.registry().register(ServiceInstance.builder("web").port(8080).build()).join();
+        eventually(() -> consul.get("/v1/health/service/web?passing").contains("paceline-a"));
+        eventually(() -> srv(a, "legacy").toString().contains(":70"));
+        assertThat(a.consul().orElseThrow().nodeRegistered()).succeedsWithin(PATIENCE);
+      }
+      assertThat(consul.get("/v1/catalog/node/paceline-a")).isEqualToIgnoringWhitespace("null");
+    }
+  }
+
+  private static GossipConfig.Builder gossip(String name) {
+    return GossipConfig.local(name).bind("127.0.0.1", 0);
+  }
+
+  private static Paceline.Builder member(GossipConfig.Builder gossip) {
+    DnsConfig dns = DnsConfig.builder().bind(new InetSocketAddress("127.0.0.1", 0)).build();
+    return Paceline.builder().gossip(gossip.build()).dns(dns);
+  }
+
+  private static String address(Paceline member) {
+    return "127.0.0.1:" + member.node().address().getPort();
+  }
+
+  /** The targets and ports in the member's DNS response. */
+  private static List<String> srv(Paceline member, String service) throws IOException {
+    SimpleResolver resolver = new SimpleResolver(member.dns().orElseThrow().address());
+    resolver.setTimeout(PATIENCE);
+    Name name = Name.fromString(service + ".service.consul.");
+    Message response = resolver.send(Message.newQuery(Record.newRecord(name, Type.SRV, DClass.IN)));
+    return response.getSection(Section.ANSWER).stream()
+        .map(SRVRecord.class::cast)
+        .map(srv -> srv.getTarget() + ":" + srv.getPort())
+        .toList();
+  }
+
+  private static void eventually(Callable<Boolean> condition) {
+    await().atMost(PATIENCE).until(condition);
+  }
+}

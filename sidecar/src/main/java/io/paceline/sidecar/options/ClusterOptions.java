@@ -1,0 +1,166 @@
+package io.paceline.sidecar.options;
+
+import static io.paceline.sidecar.options.OptionValues.ifGiven;
+import static io.paceline.sidecar.options.OptionValues.localAddress;
+import static io.paceline.sidecar.options.OptionValues.naming;
+import static io.paceline.sidecar.options.OptionValues.toMap;
+
+import io.paceline.Paceline;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.host.LocalAddress;
+import io.paceline.sidecar.options.OptionValues.Pair;
+import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The member: its name, its addresses and its seeds, and whether a signal makes it leave. */
+public final class ClusterOptions {
+  @Option(
+      names = "--node",
+      paramLabel = "NAME",
+      description = "unique name (default: the host name)")
+  private @Nullable String node;
+
+  @Option(
+      names = "--bind",
+      paramLabel = "ADDRESS[:PORT]",
+      description = "gossip address, UDP and TCP (default: ${DEFAULT-VALUE})")
+  private String bind = "127.0.0.1:" + GossipConfig.DEFAULT_PORT;
+
+  @Option(
+      names = "--advertise",
+      paramLabel = "ADDRESS[:PORT]",
+      description = "address that peers connect to (default: that of --bind)")
+  private @Nullable String advertise;
+
+  @Option(
+      names = "--join",
+      paramLabel = "HOST[:PORT]",
+      split = ",",
+      description = "members to join through; retried until one responds")
+  private List<String> seeds = List.of();
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description = "label that separates clusters on one network")
+  private @Nullable String label;
+
+  @Option(
+      names = "--profile",
+      paramLabel = "lan|wan|local",
+      description = "gossip timing; the same on all members (default: ${DEFAULT-VALUE})")
+  private String profile = "lan";
+
+  @Option(
+      names = "--tag",
+      paramLabel = "KEY=VALUE",
+      converter = Pair.class,
+      description = "tag of this member; at most 512 bytes in total")
+  private List<Map.Entry<String, String>> tags = List.of();
+
+  @Option(
+      names = "--dc",
+      paramLabel = "NAME",
+      description = "datacenter (default: ${DEFAULT-VALUE})")
+  private String datacenter = Paceline.DEFAULT_DATACENTER;
+
+  @Option(
+      names = "--skip-leave-on-interrupt",
+      paramLabel = "true|false",
+      arity = "1",
+      converter = TrueOrFalse.class,
+      description = "do not leave the cluster on SIGINT or SIGTERM (default: ${DEFAULT-VALUE})")
+  private boolean skipLeaveOnInterrupt = false;
+
+  @Option(
+      names = "--leave-on-terminate",
+      paramLabel = "true|false",
+      arity = "1",
+      converter = TrueOrFalse.class,
+      description = "whether SIGTERM leaves the cluster (default: the same as SIGINT)")
+  private @Nullable Boolean leaveOnTerminate;
+
+  /** The JDK returns the host's name only if it resolves, so Linux is asked directly. */
+  public String node() {
+    if (node != null) {
+      return node;
+    }
+    Path linux = Path.of("/proc/sys/kernel/hostname");
+    try {
+      return Files.isReadable(linux)
+          ? Files.readAllLines(linux).get(0)
+          : InetAddress.getLocalHost().getHostName();
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "could not resolve this host's name; name the agent with --node", e);
+    }
+  }
+
+  public boolean hasSeeds() {
+    return !seeds.isEmpty();
+  }
+
+  public boolean leavesOnInterrupt() {
+    return !skipLeaveOnInterrupt;
+  }
+
+  public boolean leavesOnTerminate() {
+    return leaveOnTerminate == null ? leavesOnInterrupt() : leaveOnTerminate;
+  }
+
+  InetSocketAddress bind() throws IOException {
+    return localAddress("--bind", bind, GossipConfig.DEFAULT_PORT);
+  }
+
+  String datacenter() {
+    if (!datacenter.matches("[A-Za-z0-9_-]{1,63}")) {
+      throw new IllegalArgumentException(
+          "datacenter (\"" + datacenter + "\") must be 1 to 63 letters, digits, '-' or '_'");
+    }
+    return datacenter;
+  }
+
+  /** A builder with everything but {@link #bind}. */
+  GossipConfig.Builder gossip() throws IOException {
+    GossipConfig.Builder gossip =
+        switch (profile) {
+          case "lan" -> GossipConfig.lan(node());
+          case "wan" -> GossipConfig.wan(node());
+          case "local" -> GossipConfig.local(node());
+          default ->
+              throw new IllegalArgumentException(
+                  "profile must be lan, wan or local, not \"" + profile + "\"");
+        };
+    // The seeds stay text, because a name is resolved again with every attempt.
+    seeds.forEach(
+        seed -> naming("--join", () -> HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT)));
+    gossip.seeds(seeds).tags(tags());
+    ifGiven(label, gossip::label);
+    // The agent follows the interface or block of --bind, else that of --advertise.
+    if (advertise != null) {
+      gossip.advertise(localAddress("--advertise", advertise, 0)); // 0: the port of --bind
+      LocalAddress.network(advertise).ifPresent(gossip::network);
+    }
+    LocalAddress.network(bind).ifPresent(gossip::network);
+    return gossip;
+  }
+
+  private Map<String, String> tags() {
+    Map<String, String> all = toMap("--tag", tags);
+    String tagged = all.put("dc", datacenter());
+    if (tagged != null && !tagged.equals(datacenter)) {
+      throw new IllegalArgumentException(
+          "tag dc=" + tagged + " contradicts the datacenter (" + datacenter + ")");
+    }
+    return all;
+  }
+}

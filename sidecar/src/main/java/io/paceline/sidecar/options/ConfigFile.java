@@ -1,0 +1,136 @@
+package io.paceline.sidecar.options;
+
+import io.paceline.files.FileProblem;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * Reads an agent's options from a YAML mapping whose keys are the flag names without leading
+ * dashes. A repeatable option takes a list; a key-value option such as {@code tag} also takes a
+ * mapping. Aliases cannot exhaust memory, because the file size is limited and no objects are
+ * constructed. Every error has a line and a column.
+ */
+final class ConfigFile {
+  /** The option that names the file. */
+  static final String CONFIG = "--config";
+
+  private static final int BYTES_MAX = 1 << 20;
+  private static final int NESTING_MAX = 8;
+
+  private final Path file;
+  private final CommandSpec command;
+
+  private ConfigFile(Path file, CommandSpec command) {
+    this.file = file;
+    this.command = command;
+  }
+
+  /**
+   * Returns the values in the file by their keys, which must be options of the command.
+   *
+   * @throws IllegalArgumentException naming the file, line and column of an error
+   */
+  static Map<String, List<String>> read(Path file, CommandSpec command) {
+    try {
+      if (Files.size(file) > BYTES_MAX) {
+        throw new IllegalArgumentException(file + " exceeds " + BYTES_MAX + " bytes");
+      }
+      return new ConfigFile(file, command).options(Files.readString(file, StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "could not read configuration file " + file + ": " + FileProblem.describe(file, e), e);
+    }
+  }
+
+  private Map<String, List<String>> options(String text) {
+    LoaderOptions limits = new LoaderOptions();
+    limits.setNestingDepthLimit(NESTING_MAX);
+    Node root = compose(text, limits);
+    if (root == null) {
+      return Map.of();
+    }
+    if (!(root instanceof MappingNode mapping)) {
+      throw invalid(root, "must be a mapping of options");
+    }
+    Map<String, List<String>> options = new HashMap<>();
+    for (NodeTuple entry : mapping.getValue()) {
+      String key = scalar(entry.getKeyNode());
+      OptionSpec option = command.optionsMap().get("--" + key);
+      if (option == null || option.usageHelp() || option.longestName().equals(CONFIG)) {
+        throw invalid(entry.getKeyNode(), "unknown key \"" + key + "\"");
+      }
+      if (options.put(key, values(key, option, entry.getValueNode())) != null) {
+        throw invalid(entry.getKeyNode(), "duplicate key \"" + key + "\"");
+      }
+    }
+    return options;
+  }
+
+  private @Nullable Node compose(String text, LoaderOptions limits) {
+    try {
+      return new Yaml(limits).compose(new StringReader(text));
+    } catch (MarkedYAMLException e) {
+      throw invalid(Optional.ofNullable(e.getProblemMark()), String.valueOf(e.getProblem()));
+    } catch (YAMLException e) {
+      throw new IllegalArgumentException(file + ": not YAML", e);
+    }
+  }
+
+  private List<String> values(String key, OptionSpec option, Node value) {
+    if (value instanceof ScalarNode) {
+      return List.of(scalar(value));
+    }
+    if (!option.isMultiValue()) {
+      throw invalid(value, "\"" + key + "\" takes one value");
+    }
+    List<String> values = new ArrayList<>();
+    if (value instanceof SequenceNode list) {
+      list.getValue().forEach(element -> values.add(scalar(element)));
+    } else if (value instanceof MappingNode mapping && option.paramLabel().contains("=")) {
+      for (NodeTuple pair : mapping.getValue()) {
+        values.add(scalar(pair.getKeyNode()) + "=" + scalar(pair.getValueNode()));
+      }
+    } else {
+      throw invalid(value, "\"" + key + "\" takes a value, or a list");
+    }
+    return values;
+  }
+
+  private String scalar(Node node) {
+    if (node instanceof ScalarNode text) {
+      return text.getValue();
+    }
+    throw invalid(node, "expected a scalar value");
+  }
+
+  private IllegalArgumentException invalid(Node node, String what) {
+    return invalid(Optional.ofNullable(node.getStartMark()), what);
+  }
+
+  /** Lines and columns are reported starting at 1. */
+  private IllegalArgumentException invalid(Optional<Mark> mark, String what) {
+    String place = mark.map(m -> ":" + (m.getLine() + 1) + ":" + (m.getColumn() + 1)).orElse("");
+    return new IllegalArgumentException(file + place + ": " + what);
+  }
+}

@@ -1,0 +1,242 @@
+package io.paceline.sidecar.options;
+
+import static io.paceline.sidecar.options.OptionValues.ifGiven;
+import static io.paceline.sidecar.options.OptionValues.naming;
+
+import io.paceline.AgentlessConfig;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulTls;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.config.SharedServices;
+import io.paceline.files.FileProblem;
+import io.paceline.sidecar.options.OptionValues.Time;
+import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * Consul's servers. The token comes from a file or from Consul's environment variables, never from
+ * the command line, which every user of the host can read.
+ */
+public final class ConsulOptions {
+  private static final String LAN = "--consul-lan";
+
+  @Option(
+      names = "--consul",
+      paramLabel = "HOST[:PORT]",
+      split = ",",
+      description = "Consul's servers; https:// for TLS")
+  private List<String> servers = List.of();
+
+  @Option(
+      names = "--consul-token-file",
+      paramLabel = "FILE",
+      description = "ACL token (default: $CONSUL_HTTP_TOKEN_FILE or $CONSUL_HTTP_TOKEN)")
+  private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--consul-default-token-file",
+      paramLabel = "FILE",
+      description = "ACL token for forwarded requests without one (default: anonymous)")
+  private @Nullable Path defaultTokenFile;
+
+  @Option(names = "--consul-ca-file", paramLabel = "FILE", description = "CA of the servers, PEM")
+  private @Nullable Path caFile;
+
+  @Option(
+      names = "--consul-cert-file",
+      paramLabel = "FILE",
+      description = "client certificate, PEM")
+  private @Nullable Path certificateFile;
+
+  @Option(
+      names = "--consul-key-file",
+      paramLabel = "FILE",
+      description = "key of that certificate, PEM")
+  private @Nullable Path keyFile;
+
+  @Option(
+      names = "--consul-tls-server-name",
+      paramLabel = "NAME",
+      description =
+          "name in the servers' certificates, such as server.dc1.consul (default: their"
+              + " address)")
+  private @Nullable String tlsServerName;
+
+  @Option(
+      names = "--consul-dns",
+      paramLabel = "gossip|consul|both",
+      description = "catalog that DNS and HTTP read (default: ${DEFAULT-VALUE})")
+  private String source = "both";
+
+  @Option(
+      names = "--consul-merge",
+      paramLabel = "SERVICE",
+      split = ",",
+      description =
+          "services with instances in both catalogs, web* for a prefix, * for all; others"
+              + " that Consul knows are answered from Consul alone (default: none)")
+  private List<String> shared = List.of();
+
+  @Option(
+      names = "--consul-consistency",
+      paramLabel = "stale|default|consistent",
+      description = "consistency mode of reads (default: ${DEFAULT-VALUE})")
+  private String consistency = "stale";
+
+  @Option(
+      names = "--consul-max-stale",
+      paramLabel = "TIME",
+      converter = Time.class,
+      description = "use another server if one lags by more than this (default: 30s)")
+  private @Nullable Duration maxStale;
+
+  @Option(
+      names = "--consul-register",
+      paramLabel = "true|false",
+      arity = "1",
+      converter = TrueOrFalse.class,
+      description = "register local services in Consul (default: ${DEFAULT-VALUE})")
+  private boolean register = true;
+
+  @Option(
+      names = "--consul-mirror",
+      description = "sync the services of --consul-merge between gossip and Consul, both ways")
+  private boolean mirror;
+
+  @Option(names = LAN, description = "join the LAN gossip pool of Consul's servers")
+  private boolean lanPool;
+
+  @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+
+  /** The token for forwarded requests that have none. */
+  public ConsulToken defaultToken() {
+    return defaultTokenFile == null ? ConsulToken.NONE : readToken(defaultTokenFile);
+  }
+
+  boolean joinsLanPool() {
+    return lanPool;
+  }
+
+  /** Absent without {@code --consul}. */
+  Optional<AgentlessConfig> config(Map<String, String> environment) {
+    if (servers.isEmpty()) {
+      for (OptionSpec option : spec.options()) {
+        if (!option.originalStringValues().isEmpty() && !option.longestName().equals(LAN)) {
+          throw new IllegalArgumentException(option.longestName() + " needs --consul");
+        }
+      }
+      return Optional.empty();
+    }
+    ConsulCatalogConfig.Builder reads = ConsulCatalogConfig.builder().consistency(consistency());
+    ifGiven(maxStale, reads::maxStale);
+    return Optional.of(
+        AgentlessConfig.builder(servers(token(environment)))
+            .reads(reads.build())
+            .source(source())
+            .shared(naming("--consul-merge", () -> SharedServices.of(shared)))
+            .register(register)
+            .mirror(mirror)
+            .build());
+  }
+
+  private ConsulConfig servers(ConsulToken token) {
+    Optional<ConsulTls> files = tlsFiles();
+    boolean tls = files.isPresent() || tlsServerName != null;
+    // With TLS options, "host:port" means HTTPS.
+    String[] addresses =
+        servers.stream()
+            .map(address -> address.contains("://") || !tls ? address : "https://" + address)
+            .toArray(String[]::new);
+    ConsulConfig plain = naming("--consul", () -> ConsulConfig.of(addresses));
+    if (tls && plain.servers().stream().noneMatch(ConsulAddress::tls)) {
+      throw new IllegalArgumentException("TLS options are given, but every --consul is http://");
+    }
+    ConsulConfig.Builder config = plain.toBuilder().token(token);
+    ifGiven(tlsServerName, config::tlsServerName);
+    try {
+      return (files.isPresent() ? config.tls(files.get().context()) : config).build();
+    } catch (IOException e) {
+      throw new IllegalArgumentException("Consul's TLS files: " + reason(e), e);
+    }
+  }
+
+  private Optional<ConsulTls> tlsFiles() {
+    if ((certificateFile == null) != (keyFile == null)) {
+      throw new IllegalArgumentException(
+          "--consul-cert-file and --consul-key-file must be given together");
+    }
+    if (caFile == null && certificateFile == null) {
+      return Optional.empty();
+    }
+    ConsulTls.Builder files = ConsulTls.builder();
+    ifGiven(caFile, files::caFile);
+    ifGiven(certificateFile, files::certificateFile);
+    ifGiven(keyFile, files::keyFile);
+    return Optional.of(files.build());
+  }
+
+  private ConsulToken token(Map<String, String> environment) {
+    if (tokenFile != null) {
+      return readToken(tokenFile);
+    }
+    String file = environment.get("CONSUL_HTTP_TOKEN_FILE");
+    if (file != null) {
+      return readToken(Path.of(file));
+    }
+    String token = environment.getOrDefault("CONSUL_HTTP_TOKEN", "");
+    return token.isEmpty() ? ConsulToken.NONE : ConsulToken.of(token);
+  }
+
+  private static ConsulToken readToken(Path file) {
+    try {
+      return ConsulToken.of(Files.readString(file).strip());
+    } catch (IOException e) {
+      throw new IllegalArgumentException("Consul's token file: " + reason(e), e);
+    }
+  }
+
+  private static String reason(IOException e) {
+    return e instanceof FileSystemException failure && failure.getFile() != null
+        ? failure.getFile() + ": " + FileProblem.describe(Path.of(failure.getFile()), e)
+        : String.valueOf(e.getMessage());
+  }
+
+  private AgentlessConfig.Source source() {
+    return switch (source) {
+      case "gossip" -> AgentlessConfig.Source.GOSSIP;
+      case "consul" -> AgentlessConfig.Source.CONSUL;
+      case "both" -> AgentlessConfig.Source.BOTH;
+      default ->
+          throw new IllegalArgumentException(
+              "the source of answers must be gossip, consul or both, not \"" + source + "\"");
+    };
+  }
+
+  private ReadConsistency consistency() {
+    return switch (consistency) {
+      case "stale" -> ReadConsistency.STALE;
+      case "default" -> ReadConsistency.DEFAULT;
+      case "consistent" -> ReadConsistency.CONSISTENT;
+      default ->
+          throw new IllegalArgumentException(
+              "--consul-consistency must be stale, default or consistent, not \""
+                  + consistency
+                  + "\"");
+    };
+  }
+}

@@ -1,0 +1,296 @@
+package io.paceline.sidecar.options;
+
+import static io.paceline.sidecar.options.OptionValues.ifGiven;
+import static io.paceline.sidecar.options.OptionValues.localAddress;
+import static io.paceline.sidecar.options.OptionValues.resolved;
+import static io.paceline.sidecar.options.OptionValues.toMap;
+
+import io.paceline.AgentlessConfig;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.dns.config.ClientLimits;
+import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.DnsTlsConfig;
+import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.config.ResponseConfig;
+import io.paceline.dns.config.SelectionConfig;
+import io.paceline.dns.config.TtlConfig;
+import io.paceline.dns.config.UpdateConfig;
+import io.paceline.sidecar.options.OptionValues.Limit;
+import io.paceline.sidecar.options.OptionValues.NamedTime;
+import io.paceline.sidecar.options.OptionValues.Time;
+import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
+import io.paceline.sidecar.secrets.TlsFiles;
+import io.paceline.sidecar.secrets.UpdateKeyFile;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The DNS server. An option that is absent leaves the library's default. */
+public final class DnsOptions {
+  private static final int PORT = 8600;
+
+  @Option(
+      names = "--dns",
+      paramLabel = "ADDRESS[:PORT]",
+      description = "DNS address, UDP and TCP (default: ${DEFAULT-VALUE})")
+  private String bind = "127.0.0.1:" + PORT;
+
+  @Option(
+      names = "--dns-tls",
+      paramLabel = "ADDRESS[:PORT]",
+      description = "address of DNS over TLS (default: none; port 853)")
+  private @Nullable String tlsBind;
+
+  @Option(
+      names = "--dns-tls-cert",
+      paramLabel = "FILE",
+      description = "its certificate chain, PEM; reloaded when it changes")
+  private @Nullable Path certificateFile;
+
+  @Option(
+      names = "--dns-tls-key",
+      paramLabel = "FILE",
+      description = "its private key, PEM, mode 0600")
+  private @Nullable Path keyFile;
+
+  @Option(
+      names = "--dns-domain",
+      paramLabel = "NAME",
+      description = "zone to serve (default: ${DEFAULT-VALUE})")
+  private String domain = "consul";
+
+  @Option(
+      names = "--dns-alt-domain",
+      paramLabel = "NAME",
+      description = "alternative name of the zone")
+  private @Nullable String alternativeDomain;
+
+  @Option(names = "--dns-only-passing", description = "omit instances with a warning")
+  private boolean onlyPassing;
+
+  @Option(
+      names = "--dns-node-ttl",
+      paramLabel = "TIME",
+      converter = Time.class,
+      description = "TTL of node records (default: 0s)")
+  private @Nullable Duration nodeTtl;
+
+  @Option(
+      names = "--dns-service-ttl",
+      paramLabel = "NAME=TIME",
+      split = ",",
+      converter = NamedTime.class,
+      description = "TTL of a service, of those with a prefix (web*), or of all (*) (default: 0s)")
+  private List<Map.Entry<String, Duration>> serviceTtls = List.of();
+
+  @Option(
+      names = "--dns-negative-ttl",
+      paramLabel = "TIME",
+      converter = Time.class,
+      description = "TTL of NXDOMAIN and empty responses (default: 0s)")
+  private @Nullable Duration negativeTtl;
+
+  @Option(
+      names = "--dns-allow-stale",
+      paramLabel = "true|false",
+      arity = "1",
+      converter = TrueOrFalse.class,
+      description =
+          "respond while Consul is unreachable (default: true, unless reads are consistent)")
+  private @Nullable Boolean allowStale;
+
+  @Option(
+      names = "--dns-max-stale",
+      paramLabel = "TIME",
+      converter = Time.class,
+      description = "how long to respond while Consul is unreachable (default: 10 years)")
+  private @Nullable Duration maxStale;
+
+  @Option(
+      names = "--dns-recursor",
+      paramLabel = "HOST[:PORT]",
+      split = ",",
+      description = "resolvers for other names (default: refuse them)")
+  private List<String> recursors = List.of();
+
+  @Option(
+      names = "--dns-update-key",
+      paramLabel = "FILE",
+      split = ",",
+      description = "keys from tsig-keygen that may register services by DNS UPDATE, mode 0600")
+  private List<Path> updateKeyFiles = List.of();
+
+  @Option(
+      names = "--dns-update-lease",
+      paramLabel = "TIME",
+      converter = Time.class,
+      description = "lease of an update that requests none (default: 2h; 0: no expiry)")
+  private @Nullable Duration updateLease;
+
+  @Option(
+      names = "--dns-udp-answer-limit",
+      paramLabel = "COUNT",
+      converter = Limit.class,
+      description = "records in a UDP response without EDNS (default: 0, as many as fit)")
+  private @Nullable Integer udpAnswerLimit;
+
+  @Option(
+      names = "--dns-a-record-limit",
+      paramLabel = "COUNT",
+      converter = Limit.class,
+      description =
+          "A or AAAA records in a response, 0 for all (default: 100, as many as BIND accepts)")
+  private @Nullable Integer aRecordLimit;
+
+  @Option(
+      names = "--dns-srv-record-limit",
+      paramLabel = "COUNT",
+      converter = Limit.class,
+      description = "SRV records in a response, and TXT records of a service (default: 100)")
+  private @Nullable Integer srvRecordLimit;
+
+  @Option(
+      names = "--dns-ptr-record-limit",
+      paramLabel = "COUNT",
+      converter = Limit.class,
+      description = "PTR records in a response (default: 100)")
+  private @Nullable Integer ptrRecordLimit;
+
+  @Option(
+      names = "--dns-txt-record-limit",
+      paramLabel = "COUNT",
+      converter = Limit.class,
+      description = "TXT records of a node in a response (default: 100)")
+  private @Nullable Integer txtRecordLimit;
+
+  @Option(
+      names = "--dns-txt-tags-and-meta",
+      description = "add tags and meta to a service's TXT records, which need no token")
+  private boolean txtTagsAndMeta;
+
+  @Option(
+      names = "--dns-near",
+      description = "prefer instances with a short round trip to the client")
+  private boolean near;
+
+  @Option(
+      names = "--dns-rate-limit",
+      paramLabel = "COUNT",
+      converter = Limit.class,
+      description =
+          "UDP responses per second to a public network; more are truncated (default:"
+              + " 1000; 0: no limit)")
+  private @Nullable Integer rateLimit;
+
+  @Mixin final MdnsOptions mdns = new MdnsOptions();
+
+  public String domain() {
+    return domain;
+  }
+
+  /** The files to read again at a reload. */
+  public List<Path> updateKeyFiles() {
+    return updateKeyFiles;
+  }
+
+  DnsConfig config(Optional<AgentlessConfig> consul) throws IOException {
+    ClientLimits.Builder clientLimits = ClientLimits.builder();
+    ifGiven(rateLimit, clientLimits::responsesPerSecond);
+    DnsConfig.Builder config =
+        DnsConfig.builder()
+            .bind(localAddress("--dns", bind, PORT))
+            .eventLoops(1)
+            .domain(domain)
+            .ttls(ttls())
+            .responses(responses())
+            .selection(selection())
+            .allowStale(
+                allowStale != null ? allowStale : consul.map(DnsOptions::servesStale).orElse(true))
+            .recursors(recursors())
+            .updates(updates())
+            .clientLimits(clientLimits.build());
+    ifGiven(alternativeDomain, config::alternativeDomain);
+    ifGiven(maxStale, config::maxStale);
+    tls().ifPresent(config::tls);
+    return config.build();
+  }
+
+  /**
+   * Without stale reads, Consul's data is served only while it is fresh (Consul: {@code allow_stale
+   * = false}). If it is merged with gossip, which is always fresh, it is still served.
+   */
+  private static boolean servesStale(AgentlessConfig consul) {
+    return consul.source() != AgentlessConfig.Source.CONSUL
+        || consul.reads().consistency() == ReadConsistency.STALE;
+  }
+
+  private Optional<DnsTlsConfig> tls() throws IOException {
+    if (tlsBind == null && certificateFile == null && keyFile == null) {
+      return Optional.empty();
+    }
+    if (tlsBind == null || certificateFile == null || keyFile == null) {
+      throw new IllegalArgumentException(
+          "--dns-tls, --dns-tls-cert and --dns-tls-key must be given together");
+    }
+    InetSocketAddress address = localAddress("--dns-tls", tlsBind, DnsTlsConfig.DEFAULT_PORT);
+    new TlsFiles(certificateFile, keyFile).read(); // before any port is bound
+    return Optional.of(DnsTlsConfig.builder(certificateFile, keyFile).bind(address).build());
+  }
+
+  private TtlConfig ttls() {
+    TtlConfig.Builder ttls = TtlConfig.builder().services(toMap("--dns-service-ttl", serviceTtls));
+    ifGiven(nodeTtl, ttls::node);
+    ifGiven(negativeTtl, ttls::negative);
+    return ttls.build();
+  }
+
+  private ResponseConfig responses() {
+    ResponseConfig.Builder responses =
+        ResponseConfig.builder().onlyPassing(onlyPassing).txtTagsAndMeta(txtTagsAndMeta);
+    ifGiven(udpAnswerLimit, responses::udpAnswerLimit);
+    ifGiven(aRecordLimit, responses::aRecordLimit);
+    ifGiven(srvRecordLimit, responses::srvRecordLimit);
+    ifGiven(ptrRecordLimit, responses::ptrRecordLimit);
+    ifGiven(txtRecordLimit, responses::txtRecordLimit);
+    return responses.build();
+  }
+
+  /** A client that is not a member has no coordinate, so all instances count as near. */
+  private SelectionConfig selection() {
+    SelectionConfig plain = SelectionConfig.builder().build();
+    Locality locality = near ? Locality.SHORTEST_ROUND_TRIP : Locality.ANYWHERE;
+    return plain.toBuilder()
+        .consul(plain.consul().toBuilder().locality(locality).build())
+        .browsing(plain.browsing().toBuilder().locality(locality).build())
+        .build();
+  }
+
+  private RecursorConfig recursors() throws IOException {
+    List<String> servers = new ArrayList<>();
+    for (String recursor : recursors) {
+      servers.add(resolved("--dns-recursor", recursor, RecursorConfig.DEFAULT_PORT));
+    }
+    return RecursorConfig.builder().servers(servers).build();
+  }
+
+  private UpdateConfig updates() throws IOException {
+    UpdateConfig.Builder updates = UpdateConfig.builder().keys(UpdateKeyFile.read(updateKeyFiles));
+    if (updateLease == null) {
+      return updates.build();
+    }
+    if (updateKeyFiles.isEmpty()) {
+      throw new IllegalArgumentException("--dns-update-lease needs --dns-update-key");
+    }
+    return (updateLease.isZero() ? updates.noDefaultLease() : updates.defaultLease(updateLease))
+        .build();
+  }
+}

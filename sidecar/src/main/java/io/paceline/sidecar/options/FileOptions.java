@@ -1,0 +1,70 @@
+package io.paceline.sidecar.options;
+
+
+import ch.qos.logback.classic.Level;
+import io.paceline.sidecar.log.AgentLog;
+import io.paceline.sidecar.log.LogFormat;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The agent's files and its log. */
+public final class FileOptions {
+  /** {@link OptionSources} reads it before it sets the fields. */
+  @Option(
+      names = ConfigFile.CONFIG,
+      paramLabel = "FILE",
+      description = "YAML file with these options")
+  @Nullable Path configFile;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "keeps registrations and known peers across restarts")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--service-dir",
+      paramLabel = "DIR",
+      description = "service definitions; reloaded when they change")
+  private @Nullable Path serviceDirectory;
+
+  @Option(
+      names = "--log-level",
+      paramLabel = "LEVEL",
+      description = "trace, debug, info, warn or error (default: ${DEFAULT-VALUE})")
+  private String logLevel = "info";
+
+  @Option(
+      names = "--log-format",
+      paramLabel = "text|json",
+      description = "format of log lines (default: ${DEFAULT-VALUE})")
+  private String logFormat = "text";
+
+  public Optional<Path> dataDirectory() {
+    return Optional.ofNullable(dataDirectory);
+  }
+
+  public Optional<Path> serviceDirectory() {
+    return Optional.ofNullable(serviceDirectory);
+  }
+
+  /** Sets the level and the format of the process's log. */
+  public void configureLog() {
+    Optional<Level> level = AgentLog.level(logLevel);
+    if (level.isEmpty()) {
+      throw new IllegalArgumentException(
+          "log level must be trace, debug, info, warn or error, not \"" + logLevel + '"');
+    }
+    LogFormat format =
+        switch (logFormat) {
+          case "text" -> LogFormat.TEXT;
+          case "json" -> LogFormat.JSON;
+          default ->
+              throw new IllegalArgumentException(
+                  "log format must be text or json, not \"" + logFormat + '"');
+        };
+    AgentLog.setStderr(level.get(), format);
+  }
+}

@@ -1,0 +1,60 @@
+package io.paceline.sidecar.options;
+
+import static io.paceline.sidecar.options.OptionValues.localAddress;
+
+import io.paceline.sidecar.secrets.KeyFileException;
+import io.paceline.sidecar.secrets.TlsFiles;
+import io.paceline.tls.PemTls;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The HTTP server. Its token is in {@link SecurityOptions}. */
+public final class HttpOptions {
+  public static final int PORT = 8500;
+  public static final String DEFAULT_ADDRESS = "127.0.0.1:" + PORT;
+
+  @Option(
+      names = "--http",
+      paramLabel = "ADDRESS[:PORT]",
+      description = "address of the API and the page (default: ${DEFAULT-VALUE})")
+  private String bind = DEFAULT_ADDRESS;
+
+  @Option(
+      names = "--http-cert",
+      paramLabel = "FILE",
+      description = "certificate chain for HTTPS, PEM")
+  private @Nullable Path certificateFile;
+
+  @Option(
+      names = "--http-key",
+      paramLabel = "FILE",
+      description = "private key for HTTPS, PEM, mode 0600")
+  private @Nullable Path keyFile;
+
+  @Option(
+      names = "--diagnostics",
+      description = "serve thread dumps, heap histograms and flight recordings at /debug/")
+  private boolean diagnostics;
+
+  public InetSocketAddress bind() throws IOException {
+    return localAddress("--http", bind, PORT);
+  }
+
+  public boolean diagnostics() {
+    return diagnostics;
+  }
+
+  Optional<PemTls> tls() throws KeyFileException {
+    if (certificateFile == null && keyFile == null) {
+      return Optional.empty();
+    }
+    if (certificateFile == null || keyFile == null) {
+      throw new IllegalArgumentException("--http-cert and --http-key must be given together");
+    }
+    return Optional.of(new TlsFiles(certificateFile, keyFile).read());
+  }
+}

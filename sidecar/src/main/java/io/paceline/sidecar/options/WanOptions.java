@@ -1,0 +1,145 @@
+package io.paceline.sidecar.options;
+
+import static io.paceline.sidecar.options.OptionValues.ifGiven;
+import static io.paceline.sidecar.options.OptionValues.localAddress;
+import static io.paceline.sidecar.options.OptionValues.naming;
+
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.sidecar.options.OptionValues.Time;
+import io.paceline.sidecar.secrets.TlsFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The links to other datacenters. */
+final class WanOptions {
+  @Option(
+      names = "--join-wan",
+      paramLabel = "HOST[:PORT]",
+      split = ",",
+      description = "WAN ports of members of other datacenters (default port: 8302)")
+  private List<String> join = List.of();
+
+  @Option(
+      names = "--export",
+      paramLabel = "SERVICE",
+      split = ",",
+      description = "services that this datacenter shares: web, web*, * or tag:public")
+  private List<String> exports = List.of();
+
+  @Option(
+      names = "--import",
+      paramLabel = "SERVICE",
+      split = ",",
+      description = "services to import before their first query, * for all")
+  private List<String> imports = List.of();
+
+  @Option(
+      names = "--wan-bind",
+      paramLabel = "ADDRESS[:PORT]",
+      description = "WAN address, TCP (default: that of --bind, port 8302)")
+  private @Nullable String bind;
+
+  @Option(
+      names = "--wan-advertise",
+      paramLabel = "HOST[:PORT]",
+      description = "address that other datacenters connect to (default: that of --wan-bind)")
+  private @Nullable String advertise;
+
+  @Option(
+      names = "--wan-ca-file",
+      paramLabel = "FILE",
+      description = "CA of all gateways, PEM; required beyond loopback")
+  private @Nullable Path caFile;
+
+  @Option(
+      names = "--wan-cert-file",
+      paramLabel = "FILE",
+      description = "certificate of this member, PEM")
+  private @Nullable Path certificateFile;
+
+  @Option(
+      names = "--wan-key-file",
+      paramLabel = "FILE",
+      description = "key of that certificate, PEM, mode 0600")
+  private @Nullable Path keyFile;
+
+  @Option(
+      names = "--wan-verify-names",
+      description = "require the name gateway.DATACENTER.paceline in certificates")
+  private boolean verifyNames;
+
+  @Option(names = "--wan-join-only", description = "connect only to the addresses of --join-wan")
+  private boolean joinOnly;
+
+  @Option(
+      names = "--wan-stale-time",
+      paramLabel = "TIME",
+      converter = Time.class,
+      description =
+          "how long an unreachable datacenter's instances are kept (default: the"
+              + " gateway's, 15m)")
+  private @Nullable Duration staleTime;
+
+  @Option(
+      names = "--wan-failover",
+      paramLabel = "DATACENTER",
+      split = ",",
+      description = "failover order (default: the gateway's, by round trip)")
+  private List<String> failoverOrder = List.of();
+
+  /** The configuration of a member that gossips on this address. */
+  WanConfig config(InetAddress gossip) throws IOException {
+    WanConfig.Builder wan = WanConfig.builder().joinOnly(joinOnly);
+    set("--join-wan", join, wan::join);
+    set("--export", exports, wan::exports);
+    set("--import", imports, wan::imports);
+    set("--wan-failover", failoverOrder, wan::failoverOrder);
+    set("--wan-advertise", advertise, wan::advertise);
+    set("--wan-stale-time", staleTime, wan::staleTime);
+    InetAddress ip = gossip;
+    if (bind != null) {
+      InetSocketAddress address = localAddress("--wan-bind", bind, WanConfig.DEFAULT_PORT);
+      wan.bind(address);
+      ip = address.getAddress();
+    }
+    if (caFile != null && certificateFile != null && keyFile != null) {
+      new TlsFiles(certificateFile, keyFile).read(Optional.of(caFile)); // before any port is bound
+      wan.caFile(caFile).certificateFile(certificateFile).keyFile(keyFile);
+      return wan.verifyNames(verifyNames).build();
+    }
+    requireSafeWithoutTls(ip);
+    // For trying it out: the datacenter that is joined needs no further option.
+    boolean shares = !exports.isEmpty() || !imports.isEmpty();
+    return (ip.isLoopbackAddress() ? wan.candidate(shares) : wan).build();
+  }
+
+  private void requireSafeWithoutTls(InetAddress ip) {
+    String files = "--wan-ca-file, --wan-cert-file and --wan-key-file";
+    if (caFile != null || certificateFile != null || keyFile != null) {
+      throw new IllegalArgumentException(files + " must be given together");
+    }
+    if (verifyNames) {
+      throw new IllegalArgumentException("--wan-verify-names needs " + files);
+    }
+    if (!ip.isLoopbackAddress() && (bind != null || !join.isEmpty())) {
+      throw new UnsafeBindException(
+          "will not link datacenters on "
+              + ip.getHostAddress()
+              + " without TLS: any host could read and add services; give "
+              + files);
+    }
+  }
+
+  private static <T> void set(
+      String flag, @Nullable T value, Function<T, WanConfig.Builder> setter) {
+    ifGiven(value, given -> naming(flag, () -> setter.apply(given)));
+  }
+}

@@ -1,0 +1,278 @@
+package io.paceline.sidecar.agent;
+
+import static io.paceline.sidecar.cli.Agents.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
+import io.paceline.testing.Nsupdate;
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Agents between gossip and a real Consul server that also has a service of its own. */
+@Interop
+class AgentConsulInteropTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private static ConsulProcess consul;
+
+  @BeforeAll
+  static void start() throws IOException {
+    consul = ConsulProcess.startDev();
+    consul.put(
+        "/v1/catalog/register",
+        "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"legacy\",\"Port\":70}}");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (consul != null) {
+      consul.close();
+    }
+  }
+
+  private static void register(Agent agent, String service, int port) throws Exception {
+    put(agent, "service/register", "{'Name':'" + service + "','Port':" + port + "}");
+  }
+
+  private static String metrics(Agent agent) throws Exception {
+    return get(agent, "/metrics");
+  }
+
+  /** What HTTP shows of a service. */
+  private static String curl(Agent agent, String service) throws Exception {
+    return get(agent, "/v1/health/service/" + service);
+  }
+
+  private static String get(Agent agent, String path) throws Exception {
+    URI uri = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + path);
+    return HttpClient.newHttpClient()
+        .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+        .body();
+  }
+
+  private static String dig(Agent agent, String service) throws Exception {
+    Process process =
+        new ProcessBuilder(
+                RealProgram.DIG.path().toString(),
+                "@127.0.0.1",
+                "-p",
+                Integer.toString(agent.dnsAddress().getPort()),
+                "+short",
+                service + ".service.consul",
+                "SRV")
+            .start();
+    String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+    process.waitFor();
+    return answer;
+  }
+
+  private static void awaitTrue(java.util.concurrent.Callable<Boolean> condition) {
+    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(condition);
+  }
+
+  @Test
+  void dns_answers_from_gossip_alone_from_consul_alone_or_from_both() throws Exception {
+    try (Agent both = Agents.start("both", "--consul " + consul.http())) {
+      String join = "--join 127.0.0.1:" + both.gossipAddress().getPort();
+      try (Agent gossip = Agents.start("gossip", join);
+          Agent only =
+              Agents.start("only", join + " --consul-dns consul --consul " + consul.http())) {
+        register(gossip, "peer", 81); // has no access to Consul
+        register(both, "ours", 82);
+
+        awaitTrue(() -> dig(both, "peer").contains(" 81 "));
+        awaitTrue(() -> dig(both, "legacy").contains(" 70 "));
+        awaitTrue(() -> dig(both, "ours").contains(" 82 "));
+        assertThat(dig(both, "ours").lines()).as("in both catalogs, shown once").hasSize(1);
+
+        awaitTrue(() -> dig(gossip, "ours").contains(" 82 "));
+        assertThat(dig(gossip, "legacy")).isEmpty();
+
+        assertThat(curl(both, "legacy")).contains("\"Port\":70");
+        assertThat(curl(gossip, "legacy")).isEqualTo("[]");
+        assertThat(get(both, "/v1/paceline/services")).contains("legacy", "peer", "ours");
+
+        awaitTrue(() -> dig(only, "legacy").contains(" 70 "));
+        awaitTrue(() -> dig(only, "ours").contains(" 82 "));
+        assertThat(dig(only, "peer")).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void member_without_a_token_adds_an_instance_only_to_a_service_that_is_merged() throws Exception {
+    consul.put(
+        "/v1/catalog/register",
+        "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"open\",\"Port\":71}}");
+    try (Agent agent =
+        Agents.start("merging", "--consul-merge open --consul-mirror --consul " + consul.http())) {
+      String join = "--join 127.0.0.1:" + agent.gossipAddress().getPort();
+      try (Agent intruder = Agents.start("intruder", join)) {
+        register(intruder, "legacy", 666);
+        register(intruder, "open", 667);
+
+        awaitTrue(() -> dig(agent, "open").lines().count() == 2);
+        awaitTrue(() -> consul.get("/v1/health/service/open").contains("\"Port\": 667"));
+        awaitTrue(() -> dig(intruder, "open").lines().count() == 2);
+
+        awaitTrue(() -> dig(agent, "legacy").contains(" 70 "));
+        assertThat(dig(agent, "legacy")).doesNotContain(" 666 ");
+        assertThat(curl(agent, "legacy")).contains("\"Port\":70").doesNotContain("666");
+        assertThat(consul.get("/v1/health/service/legacy")).doesNotContain("666");
+      }
+    }
+  }
+
+  @Test
+  void service_of_an_agent_is_in_consul_until_the_agent_leaves() throws Exception {
+    try (Agent agent = Agents.start("shown", "--consul-dns gossip --consul " + consul.http())) {
+      register(agent, "shop", 83);
+      awaitTrue(() -> consul.get("/v1/health/service/shop?passing").contains("\"Port\": 83"));
+      assertThat(consul.get("/v1/health/service/shop")).contains("paceline-shown");
+      awaitTrue(() -> metrics(agent).contains("paceline_consul_registered{node=\"shown\"} 1\n"));
+      agent.leave().join();
+    }
+    assertThat(consul.get("/v1/catalog/node/paceline-shown")).isEqualToIgnoringWhitespace("null");
+  }
+
+  @Test
+  void dns_update_reaches_consul_and_a_stale_copy_there_does_not_hold_its_name(@TempDir Path folder)
+      throws Exception {
+    Nsupdate client = Nsupdate.withNewKey(folder, "web");
+    String name = "a._web._tcp.dnssd.consul";
+    String add = "update add " + name + " 0 SRV 0 0 84 updated.node.consul";
+    try (ConsulProcess server = ConsulProcess.startDev();
+        Agent agent =
+            Agents.start(
+                "updated", "--dns-update-key " + client.key() + " --consul " + server.http())) {
+      int port = agent.dnsAddress().getPort();
+      assertThat(client.send(port, add)).isEmpty();
+      awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("DNS update lease"));
+      awaitTrue(() -> dig(agent, "web").contains(" 84 paceline-updated."));
+      server.kill(); // the agent keeps its last copy of the catalog
+
+      String served = " SRV 0 1 84 paceline-updated.node.dc1.dnssd.consul";
+      assertThat(client.send(port, "update delete " + name + served)).isEmpty();
+      assertThat(get(agent, "/v1/agent/services")).isEqualTo("{}");
+      assertThat(client.send(port, "prereq nxdomain " + name, add)).isEmpty();
+      assertThat(get(agent, "/v1/agent/services")).contains("a._web._tcp");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"--consul-dns both", "--consul-dns consul", "--consul-merge web", "--consul-lan"})
+  void change_of_an_own_instance_is_shown_when_the_call_returns(String mode) throws Exception {
+    String web =
+        "{'Name':'web','Port':85,'Check':{'CheckID':'ttl','TTL':'1h','Status':'passing'}%s}";
+    try (ConsulProcess server = ConsulProcess.startDev();
+        Agent agent =
+            Agents.start(
+                "own",
+                mode
+                    + " --consul "
+                    + server.http()
+                    + (mode.endsWith("lan") ? " --join 127.0.0.1:" + server.gossipPort() : ""))) {
+      put(agent, "service/register", web.formatted(""));
+      awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("\"Port\": 85"));
+      server.put("/v1/agent/service/register", "{\"Name\":\"later\",\"Port\":86}");
+      awaitTrue(() -> dig(agent, "later").contains(" 86 ")); // so it has read Consul's copy of web
+
+      assertHealthFollowsCalls(agent);
+      server.kill();
+      assertHealthFollowsCalls(agent);
+
+      put(agent, "service/register", web.formatted(",'Drain':'1h'"));
+      assertThat(curl(agent, "web")).contains("DrainingUntil");
+      put(agent, "service/deregister/web", "");
+      assertThat(curl(agent, "web")).isEqualTo("[]");
+
+      put(agent, "service/register", "{'ID':'web','Name':'later','Port':666}");
+      assertThat(curl(agent, "later") + curl(agent, "web"))
+          .as("Consul has not authorized it")
+          .doesNotContain("\"Port\":666");
+    }
+  }
+
+  private static void assertHealthFollowsCalls(Agent agent) throws Exception {
+    assertHealthAfter(agent, "check/fail/ttl", false);
+    assertHealthAfter(agent, "check/pass/ttl", true);
+    for (String maintenance : List.of("service/maintenance/web", "maintenance")) {
+      assertHealthAfter(agent, maintenance + "?enable=true", false);
+      assertHealthAfter(agent, maintenance + "?enable=false", true);
+    }
+  }
+
+  private static void assertHealthAfter(Agent agent, String call, boolean passing)
+      throws Exception {
+    put(agent, call, "");
+    assertThat(curl(agent, "web?passing").contains("\"Port\":85"))
+        .as("HTTP after %s", call)
+        .isEqualTo(passing);
+    assertThat(dig(agent, "web").lines()).as("DNS after %s", call).hasSize(passing ? 1 : 0);
+  }
+
+  @Test
+  void mirrored_instance_keeps_the_checks_of_its_node() throws Exception {
+    consul.put(
+        "/v1/catalog/register",
+        """
+        {"Node": "full", "Address": "10.9.9.8", "Service": {"Service": "files"},
+         "Check": {"Name": "disk", "Status": "critical"}}""");
+    String mirroring = "--consul-dns gossip --consul-merge files --consul-mirror --consul ";
+    try (Agent agent = Agents.start("mirroring", mirroring + consul.http())) {
+      awaitTrue(() -> curl(agent, "files").contains("10.9.9.8"));
+      assertThat(curl(agent, "files?passing")).isEqualTo("[]");
+    }
+  }
+
+  /** The per-host migration steps of docs/consul.md. */
+  @Test
+  void host_moves_from_consuls_agent_to_paceline_and_its_service_is_never_missing(
+      @TempDir Path definitions) throws Exception {
+    Files.writeString(
+        definitions.resolve("moved.json"), "{\"service\":{\"name\":\"moved\",\"port\":90}}");
+    try (ConsulProcess old = ConsulProcess.startClient("old", consul)) {
+      old.put("/v1/agent/service/register", "{\"Name\":\"moved\",\"Port\":90}");
+      awaitTrue(() -> instances("moved") == 1);
+      try (Agent agent =
+          Agents.start("new", "--service-dir " + definitions + " --consul " + consul.http())) {
+        awaitTrue(() -> instances("moved") == 2);
+        awaitTrue(() -> dig(agent, "moved").contains(" 90 "));
+
+        old.put("/v1/agent/leave", "");
+        awaitTrue(
+            () -> {
+              int left = instances("moved");
+              assertThat(left).isPositive();
+              return left == 1;
+            });
+        assertThat(consul.get("/v1/health/service/moved")).contains("paceline-new");
+        assertThat(dig(agent, "moved").lines()).hasSize(1);
+      }
+    }
+  }
+
+  private static int instances(String service) throws IOException {
+    String passing = consul.get("/v1/health/service/" + service + "?passing");
+    return passing.split("\"Port\": 90", -1).length - 1;
+  }
+}

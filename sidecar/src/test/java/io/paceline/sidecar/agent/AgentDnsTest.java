@@ -1,0 +1,117 @@
+package io.paceline.sidecar.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.Interop;
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.TXTRecord;
+import org.xbill.DNS.Type;
+
+/** What an agent with DNS options answers, by real sockets. */
+class AgentDnsTest {
+  private static final String WEB =
+      """
+      {"Name": "web", "Port": 8080, "Attributes": {"path": "/cart"},
+       "Tags": ["v2"], "Meta": {"owner": "shop"}}
+      """;
+
+  @Test
+  void txt_has_the_attributes_without_any_option() throws Exception {
+    assertThat(txtOfAgent(""))
+        .containsExactly("srv-target=n.node.dc1.consul.", "srv-port=8080", "path=/cart");
+  }
+
+  @Test
+  void option_adds_tags_and_meta_to_txt() throws Exception {
+    assertThat(txtOfAgent("--dns-txt-tags-and-meta"))
+        .endsWith("path=/cart", "tag.0=v2", "meta.owner=shop");
+  }
+
+  @Test
+  @Interop
+  void agent_answers_as_the_options_say() throws Exception {
+    try (Agent agent =
+        Agents.start(
+            "n",
+            "--dns-domain corp --dns-alt-domain consul --dns-only-passing --dns-node-ttl 7s"
+                + " --dns-service-ttl we*=30s,web=20s,*=5s"
+                + " --dns-udp-answer-limit 2 --dns-a-record-limit 1 --dns-negative-ttl 9s")) {
+      for (int i = 1; i <= 3; i++) {
+        register(agent, "{'Name':'web','ID':'w" + i + "','Address':'10.0.0." + i + "','Port':80}");
+      }
+      register(agent, "{'Name':'wet','Port':81,'Check':{'TTL':'1h','Status':'passing'}}");
+      register(agent, "{'Name':'ill','Port':82,'Check':{'TTL':'1h','Status':'warning'}}");
+
+      assertThat(answers(agent, "n.node.corp", "A")).containsExactly("n.node.corp. 7 A 127.0.0.1");
+      assertThat(answers(agent, "web.service.corp", "A"))
+          .singleElement()
+          .asString()
+          .startsWith("web.service.corp. 20 A 10.0.0.");
+      assertThat(answers(agent, "wet.service.consul", "SRV")).hasSize(1);
+      assertThat(answers(agent, "wet.service.consul", "A"))
+          .containsExactly("wet.service.consul. 30 A 127.0.0.1");
+      assertThat(answers(agent, "web.service.corp", "SRV", "+noedns")).hasSize(2);
+      assertThat(answers(agent, "web.service.corp", "SRV", "+tcp")).hasSize(3);
+      assertThat(answers(agent, "ill.service.corp", "SRV")).isEmpty();
+      assertThat(answers(agent, "ill.service.corp", "SRV", "+authority"))
+          .singleElement()
+          .asString()
+          .startsWith("corp. 9 SOA ns.corp. hostmaster.corp.")
+          .endsWith(" 3600 600 86400 9");
+    }
+  }
+
+  @Test
+  @Interop
+  void other_names_are_forwarded_to_the_recursors() throws Exception {
+    try (Agent other = Agents.start("n", "--dns-domain corp");
+        Agent agent =
+            Agents.start("n", "--dns-recursor 127.0.0.1:" + other.dnsAddress().getPort())) {
+      register(other, "{'Name':'web','Address':'10.0.0.1','Port':80}");
+      assertThat(answers(agent, "web.service.corp", "A"))
+          .containsExactly("web.service.corp. 0 A 10.0.0.1");
+      assertThat(answers(other, "web.service.consul", "A")).as("has no recursor").isEmpty();
+    }
+  }
+
+  private static List<String> txtOfAgent(String options) throws Exception {
+    try (Agent agent = Agents.start("n", options)) {
+      register(agent, WEB);
+      var resolver = new SimpleResolver(agent.dnsAddress());
+      resolver.setTimeout(Duration.ofMinutes(1));
+      Name name = Name.fromString("_web._tcp.service.consul.");
+      Message response =
+          resolver.send(Message.newQuery(Record.newRecord(name, Type.TXT, DClass.IN)));
+      assertThat(response.getSection(Section.ANSWER)).hasSize(1);
+      return ((TXTRecord) response.getSection(Section.ANSWER).get(0)).getStrings();
+    }
+  }
+
+  private static void register(Agent agent, String json) throws Exception {
+    Agents.put(agent, "service/register", json);
+  }
+
+  /** The lines of the answer section: name, TTL, type, data. */
+  private static List<String> answers(Agent agent, String... question) throws IOException {
+    List<String> words = new ArrayList<>(List.of(RealProgram.DIG.path().toString(), "@127.0.0.1"));
+    words.addAll(List.of("-p", Integer.toString(agent.dnsAddress().getPort())));
+    words.addAll(List.of("+noall", "+answer", "+nocl", "+tries=1"));
+    words.addAll(List.of(question));
+    Process dig = new ProcessBuilder(words).redirectErrorStream(true).start();
+    String text = new String(dig.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return text.lines().map(line -> line.replaceAll("\\s+", " ")).toList();
+  }
+}

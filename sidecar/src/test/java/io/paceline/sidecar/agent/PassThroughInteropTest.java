@@ -1,0 +1,275 @@
+package io.paceline.sidecar.agent;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.ConsulProcess;
+import io.paceline.testing.Interop;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * An agent in front of a real Consul with ACLs. The agent's own token and the server's default
+ * token may do everything.
+ */
+@Timeout(120)
+@Interop
+class PassThroughInteropTest {
+  private static final String ROOT = "management-token";
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private static ConsulProcess consul;
+  private static Path rootFile;
+  private static Agent agent;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    consul =
+        ConsulProcess.startDev(
+            "-hcl=acl{enabled=true default_policy=\"deny\" tokens{initial_management=\"%1$s\" default=\"%1$s\"}}"
+                .formatted(ROOT));
+    rootFile = Files.writeString(directory.resolve("root"), ROOT);
+    agent =
+        Agents.start(
+            "full", "--consul 127.0.0.1:1," + consul.http() + " --consul-token-file " + rootFile);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (agent != null) {
+      agent.close();
+    }
+    if (consul != null) {
+      consul.close();
+    }
+  }
+
+  private static HttpRequest.Builder request(Agent at, String method, String path, String body) {
+    URI uri = URI.create("http://127.0.0.1:" + at.httpAddress().getPort() + "/v1/" + path);
+    return HttpRequest.newBuilder(uri)
+        .method(method, HttpRequest.BodyPublishers.ofString(body, ISO_8859_1));
+  }
+
+  private static HttpResponse<String> send(HttpRequest.Builder request) {
+    return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString(ISO_8859_1)).join();
+  }
+
+  private static HttpResponse<String> asRoot(String method, String path, String body) {
+    return send(request(agent, method, path, body).header("X-Consul-Token", ROOT));
+  }
+
+  private static String id(HttpResponse<String> response) {
+    assertThat(response.statusCode()).as("%s", response.body()).isEqualTo(200);
+    return JsonParser.parseString(response.body()).getAsJsonObject().get("ID").getAsString();
+  }
+
+  @Test
+  void large_binary_value_is_streamed_unchanged() {
+    StringBuilder value = new StringBuilder();
+    IntStream.range(0, 500_000).forEach(i -> value.append((char) (i % 251)));
+    String key = "kv/a%20b/%C3%A4+%3F";
+    assertThat(asRoot("PUT", key, value.toString()).body()).startsWith("true");
+
+    HttpResponse<String> read = asRoot("GET", key + "?raw", "");
+    assertThat(read.body()).isEqualTo(value.toString());
+    assertThat(read.headers().allValues("Transfer-Encoding")).containsExactly("chunked");
+    assertThat(read.headers().allValues("X-Consul-Default-Acl-Policy")).containsExactly("deny");
+
+    asRoot("DELETE", key, "");
+    assertThat(asRoot("GET", key, "").statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void blocking_query_returns_the_next_value() {
+    asRoot("PUT", "kv/watched", "old");
+    String index =
+        asRoot("GET", "kv/watched", "").headers().firstValue("X-Consul-Index").orElseThrow();
+    var watch =
+        CompletableFuture.supplyAsync(() -> asRoot("GET", "kv/watched?raw&index=" + index, ""));
+    assertThat(asRoot("GET", "kv/watched?raw&wait=200ms&index=" + index, "").body())
+        .isEqualTo("old");
+    asRoot("PUT", "kv/watched", "new");
+    assertThat(watch.join().body()).isEqualTo("new");
+  }
+
+  @Test
+  void sessions_transactions_and_queries_see_a_node_that_was_registered_at_the_agent() {
+    asRoot(
+        "PUT",
+        "catalog/register",
+        "{\"Node\":\"db\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"db\"}}");
+    String session =
+        id(asRoot("PUT", "session/create", "{\"Node\":\"db\",\"Checks\":[],\"NodeChecks\":[]}"));
+    assertThat(asRoot("PUT", "kv/lock?acquire=" + session, "").body()).startsWith("true");
+    assertThat(asRoot("PUT", "txn", "[{\"KV\":{\"Verb\":\"get\",\"Key\":\"lock\"}}]").body())
+        .contains(session);
+    String query = id(asRoot("POST", "query", "{\"Name\":\"q\",\"Service\":{\"Service\":\"db\"}}"));
+    assertThat(asRoot("GET", "query/" + query + "/execute", "").body()).contains("10.9.9.9");
+  }
+
+  @Test
+  void only_the_callers_token_grants_access() {
+    assertThat(send(request(agent, "PUT", "kv/k", "")).body()).contains("Permission denied");
+    assertThat(send(request(agent, "PUT", "kv/k?token=" + ROOT, "")).statusCode()).isEqualTo(200);
+    assertThat(
+            send(request(agent, "PUT", "kv/k", "").header("Authorization", "Bearer " + ROOT))
+                .statusCode())
+        .isEqualTo(200);
+    assertThat(asRoot("GET", "kv/%2E%2E/acl/tokens", "").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void default_token_replaces_the_token_of_the_agents_http_port(@TempDir Path directory)
+      throws Exception {
+    String secret = "token-of-the-http-port";
+    Path file = Files.writeString(Files.createTempFile(directory, "http", ""), secret);
+    try (Agent guarded =
+        Agents.start(
+            "guarded",
+            "--consul %s --consul-default-token-file %s --http-token-file %s"
+                .formatted(consul.http(), rootFile, file))) {
+      HttpRequest.Builder write =
+          request(guarded, "PUT", "kv/k", "").header("X-Consul-Token", secret);
+      assertThat(send(write).statusCode()).isEqualTo(200);
+      assertThat(send(write.header("Authorization", "Bearer unknown")).body())
+          .contains("ACL not found");
+    }
+  }
+
+  @Test
+  void response_that_breaks_off_does_not_look_complete() throws Exception {
+    HttpServer breaking =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    breaking.createContext(
+        "/v1/kv/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 200_000);
+          exchange.getResponseBody().write(new byte[100_000]);
+          throw new IOException("closes the connection");
+        });
+    breaking.start();
+    try (Agent relay =
+        Agents.start("relay", "--consul 127.0.0.1:" + breaking.getAddress().getPort())) {
+      assertThatThrownBy(() -> send(request(relay, "GET", "kv/k?raw", "")))
+          .hasCauseInstanceOf(IOException.class);
+    } finally {
+      breaking.stop(0);
+    }
+  }
+
+  @Test
+  void clients_that_disconnect_free_their_blocking_queries() throws IOException {
+    String watch = "kv/never?index=999999&token=" + ROOT;
+    Callable<Integer> status = () -> asRoot("GET", watch + "&wait=1ms", "").statusCode();
+    List<Socket> clients = new ArrayList<>();
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              Socket client =
+                  new Socket(agent.httpAddress().getAddress(), agent.httpAddress().getPort());
+              clients.add(client);
+              client
+                  .getOutputStream()
+                  .write(
+                      ("GET /v1/" + watch + " HTTP/1.1\r\nHost: localhost\r\n\r\n")
+                          .getBytes(ISO_8859_1));
+              return clients.size() > 150 && status.call() == 429;
+            });
+    for (Socket client : clients) {
+      client.close();
+    }
+    await().until(() -> status.call() == 404);
+  }
+
+  @Test
+  void without_consul_every_method_is_answered_501_and_a_blocking_query_is_held() throws Exception {
+    try (Agent alone = Agents.start("alone", "")) {
+      var held =
+          HTTP.sendAsync(
+              request(alone, "GET", "kv/k?index=1&wait=5m", "").build(),
+              HttpResponse.BodyHandlers.discarding());
+      for (String path :
+          List.of("kv/k", "kv/k?index=1&wait=50ms", "session/list", "txn", "query", "query/q")) {
+        for (String method : List.of("GET", "PUT", "POST", "DELETE")) {
+          HttpResponse<String> response = send(request(alone, method, path, ""));
+          assertThat(response.statusCode()).isEqualTo(501);
+          assertThat(response.body()).contains("--consul");
+          assertThat(response.headers().firstValue("X-Consul-Index")).contains("1");
+        }
+      }
+      assertThat(held).isNotDone();
+      held.cancel(true);
+    }
+  }
+
+  @Test
+  void session_of_an_agent_in_the_lan_pool_belongs_to_its_node() throws Exception {
+    String options =
+        "--consul-lan --consul " + consul.http() + " --join 127.0.0.1:" + consul.gossipPort();
+    try (Agent member = Agents.start("member", options)) {
+      await().until(() -> consul.get("/v1/health/node/member").contains("passing"));
+      String id =
+          id(send(request(member, "PUT", "session/create", "").header("X-Consul-Token", ROOT)));
+      assertThat(asRoot("GET", "session/node/member", "").body()).contains(id, "serfHealth");
+    }
+  }
+
+  @Test
+  void own_instance_in_consuls_catalog_shows_its_newest_output() {
+    asRoot(
+        "PUT",
+        "agent/service/register",
+        "{'Name':'web','Check':{'CheckID':'c','TTL':'1h','Status':'passing'}}".replace('\'', '"'));
+    await().until(() -> asRoot("GET", "health/checks/web", "").body().contains("paceline-full"));
+    asRoot("PUT", "agent/check/pass/c?note=newest", "");
+    assertThat(asRoot("GET", "health/checks/web", "").body()).contains("newest");
+  }
+
+  @Test
+  void session_survives_a_restart_of_its_agent_and_ends_when_the_agent_fails() throws Exception {
+    String options = "--consul " + consul.http() + " --consul-token-file " + rootFile;
+    String info;
+    try (Agent first = Agents.start("holder", options)) {
+      info = "session/info/" + id(send(request(first, "PUT", "session/create?token=" + ROOT, "")));
+    }
+    try (Agent second =
+        Agents.start("holder", options + " --join 127.0.0.1:" + agent.gossipAddress().getPort())) {
+      String named = "{'node':'holder','Checks':['serfHealth']}".replace('\'', '"');
+      String id = id(send(request(second, "PUT", "session/create?token=" + ROOT, named)));
+      assertThat(send(request(second, "GET", "session/node/holder?token=" + ROOT, "")).body())
+          .contains(id);
+      assertThat(asRoot("GET", info, "").body()).contains("paceline-holder", "holder:liveness");
+      await().until(() -> asRoot("GET", "agent/members", "").body().contains("holder"));
+    }
+    await()
+        .atMost(Duration.ofSeconds(90))
+        .until(() -> !asRoot("GET", info, "").body().contains("holder"));
+  }
+}

@@ -1,0 +1,89 @@
+package io.paceline.sidecar.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.sidecar.agent.Agent;
+import io.paceline.sidecar.options.AgentOptions;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * Options and agents in the test's process, from a line of options that are separated by spaces.
+ */
+public final class Agents {
+  @Command
+  private static final class Parsed {
+    @Mixin final AgentOptions options = new AgentOptions();
+  }
+
+  private Agents() {}
+
+  /** The flags alone, before {@link AgentOptions#complete}. */
+  public static AgentOptions flags(String... words) {
+    return CommandLine.populateCommand(new Parsed(), words).options;
+  }
+
+  public static AgentOptions options(String line) {
+    return options(line, Map.of());
+  }
+
+  public static AgentOptions options(String line, Map<String, String> environment) {
+    AgentOptions options = flags(words(line));
+    options.complete(environment);
+    return options;
+  }
+
+  /** The flag of every option. */
+  public static List<String> allFlags() {
+    return new CommandLine(new Parsed())
+        .getCommandSpec().options().stream()
+            .filter(option -> !option.usageHelp())
+            .map(OptionSpec::longestName)
+            .toList();
+  }
+
+  /** What {@code validate} prints as the one line of an error with this exit status. */
+  public static String error(int status, String line) {
+    StringWriter err = new StringWriter();
+    CommandLine paceline = PacelineCommand.commandLine().setErr(new PrintWriter(err));
+    assertThat(paceline.execute(words("validate " + line))).as("%s", err).isEqualTo(status);
+    assertThat(err.toString()).startsWith("paceline: ").hasLineCount(1);
+    return err.toString().substring("paceline: ".length()).strip();
+  }
+
+  /** An agent on free ports. */
+  public static Agent start(String name, String line) throws IOException {
+    String free = "127.0.0.1:0";
+    return Agent.start(
+        options(
+            "--node " + name + " --profile local " + line,
+            Map.of("PACELINE_BIND", free, "PACELINE_DNS", free, "PACELINE_HTTP", free)));
+  }
+
+  /** A successful request below {@code /v1/agent/}. The body has single quotes for double ones. */
+  public static void put(Agent agent, String path, String body) throws Exception {
+    URI uri = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/" + path);
+    HttpRequest request =
+        HttpRequest.newBuilder(uri)
+            .PUT(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+            .build();
+    HttpResponse<String> response =
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode()).as("%s", response.body()).isEqualTo(200);
+  }
+
+  private static String[] words(String line) {
+    return line.isBlank() ? new String[0] : line.strip().split(" +");
+  }
+}

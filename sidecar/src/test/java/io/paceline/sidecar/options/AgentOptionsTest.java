@@ -1,0 +1,170 @@
+package io.paceline.sidecar.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.dns.config.MdnsConfig;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.sidecar.cli.Agents;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AgentOptionsTest {
+
+  @Test
+  void defaults_are_loopback_and_the_known_ports() throws IOException {
+    AgentOptions options = Agents.options("");
+    GossipConfig config = options.gossip();
+    assertThat(PeerAddress.of(config.bind())).hasToString("127.0.0.1:7946");
+    assertThat(PeerAddress.of(options.http.bind())).hasToString("127.0.0.1:8500");
+    assertThat(config.tuning()).isEqualTo(GossipConfig.lan("n").build().tuning());
+    assertThat(config.tags()).containsExactly(Map.entry("dc", "dc1"));
+    assertThat(config.name()).isNotEmpty();
+    assertThat(config.dataDirectory()).isEmpty();
+    assertThat(config.verifyIncoming()).isTrue();
+    assertThat(config.verifyOutgoing()).isTrue();
+    assertThat(config.allow()).isEmpty();
+    assertThat(config.label()).isEmpty();
+    assertThat(config.consulLanPool()).isEmpty();
+  }
+
+  @Test
+  void multicast_dns_is_off_until_a_link_is_named() throws IOException {
+    assertThat(Agents.options("").dns.mdns.config()).isEmpty();
+    MdnsConfig mdns =
+        Agents.options(
+                "--mdns 192.168.1.5,fd00::5 --mdns-proxy c --mdns-publish a,b --mdns-browse _ipp._tcp")
+            .dns
+            .mdns
+            .config()
+            .orElseThrow();
+    assertThat(mdns.address().getHostAddress()).isEqualTo("192.168.1.5");
+    assertThat(mdns.publish()).containsExactly("a", "b");
+    assertThat(mdns.otherLinks()).containsExactly(InetAddress.getByName("fd00::5"));
+    assertThat(mdns.proxy()).containsExactly("c");
+    assertThat(mdns.browse()).containsExactly("_ipp._tcp");
+  }
+
+  @Test
+  void every_option_is_applied() throws IOException {
+    GossipConfig config =
+        config(
+            "--node n --bind [::1]:1 --advertise 10.0.0.1:2 --join a,b:3 --join c --profile wan"
+                + " --tag role=x --dc east --data-dir d"
+                + " --allow-unencrypted --verify-incoming false --verify-outgoing false"
+                + " --allow 10.0.0.0/8,::1 --allow 127.0.0.0/8 --cluster blue");
+    assertThat(config.name()).isEqualTo("n");
+    assertThat(PeerAddress.of(config.bind())).hasToString("[0:0:0:0:0:0:0:1]:1");
+    assertThat(config.advertise())
+        .map(PeerAddress::of)
+        .map(PeerAddress::toString)
+        .contains("10.0.0.1:2");
+    assertThat(config.seeds()).containsExactly("a", "b:3", "c");
+    assertThat(config.tags()).containsEntry("role", "x").containsEntry("dc", "east");
+    assertThat(config.tuning()).isEqualTo(GossipConfig.wan("n").build().tuning());
+    assertThat(config.dataDirectory()).isPresent();
+    assertThat(config.allowUnencrypted()).isTrue();
+    assertThat(config.verifyIncoming()).isFalse();
+    assertThat(config.verifyOutgoing()).isFalse();
+    assertThat(config.allow()).hasToString("[10.0.0.0/8, 0:0:0:0:0:0:0:1/128, 127.0.0.0/8]");
+    assertThat(config.label()).contains("blue");
+    assertThat(config("--consul-lan --dc east").consulLanPool()).contains("east");
+  }
+
+  @Test
+  void bind_and_advertise_take_a_block_or_an_interface_of_this_host() throws Exception {
+    String loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress()).getName();
+    GossipConfig config = config("--bind 127.0.0.0/8:1 --advertise " + loopback + ":2");
+    assertThat(config.bind().getAddress().isLoopbackAddress()).isTrue();
+    assertThat(config.advertise())
+        .map(PeerAddress::of)
+        .map(PeerAddress::toString)
+        .contains("127.0.0.1:2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1,      127.0.0.1",
+    "127.0.0.1:%d,   127.0.0.1",
+    "::1,            0:0:0:0:0:0:0:1",
+    "[::1]:%d,       0:0:0:0:0:0:0:1",
+    "localhost:%d,   127.0.0.1",
+    "127.0.0.0/8,    127.0.0.1",
+    "127.0.0.0/8:%d, 127.0.0.1",
+  })
+  void every_option_that_takes_an_address_takes_all_forms(String text, String ip)
+      throws IOException {
+    AgentOptions options =
+        Agents.options(
+            "--bind %s --dns %s --http %s --advertise %s"
+                .formatted(
+                    text.replace("%d", "7946"),
+                    text.replace("%d", "8600"),
+                    text.replace("%d", "8500"),
+                    text.replace("%d", "7946")));
+    GossipConfig config = options.gossip();
+    assertThat(config.bind()).isEqualTo(new InetSocketAddress(ip, 7946));
+    assertThat(options.dns.config(Optional.empty()).bind())
+        .isEqualTo(new InetSocketAddress(ip, 8600));
+    assertThat(options.http.bind()).isEqualTo(new InetSocketAddress(ip, 8500));
+    assertThat(config.advertise().orElseThrow().getAddress()).isEqualTo(config.bind().getAddress());
+  }
+
+  /** This error can be temporary, for example until an interface comes up. */
+  @ParameterizedTest
+  @ValueSource(strings = {"--bind 240.0.0.0/4", "--http none9.invalid:1", "--dns none9.invalid"})
+  void a_missing_address_is_not_a_usage_error(String line) {
+    assertThat(Agents.error(3, line))
+        .contains(line.split(" ")[0] + ": ", "not an address, interface or name");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --bind 127.0.0.256          | --bind: address "127.0.0.256" cannot be used
+          --bind [::1/64]:1           | must not have bits set after its prefix
+          --advertise 10.0.0.1:x      | --advertise: address "10.0.0.1:x" cannot be used
+          --dns 127.0.0.1:70000       | --dns: address "127.0.0.1:70000" cannot be used
+          --http 8500                 | --http: address "8500" cannot be used: a port alone
+          --join a:x                  | --join: address "a:x" cannot be used
+          --tag zork                  | --tag must be KEY=VALUE
+          --tag =x                    | --tag must be KEY=VALUE
+          --tag a=1 --tag a=2         | given twice
+          --tag dc=other              | contradicts the datacenter
+          --profile zork              | profile must be lan, wan or local
+          --dc a.b                    | datacenter
+          --allow 10.0.0.1/8          | --allow 10.0.0.1/8 must not have bits set
+          --allow zork                | --allow "zork" must be a block
+          --verify-incoming maybe     | --verify-incoming must be true or false
+          --verify-outgoing 1         | --verify-outgoing must be true or false
+          --log-level loud            | log level must be trace, debug
+          --log-format xml            | log format must be text or json
+          --http-cert c               | must be given together
+          --zork 1                    | unknown option "--zork"
+          zork                        | unknown argument "zork"
+          --node                      | '--node'
+          --node --bind               | '--node'
+          --node a --node b           | only once
+          --mdns-publish web          | need --mdns
+          --mdns-proxy web            | need --mdns
+          --mdns 127.0.0.1:5353       | --mdns takes no port
+          --mdns 10.0.0.1 --mdns-browse ipp | must look like _ipp._tcp
+          """)
+  void usage_errors_name_the_option_and_the_value(String line, String reason) {
+    assertThat(Agents.error(2, line)).contains(reason);
+  }
+
+  private static GossipConfig config(String line) throws IOException {
+    return Agents.options(line).gossip();
+  }
+}

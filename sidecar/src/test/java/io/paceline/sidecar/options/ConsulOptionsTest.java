@@ -1,0 +1,119 @@
+package io.paceline.sidecar.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.AgentlessConfig;
+import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.sidecar.cli.Agents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConsulOptionsTest {
+  private static final String SECRET = "3f0c-secret";
+
+  @TempDir Path directory;
+
+  private static Optional<AgentlessConfig> settings(String line, Map<String, String> environment) {
+    return Agents.options(line, environment).agentless();
+  }
+
+  private static AgentlessConfig settings(String line) {
+    return settings(line, Map.of()).orElseThrow();
+  }
+
+  @Test
+  void consul_is_not_used_unless_servers_are_named() {
+    assertThat(settings("--node n", Map.of("CONSUL_HTTP_TOKEN", SECRET))).isEmpty();
+  }
+
+  @Test
+  void servers_alone_mean_stale_reads_registration_and_answers_from_both_with_nothing_shared() {
+    AgentlessConfig settings = settings("--consul 10.0.0.1,https://c2:444 --consul c3:8510");
+    assertThat(settings.servers().servers())
+        .extracting(ConsulAddress::toString)
+        .containsExactly("http://10.0.0.1:8500", "https://c2:444", "http://c3:8510");
+    assertThat(settings.reads().consistency()).isEqualTo(ReadConsistency.STALE);
+    assertThat(settings.reads().maxStale()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(settings.source()).isEqualTo(AgentlessConfig.Source.BOTH);
+    assertThat(settings.shared().isEmpty()).isTrue();
+    assertThat(settings.register()).isTrue();
+    assertThat(settings.mirror()).isFalse();
+    assertThat(settings.servers().token().toString()).contains("none");
+  }
+
+  @Test
+  void every_option_is_applied() {
+    AgentlessConfig settings =
+        settings(
+            "--consul c --consul-dns consul --consul-consistency consistent"
+                + " --consul-max-stale 5m --consul-register true --consul-mirror"
+                + " --consul-merge web,db --consul-merge api-*");
+    assertThat(settings.source()).isEqualTo(AgentlessConfig.Source.CONSUL);
+    assertThat(List.of("web", "db", "api-orders")).allMatch(settings.shared()::contains);
+    assertThat(settings.reads().consistency()).isEqualTo(ReadConsistency.CONSISTENT);
+    assertThat(settings.reads().maxStale()).isEqualTo(Duration.ofMinutes(5));
+    assertThat(settings.mirror()).isTrue();
+  }
+
+  @Test
+  void token_comes_from_a_file_or_the_environment_and_is_never_printed() throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), SECRET + "\n");
+    for (AgentlessConfig settings :
+        List.of(
+            settings("--consul c --consul-token-file " + file),
+            settings("--consul c", Map.of("CONSUL_HTTP_TOKEN_FILE", file.toString())).get(),
+            settings("--consul c", Map.of("CONSUL_HTTP_TOKEN", SECRET)).get())) {
+      assertThat(settings.toString()).contains("hidden").doesNotContain(SECRET);
+    }
+  }
+
+  @Test
+  void name_in_the_certificates_means_tls() {
+    ConsulConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
+    assertThat(servers.servers()).containsExactly(ConsulAddress.of(true, "c", 8501));
+    assertThat(servers.tlsServerName()).contains("server.dc1.x");
+  }
+
+  @Test
+  void token_cannot_be_given_on_the_command_line() {
+    assertThat(Agents.error(2, "--consul-token " + SECRET))
+        .startsWith("unknown option")
+        .doesNotContain(SECRET);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "--consul-mirror;--consul-mirror needs --consul",
+        "--consul c --consul-register false --consul-mirror; cannot mirror",
+        "--consul-merge web;--consul-merge needs --consul",
+        "--consul c --consul-merge web,; --consul-merge: shared service (\"\")",
+        "--consul c --consul-merge consul; cannot be shared",
+        "--consul c --consul-dns x; gossip, consul or both",
+        "--consul c --consul-consistency x; stale, default or consistent",
+        "--consul c --consul-max-stale soon; 30s or 5m",
+        "--consul c --consul-max-stale -5s; must be >= 0s",
+        "--consul c --consul-register perhaps; true or false",
+        "--consul c --consul-cert-file x; must be given together",
+        "--consul http://c --consul-ca-file x; every --consul is http",
+        "--consul http://c --consul-tls-server-name x; every --consul is http",
+        "--consul c --consul-ca-file /nowhere/ca.pem; /nowhere/ca.pem",
+        "--consul c --consul-token-file /nowhere/token; /nowhere/token",
+        "--consul c/d; --consul: address \"c/d\" cannot be used",
+      })
+  void usage_error_is_named(String line, String message) {
+    assertThat(Agents.error(2, line)).contains(message);
+  }
+}

@@ -1,0 +1,129 @@
+package io.paceline.sidecar.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.gossip.transport.Faults;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.server.HttpSecurity;
+import io.paceline.http.server.HttpServer;
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.sidecar.cli.PacelineCommand;
+import io.paceline.sidecar.secrets.KeyFileException;
+import io.paceline.testing.Interop;
+import io.paceline.testing.Secrets;
+import io.paceline.testing.TestCa;
+import io.paceline.tls.PemTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.HttpsURLConnection;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HttpOptionsTest {
+  private static final InetSocketAddress LOOPBACK =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+  @TempDir private Path directory;
+
+  @Test
+  void api_is_served_by_tls_with_the_operators_certificate() throws Exception {
+    var ca = new TestCa(directory, "ca");
+    TestCa.Issued issued = ca.issue("a");
+    try (HttpServer server =
+        HttpServer.start(
+            LOOPBACK,
+            call -> CompletableFuture.completedStage(HttpReply.text(200, call.path())),
+            tls(issued.certificate(), issued.key()),
+            new Faults(HttpServer.class))) {
+      URI uri = URI.create("https://127.0.0.1:" + server.address().getPort() + "/v1/x");
+      HttpsURLConnection connection = (HttpsURLConnection) uri.toURL().openConnection();
+      connection.setSSLSocketFactory(PemTls.client(ca.file()).context().getSocketFactory());
+      assertThat(new String(connection.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+          .isEqualTo("/v1/x");
+      String address = "https://127.0.0.1:" + server.address().getPort();
+      List<String> command = List.of("members", "--json", "--http-addr", address);
+      assertThat(PacelineCommand.run(with(command, "--http-ca-file", ca.file().toString())))
+          .isZero();
+      assertThat(PacelineCommand.run(command)).isEqualTo(5); // the certificate is not trusted
+    }
+  }
+
+  private static List<String> with(List<String> words, String... more) {
+    List<String> all = new ArrayList<>(words);
+    all.addAll(List.of(more));
+    return all;
+  }
+
+  @Test
+  @Interop
+  void secret_that_others_may_read_is_rejected() throws Exception {
+    Path key = file("key", "PRIVATE KEY", new byte[100], "rw-r--r--");
+    assertThatThrownBy(() -> tls(key, key))
+        .isInstanceOf(KeyFileException.class)
+        .hasMessageContaining("chmod 600");
+    Path token = file("token", "X", new byte[100], "rw-rw----");
+    assertThatThrownBy(() -> token(token))
+        .isInstanceOf(KeyFileException.class)
+        .hasMessageContaining("token file")
+        .hasMessageContaining("chmod 600");
+  }
+
+  @Test
+  @Interop
+  void group_may_read_a_tls_key_only_if_root_owns_it() throws Exception {
+    TestCa.Issued issued = new TestCa(directory, "ca").issue("a");
+    Files.setPosixFilePermissions(issued.key(), PosixFilePermissions.fromString("r--r-----"));
+    if (Files.getAttribute(issued.key(), "unix:uid").equals(0)) {
+      assertThat(tls(issued.certificate(), issued.key()).tls()).isPresent();
+      Files.setAttribute(issued.key(), "unix:uid", 1);
+    }
+    assertThatThrownBy(() -> tls(issued.certificate(), issued.key()))
+        .hasMessageContaining("chmod 600");
+  }
+
+  @Test
+  void file_that_holds_no_key_or_too_short_a_token_is_rejected_without_being_shown()
+      throws Exception {
+    Path noise = Secrets.write(directory.resolve("noise"), "a5ecret");
+    assertThatThrownBy(() -> tls(noise, noise))
+        .isInstanceOf(KeyFileException.class)
+        .hasMessageContaining("noise has no certificate")
+        .hasMessageNotContaining("a5ecret");
+    assertThatThrownBy(() -> token(noise))
+        .isInstanceOf(KeyFileException.class)
+        .hasMessageContaining("at least 16 characters")
+        .hasMessageNotContaining("a5ecret");
+  }
+
+  private static HttpSecurity tls(Path certificate, Path key) throws IOException {
+    return security("--http-cert", certificate.toString(), "--http-key", key.toString());
+  }
+
+  private static HttpSecurity token(Path file) throws IOException {
+    return security("--http-token-file", file.toString());
+  }
+
+  private static HttpSecurity security(String... words) throws IOException {
+    return Agents.flags(words).httpSecurity(LOOPBACK.getAddress());
+  }
+
+  private Path file(String name, String type, byte[] content, String permissions)
+      throws IOException {
+    String pem =
+        "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+            .formatted(type, Base64.getMimeEncoder().encodeToString(content), type);
+    Path file = Files.writeString(directory.resolve(name), pem);
+    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+  }
+}

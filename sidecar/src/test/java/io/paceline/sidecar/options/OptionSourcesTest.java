@@ -1,0 +1,139 @@
+package io.paceline.sidecar.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.gossip.GossipConfig;
+import io.paceline.sidecar.cli.Agents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OptionSourcesTest {
+  @TempDir private Path directory;
+
+  @Test
+  void flag_beats_environment_beats_file() throws IOException {
+    Path file =
+        file(
+            """
+            node: from-file      # each from another place
+            dc: from-file
+            profile: wan
+            join: [10.0.0.1, "10.0.0.2:7947"]
+            tag: {role: web, zone: a}
+            dns-service-ttl: {web: 10s, "*": 1s}
+            dns-only-passing: true
+            allow-unencrypted: true
+            """);
+    AgentOptions options = Agents.flags("--config", file.toString(), "--node", "from-flag");
+    OptionSources sources =
+        options.complete(
+            Map.of("PACELINE_NODE", "from-env", "PACELINE_DC", "from-env", "HOME", "/x"));
+
+    GossipConfig gossip = options.gossip();
+    assertThat(gossip.name()).isEqualTo("from-flag");
+    assertThat(gossip.tuning()).isEqualTo(GossipConfig.wan("n").build().tuning());
+    assertThat(gossip.seeds()).containsExactly("10.0.0.1", "10.0.0.2:7947");
+    assertThat(gossip.tags()).isEqualTo(Map.of("role", "web", "zone", "a", "dc", "from-env"));
+    assertThat(gossip.allowUnencrypted()).isTrue();
+    assertThat(options.dns.config(Optional.empty()).ttls().services()).containsOnlyKeys("web", "*");
+    assertThat(sources.yaml("from-flag").lines().toList())
+        .containsExactly(
+            "# node: \"from-flag\"",
+            "node: \"from-flag\"  # flag",
+            "join: [\"10.0.0.1\", \"10.0.0.2:7947\"]  # file",
+            "profile: \"wan\"  # file",
+            "tag: [\"role=web\", \"zone=a\"]  # file",
+            "dc: \"from-env\"  # environment",
+            "dns-only-passing: true  # file",
+            "dns-service-ttl: [\"web=10s\", \"*=1s\"]  # file",
+            "allow-unencrypted: true  # file");
+  }
+
+  @Test
+  void validate_output_parses_to_the_same_settings() throws IOException {
+    AgentOptions given = Agents.flags("--node", "a \"b\" \\ #c", "--tag", "x=y: [z], ${v}");
+    Path printed = file(given.complete(Map.of()).yaml("n"));
+    GossipConfig read = gossip(Map.of(), "--config", printed.toString());
+    assertThat(read.name()).isEqualTo("a \"b\" \\ #c");
+    assertThat(read.tags()).containsEntry("x", "y: [z], ${v}");
+  }
+
+  @Test
+  void list_of_one_source_replaces_that_of_another() throws IOException {
+    String file = file("join: [a, b]\ncluster: \"\"\ntag: []\n").toString();
+    Map<String, String> variable = Map.of("PACELINE_JOIN", "c,d");
+    assertThat(gossip(variable, "--config", file).seeds()).containsExactly("c", "d");
+    assertThat(gossip(variable, "--config", file, "--join", "e").seeds()).containsExactly("e");
+  }
+
+  @Test
+  void file_may_be_named_by_the_environment_and_be_empty() throws IOException {
+    assertThat(gossip(Map.of("PACELINE_CONFIG", file("node: n\n").toString())).name())
+        .isEqualTo("n");
+    assertThat(gossip(Map.of("PACELINE_CONFIG", file("# nothing\n").toString())).seeds()).isEmpty();
+  }
+
+  @Test
+  void the_environment_can_disable_a_flag_set_in_the_file() throws IOException {
+    Path file = file("allow-unencrypted: true\n");
+    Map<String, String> off = Map.of("PACELINE_ALLOW_UNENCRYPTED", "false");
+    assertThat(gossip(off, "--config", file.toString()).allowUnencrypted()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          node: a\\nzork: 1      | :2:1: unknown key "zork"
+          node: a\\n  bind: x    | :2:
+          node: a\\nnode: b      | :2:1: duplicate key "node"
+          node: [a, b]          | :1:7: "node" takes one value
+          join: {a: b}          | :1:7: "join" takes a value, or a list
+          join: [[a]]           | :1:8: expected a scalar value
+          config: other         | :1:1: unknown key "config"
+          help: true            | :1:1: unknown key "help"
+          - node                | :1:1: must be a mapping of options
+          'node: "a'            | :1:
+          allow-unencrypted: 3  | allow-unencrypted must be true or false
+          """)
+  void usage_error_is_named_with_line_and_column(String text, String reason) throws IOException {
+    Path file = file(text.replace("\\n", "\n"));
+    assertThatThrownBy(() -> gossip(Map.of(), "--config", file.toString()))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(reason);
+  }
+
+  @Test
+  void wrong_value_in_the_file_has_the_message_of_the_flag() throws IOException {
+    assertThat(Agents.error(2, "--config " + file("dns-node-ttl: 5\n")))
+        .isEqualTo("--dns-node-ttl must be a time like 30s or 5m, not \"5\"");
+  }
+
+  @Test
+  void file_that_grows_by_aliases_or_depth_is_rejected() throws IOException {
+    Path deep = file("join: " + "[".repeat(5_000));
+    assertThatThrownBy(() -> gossip(Map.of(), "--config", deep.toString()))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  private Path file(String text) throws IOException {
+    return Files.writeString(directory.resolve("paceline.yaml"), text);
+  }
+
+  private static GossipConfig gossip(Map<String, String> environment, String... words)
+      throws IOException {
+    AgentOptions options = Agents.flags(words);
+    options.complete(environment);
+    return options.gossip();
+  }
+}
