@@ -58,7 +58,6 @@ public final class AgentlessRegistration implements AutoCloseable {
   /** The state of the registration. */
   @AutoValue
   public abstract static class State {
-
     State() {}
 
     static State of(boolean registered, Optional<String> problem, long incarnation) {

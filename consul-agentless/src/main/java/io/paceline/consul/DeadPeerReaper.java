@@ -42,7 +42,6 @@ public final class DeadPeerReaper implements AutoCloseable {
   /** The counters of a reaper. */
   @AutoValue
   public abstract static class Counts {
-
     Counts() {}
 
     static Counts of(int markedCritical, int removed) {

@@ -6,7 +6,6 @@ import io.paceline.catalog.HostAndPort;
 /** The HTTP address of a Consul server. */
 @AutoValue
 public abstract class ConsulAddress {
-
   /** Consul's port for plain HTTP. */
   public static final int HTTP_PORT = 8500;
 

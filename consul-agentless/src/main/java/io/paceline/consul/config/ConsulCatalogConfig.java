@@ -45,7 +45,6 @@ public abstract class ConsulCatalogConfig {
   /** Collects the settings. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
-
     Builder() {}
 
     /**

@@ -11,7 +11,6 @@ import javax.net.ssl.SSLContext;
 /** Which Consul servers to connect to, and how. Immutable; its text omits the token's secret. */
 @AutoValue
 public abstract class ConsulConfig {
-
   ConsulConfig() {}
 
   /** The defaults; see {@link #builder}. */
@@ -64,7 +63,6 @@ public abstract class ConsulConfig {
   /** Collects the settings. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
-
     Builder() {}
 
     abstract Builder servers(List<ConsulAddress> value);

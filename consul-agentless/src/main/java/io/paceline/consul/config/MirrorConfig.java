@@ -5,7 +5,6 @@ import com.google.auto.value.AutoValue;
 /** What a {@code CatalogMirror} registers in addition to the local member's services. Immutable. */
 @AutoValue
 public abstract class MirrorConfig {
-
   MirrorConfig() {}
 
   /** The defaults; see {@link #builder}. */
@@ -36,7 +35,6 @@ public abstract class MirrorConfig {
   /** Collects the settings. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
-
     Builder() {}
 
     abstract Builder datacenter(String value);

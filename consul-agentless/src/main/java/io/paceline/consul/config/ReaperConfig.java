@@ -7,7 +7,6 @@ import java.time.Duration;
 /** Which nodes a {@code DeadPeerReaper} may change, and when it removes them. Immutable. */
 @AutoValue
 public abstract class ReaperConfig {
-
   ReaperConfig() {}
 
   /** The defaults; see {@link #builder}. */
@@ -42,7 +41,6 @@ public abstract class ReaperConfig {
   /** Collects the settings. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
-
     Builder() {}
 
     abstract Builder datacenter(String value);

@@ -11,7 +11,6 @@ import java.util.Optional;
 /** The node that represents this process in Consul's catalog. Immutable. */
 @AutoValue
 public abstract class RegistrationConfig {
-
   private static final int NODE_META_MAX = 56;
 
   RegistrationConfig() {}
@@ -90,7 +89,6 @@ public abstract class RegistrationConfig {
   /** Collects the settings. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
-
     Builder() {}
 
     abstract Builder member(String value);

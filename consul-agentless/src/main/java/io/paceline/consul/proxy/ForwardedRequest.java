@@ -97,7 +97,6 @@ public abstract class ForwardedRequest {
   /** Collects the parts of a request. Not thread-safe. */
   @AutoValue.Builder
   public abstract static class Builder {
-
     Builder() {}
 
     abstract Builder method(String value);

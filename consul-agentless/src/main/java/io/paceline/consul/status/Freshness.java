@@ -7,7 +7,6 @@ import java.util.Optional;
 /** How stale the view of a service may be. */
 @AutoValue
 public abstract class Freshness {
-
   Freshness() {}
 
   /** A value from its parts. */
