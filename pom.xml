@@ -33,6 +33,7 @@
     <module>probes</module>
     <module>gossip-core</module>
     <module>dnssd-bridge</module>
+    <module>consul-json</module>
     <module>consul-agentless</module>
     <module>consul-http</module>
     <module>paceline</module>

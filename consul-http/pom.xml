@@ -26,6 +26,10 @@
       <artifactId>tls</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>consul-json</artifactId>
+    </dependency>
+    <dependency>
       <!-- Only for the pass-through to Consul's servers. -->
       <groupId>io.paceline</groupId>
       <artifactId>consul-agentless</artifactId>

@@ -65,6 +65,11 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
+        <artifactId>consul-json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
         <artifactId>consul-agentless</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -1,8 +1,8 @@
 /**
  * Consul's HTTP API for any catalog and registry. Start with {@link io.paceline.http.HttpApi}.
  */
-@SuppressWarnings("module") // The agent is compiled later.
-module io.paceline.http {
+@SuppressWarnings("module") // The agent is compiled later. Gson reads the records of responses.
+open module io.paceline.http {
   requires static transitive io.paceline.consul;
   requires transitive io.paceline.gossip;
   requires com.github.benmanes.caffeine;
@@ -14,6 +14,7 @@ module io.paceline.http {
   requires io.netty.handler;
   requires io.netty.transport;
   requires io.netty.transport.classes.epoll;
+  requires io.paceline.consul.json;
   requires io.paceline.tls;
   requires org.slf4j;
 
@@ -24,8 +25,6 @@ module io.paceline.http {
 
   // Not API.
   exports io.paceline.http.changes to
-      io.paceline.sidecar;
-  exports io.paceline.http.json to
       io.paceline.sidecar;
   exports io.paceline.http.registration to
       io.paceline.sidecar;

@@ -13,7 +13,6 @@ import io.paceline.http.agent.RegistryApi;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.catalog.CatalogApi;
-import io.paceline.http.catalog.ChoiceApi;
 import io.paceline.http.catalog.PacelineApi;
 import io.paceline.http.catalog.PrometheusTargetsApi;
 import io.paceline.http.changes.ChangesApi;
@@ -187,7 +186,7 @@ public final class HttpApi implements HttpHandler {
       new CatalogApi(agent, blocking).addTo(routes);
       new HealthApi(agent, blocking).addTo(routes);
       new PacelineApi(agent, blocking).addTo(routes);
-      new ChoiceApi(agent).addTo(routes);
+
       new PrometheusTargetsApi(agent).addTo(routes);
       if (passThrough.isPresent()) {
         passThrough.get().addTo(routes);

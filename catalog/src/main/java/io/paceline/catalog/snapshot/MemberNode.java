@@ -12,6 +12,9 @@ public final class MemberNode {
   /** Tells those instances from registered ones. */
   public static final Map<String, String> SERVICE_META = Map.of("paceline", "member");
 
+  /** The tag with which a member announces that it replicates the catalog. */
+  public static final String PROTOCOL_TAG = "pl";
+
   private MemberNode() {}
 
   /** Whether a node is the member itself, or the node of its agentless registration. */
@@ -24,5 +27,10 @@ public final class MemberNode {
   public static boolean isDerived(ServiceEntry entry) {
     return entry.instance().service().equals(SERVICE)
         && entry.instance().meta().equals(SERVICE_META);
+  }
+
+  /** Whether a node stands for a Paceline member, whose tags are its meta. */
+  public static boolean isMember(NodeEntry node) {
+    return node.meta().containsKey(PROTOCOL_TAG);
   }
 }

@@ -1,10 +1,11 @@
 package io.paceline.http.agent;
 
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.json.AgentServiceJson;
+import io.paceline.consul.json.ConsulJson;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.ContentHash;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.Json;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
@@ -44,9 +45,8 @@ public final class AgentApi {
             .orElseThrow(() -> new HttpProblem(404, "unknown service ID: " + call.rest()));
     String datacenter = agent.datacenter();
     String hash =
-        ContentHash.of(
-            Json.bytes(false, out -> ConsulJson.agentService(out, instance, datacenter)));
-    return Json.reply(call, out -> ConsulJson.agentService(out, instance, datacenter, hash))
+        ContentHash.of(Bytes.utf8(ConsulJson.write(AgentServiceJson.of(instance, datacenter))));
+    return HttpReply.json(call, AgentServiceJson.of(instance, datacenter, hash))
         .withHeader(ContentHash.HEADER, hash);
   }
 }

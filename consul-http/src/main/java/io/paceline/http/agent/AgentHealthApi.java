@@ -1,19 +1,21 @@
 package io.paceline.http.agent;
 
-import com.google.gson.stream.JsonWriter;
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.gson.annotations.JsonAdapter;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.CheckReport;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.json.AgentServiceJson;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.NullIfEmpty;
+import io.paceline.consul.json.RawJson;
 import io.paceline.http.health.ShownChecks;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.Json;
-import io.paceline.http.json.ShownCheck;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -25,11 +27,15 @@ import java.util.concurrent.CompletableFuture;
  * for load balancers: 200 passing, 429 warning, 503 critical or maintenance, 404 unknown.
  */
 public final class AgentHealthApi {
-  private static final String NO_DEFINITION =
-      """
+  private static final Health UNKNOWN = new Health("critical", RawJson.NULL, RawJson.NULL);
+
+  /** On this endpoint Consul writes a check definition with all fields empty. */
+  private static final RawJson NO_DEFINITION =
+      new RawJson(
+          """
       {"Interval":"0s","Timeout":"0s","DeregisterCriticalServiceAfter":"0s","HTTP":"",\
       "Header":null,"Method":"","Body":"","TLSServerName":"","TLSSkipVerify":false,"TCP":"",\
-      "TCPUseTLS":false,"UDP":"","GRPC":"","OSService":"","GRPCUseTLS":false}""";
+      "TCPUseTLS":false,"UDP":"","GRPC":"","OSService":"","GRPCUseTLS":false}""");
 
   /** Consul's {@code AggregatedStatus}, the best first. */
   private enum Status {
@@ -80,13 +86,7 @@ public final class AgentHealthApi {
         call,
         found,
         "ServiceId " + id + " not found",
-        out -> {
-          if (found.isEmpty()) {
-            unknown(out);
-          } else {
-            service(out, found.get(0));
-          }
-        });
+        found.isEmpty() ? UNKNOWN : health(found.get(0)));
   }
 
   HttpReply byName(HttpCall call) {
@@ -97,7 +97,7 @@ public final class AgentHealthApi {
         call,
         found,
         "ServiceName " + name + " Not Found",
-        out -> Json.array(out, found, this::service));
+        found.stream().map(this::health).toList());
   }
 
   private static String named(HttpCall call, String what) {
@@ -108,14 +108,14 @@ public final class AgentHealthApi {
   }
 
   private static HttpReply reply(
-      HttpCall call, List<ServiceInstance> found, String notFound, Json.Body body) {
+      HttpCall call, List<ServiceInstance> found, String notFound, Object body) {
     Optional<Status> worst = found.stream().map(Status::of).max(Comparator.naturalOrder());
     int code = worst.map(status -> status.code).orElse(404);
     String reason = worst.map(Status::text).orElse(notFound);
     HttpReply reply =
         wantsText(call)
             ? HttpReply.text(code, reason).withHeader("Content-Type", "text/plain")
-            : HttpReply.json(Json.bytes(call.has("pretty"), body)).withStatus(code);
+            : HttpReply.json(call, body).withStatus(code);
     return reply.withHeader("X-Consul-Reason", reason.replaceAll("[^ -~]", "?"));
   }
 
@@ -124,41 +124,49 @@ public final class AgentHealthApi {
         || call.caller().header("Accept").orElse("").startsWith("text/plain");
   }
 
-  private static void unknown(JsonWriter out) throws IOException {
-    out.beginObject();
-    out.name("AggregatedStatus").value(HealthStatus.CRITICAL.text());
-    out.name("Service").nullValue();
-    out.name("Checks").nullValue();
-    out.endObject();
+  private Health health(ServiceInstance instance) {
+    List<CheckJson> checks =
+        new ShownChecks(agent.registry(), agent.name()).ofAgent(List.of(instance));
+    return new Health(
+        Status.of(instance).text(),
+        AgentServiceJson.of(instance, agent.datacenter()),
+        checks.stream().map(Check::of).toList());
   }
 
-  private void service(JsonWriter out, ServiceInstance instance) throws IOException {
-    out.beginObject();
-    out.name("AggregatedStatus").value(Status.of(instance).text());
-    out.name("Service");
-    ConsulJson.agentService(out, instance, agent.datacenter());
-    out.name("Checks");
-    Json.array(
-        out,
-        new ShownChecks(agent.registry(), agent.name()).ofAgent(List.of(instance)),
-        AgentHealthApi::check);
-    out.endObject();
-  }
+  /** The service and the checks are null for an unknown ID. */
+  private record Health(String aggregatedStatus, Object service, Object checks) {}
 
-  /** On this endpoint Consul writes a check definition with all fields empty. */
-  private static void check(JsonWriter out, ShownCheck shown) throws IOException {
-    out.beginObject();
-    ConsulJson.checked(out, shown);
-    if (shown.serviceTags().isEmpty()) {
-      out.name("ServiceTags").nullValue();
-    } else {
-      Json.strings(out, "ServiceTags", shown.serviceTags());
+  private record Check(
+      String node,
+      @SerializedName("CheckID") String checkId,
+      String name,
+      String status,
+      String notes,
+      String output,
+      @SerializedName("ServiceID") String serviceId,
+      String serviceName,
+      @JsonAdapter(NullIfEmpty.class) List<String> serviceTags,
+      String type,
+      int exposedPort,
+      RawJson definition,
+      long createIndex,
+      long modifyIndex) {
+    static Check of(CheckJson check) {
+      return new Check(
+          check.node(),
+          check.checkId(),
+          check.name(),
+          check.status(),
+          check.notes(),
+          check.output(),
+          check.serviceId(),
+          check.serviceName(),
+          requireNonNullElse(check.serviceTags(), List.of()),
+          "",
+          0,
+          NO_DEFINITION,
+          0,
+          0);
     }
-    out.name("Type").value("");
-    out.name("ExposedPort").value(0);
-    out.name("Definition").jsonValue(NO_DEFINITION);
-    out.name("CreateIndex").value(0);
-    out.name("ModifyIndex").value(0);
-    out.endObject();
   }
 }

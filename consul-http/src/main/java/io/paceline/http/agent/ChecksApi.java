@@ -1,28 +1,24 @@
 package io.paceline.http.agent;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.CheckTypeJson;
+import io.paceline.consul.json.ConsulJson;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.health.ShownChecks;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.Json;
-import io.paceline.http.json.JsonInput;
-import io.paceline.http.json.ShownCheck;
 import io.paceline.http.local.LocalAgent;
-import io.paceline.http.registration.CheckJson;
+import io.paceline.http.registration.CheckDefinitions;
 import io.paceline.http.registration.Registration;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.util.List;
-import java.util.Locale;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,27 +48,18 @@ final class ChecksApi {
         .write("/v1/agent/maintenance", this::nodeMaintenance);
   }
 
-  HttpReply list(HttpCall call) {
-    List<ShownCheck> shown =
-        new ShownChecks(registry, node)
-            .ofAgent(LocalAgent.ownServices(registry)).stream()
-                .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
-                .toList();
-    return HttpReply.json(
-        Json.bytes(
-            call.has("pretty"),
-            out -> {
-              out.beginObject();
-              for (ShownCheck check : shown) {
-                out.name(check.check().id());
-                ConsulJson.check(out, check);
-              }
-              out.endObject();
-            }));
+  private HttpReply list(HttpCall call) {
+    Map<String, CheckJson> byId = new LinkedHashMap<>();
+    new ShownChecks(registry, node)
+        .ofAgent(LocalAgent.ownServices(registry)).stream()
+            .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
+            .forEach(check -> byId.put(check.checkId(), check));
+    return HttpReply.json(call, byId);
   }
 
   CompletionStage<HttpReply> register(HttpCall call) {
-    RegisteredCheck check = CheckJson.alone(JsonInput.object(call.body()), targets);
+    RegisteredCheck check =
+        CheckDefinitions.alone(ConsulJson.readRequest(call.body(), CheckTypeJson.class), targets);
     return registry.change(
         draft -> {
           if (draft.service(check.serviceId()).isEmpty()) {
@@ -96,22 +83,13 @@ final class ChecksApi {
     return report(call.rest(), CheckResult.of(status, call.parameter("note").orElse("")));
   }
 
+  private record Update(String status, String output) {}
+
   /** The same with status and output in the body. */
-  CompletionStage<HttpReply> update(HttpCall call) {
-    String status = "";
-    String output = "";
-    JsonObject json = JsonInput.object(call.body());
-    for (Map.Entry<String, JsonElement> field : json.entrySet()) {
-      if (field.getValue().isJsonNull()) {
-        continue;
-      }
-      switch (field.getKey().toLowerCase(Locale.ROOT)) {
-        case "status" -> status = JsonInput.string(field.getKey(), field.getValue());
-        case "output" -> output = JsonInput.string(field.getKey(), field.getValue());
-        default -> throw JsonInput.unknownField(field.getKey());
-      }
-    }
-    return report(call.rest(), CheckResult.of(CheckJson.status(status), output));
+  private CompletionStage<HttpReply> update(HttpCall call) {
+    Update update = ConsulJson.readRequest(call.body(), Update.class);
+    return report(
+        call.rest(), CheckResult.of(CheckJson.parseStatus(update.status()), update.output()));
   }
 
   private CompletionStage<HttpReply> report(String checkId, CheckResult result) {

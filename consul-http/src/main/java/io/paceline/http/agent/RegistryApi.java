@@ -1,22 +1,22 @@
 package io.paceline.http.agent;
 
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.consul.json.AgentServiceJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.filter.ConsulFilters;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.Json;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.registration.Registration;
-import io.paceline.http.registration.RegistrationJson;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 /**
  * The endpoints below {@code /v1/agent/} that need only a registry: services, checks and
@@ -49,24 +49,16 @@ public final class RegistryApi {
   }
 
   private HttpReply services(HttpCall call) {
-    Predicate<ServiceInstance> filter = ConsulFilters.of(call, ConsulFilters.SERVICE);
-    List<ServiceInstance> services =
-        LocalAgent.ownServices(registry).stream().filter(filter).toList();
-    return HttpReply.json(
-        Json.bytes(
-            call.has("pretty"),
-            out -> {
-              out.beginObject();
-              for (ServiceInstance instance : services) {
-                out.name(instance.id());
-                ConsulJson.agentService(out, instance, datacenter);
-              }
-              out.endObject();
-            }));
+    Map<String, AgentServiceJson> byId = new LinkedHashMap<>();
+    LocalAgent.ownServices(registry).stream()
+        .filter(ConsulFilters.of(call, ConsulFilters.SERVICE))
+        .forEach(instance -> byId.put(instance.id(), AgentServiceJson.of(instance, datacenter)));
+    return HttpReply.json(call, byId);
   }
 
   private CompletionStage<HttpReply> register(HttpCall call) {
-    Registration registration = RegistrationJson.read(call.body(), targets);
+    Registration registration =
+        Registration.of(ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class), targets);
     boolean replace = List.of("", "1", "true").contains(call.parameter(REPLACE).orElse("false"));
     return registry.change(
         draft -> {

@@ -2,8 +2,8 @@ package io.paceline.http.blocking;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.consul.json.GoDuration;
 import io.paceline.http.blocking.HttpResponseCache.Response;
-import io.paceline.http.json.GoDuration;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;

@@ -4,18 +4,21 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.consul.json.NodeJson;
+import io.paceline.consul.json.NodeServicesJson;
+import io.paceline.consul.json.RawJson;
+import io.paceline.consul.json.ServiceJson;
+import io.paceline.consul.json.ServiceNodeJson;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.filter.ConsulFilters;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.Json;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,28 +78,20 @@ public final class CatalogApi {
         .map(RemoteDatacenter::name)
         .filter(name -> !others.contains(name))
         .forEach(ordered::add);
-    return HttpReply.json(
-        Json.bytes(
-            call.has("pretty"),
-            out -> {
-              out.beginArray().value(agent.datacenter());
-              for (String datacenter : ordered) {
-                out.value(datacenter);
-              }
-              out.endArray();
-            }));
+    ordered.add(0, agent.datacenter());
+    return HttpReply.json(call, ordered);
   }
 
   /** None: the registration of a proxy or a gateway is rejected. */
   private HttpReply meshInstances(HttpCall call) {
-    return new CatalogRead(call, agent).reply(out -> out.beginArray().endArray());
+    return new CatalogRead(call, agent).reply(List.of());
   }
 
   HttpReply nodes(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     List<NodeEntry> nodes =
         read.nodes().stream().filter(ConsulFilters.of(call, ConsulFilters.NODE)).toList();
-    return read.reply(out -> Json.array(out, nodes, ConsulJson::node));
+    return read.reply(nodes.stream().map(NodeJson::of).toList());
   }
 
   /** Names and the tags that any of the instances has. */
@@ -109,14 +104,7 @@ public final class CatalogApi {
           .computeIfAbsent(entry.instance().service(), name -> new TreeSet<>())
           .addAll(entry.instance().tags());
     }
-    return read.reply(
-        out -> {
-          out.beginObject();
-          for (Map.Entry<String, TreeSet<String>> service : tagsByService.entrySet()) {
-            Json.strings(out, service.getKey(), service.getValue());
-          }
-          out.endObject();
-        });
+    return read.reply(tagsByService);
   }
 
   HttpReply service(HttpCall call) {
@@ -128,58 +116,31 @@ public final class CatalogApi {
         read.service(call.rest()).stream()
             .filter(ConsulFilters.of(call, ConsulFilters.CATALOG_SERVICE))
             .toList();
-    return read.reply(out -> Json.array(out, entries, ConsulJson::catalogService));
+    return read.reply(entries.stream().map(ServiceNodeJson::of).toList());
   }
 
   /** One node with its services by id; {@code null} if there is no such node. */
-  HttpReply node(HttpCall call) {
+  private HttpReply node(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
     Optional<NodeEntry> node = nodeOf(call, read);
     if (node.isEmpty()) {
-      return read.reply(out -> out.nullValue());
+      return read.reply(null);
     }
-    List<ServiceInstance> services = on(node.get(), call, read);
-    return read.reply(
-        out -> {
-          out.beginObject();
-          out.name("Node");
-          ConsulJson.node(out, node.get());
-          out.name("Services").beginObject();
-          for (ServiceInstance instance : services) {
-            out.name(ConsulJson.idAtNode(instance));
-            ConsulJson.service(out, instance);
-          }
-          out.endObject().endObject();
-        });
+    Map<String, ServiceJson> services = new LinkedHashMap<>();
+    on(node.get(), call, read).forEach(service -> services.put(service.id(), service));
+    return read.reply(new NodeServicesJson(NodeJson.of(node.get()), services));
   }
 
+  /** The node is null if there is none. */
+  private record NodeServiceList(Object node, List<ServiceJson> services) {}
+
   /** The same with the services in a list. */
-  HttpReply nodeServices(HttpCall call) {
+  private HttpReply nodeServices(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
-    Optional<NodeEntry> node = nodeOf(call, read);
-    if (node.isEmpty()) {
-      return read.reply(
-          out ->
-              out.beginObject()
-                  .name("Node")
-                  .nullValue()
-                  .name("Services")
-                  .beginArray()
-                  .endArray()
-                  .endObject());
-    }
-    List<ServiceInstance> services = on(node.get(), call, read);
     return read.reply(
-        out -> {
-          out.beginObject();
-          out.name("Node");
-          ConsulJson.node(out, node.get());
-          out.name("Services").beginArray();
-          for (ServiceInstance instance : services) {
-            ConsulJson.service(out, instance);
-          }
-          out.endArray().endObject();
-        });
+        nodeOf(call, read)
+            .map(node -> new NodeServiceList(NodeJson.of(node), on(node, call, read)))
+            .orElse(new NodeServiceList(RawJson.NULL, List.of())));
   }
 
   private static Optional<NodeEntry> nodeOf(HttpCall call, CatalogRead read) {
@@ -189,10 +150,11 @@ public final class CatalogApi {
     return read.catalog().node(call.rest()).filter(read::admits);
   }
 
-  private static List<ServiceInstance> on(NodeEntry node, HttpCall call, CatalogRead read) {
+  private static List<ServiceJson> on(NodeEntry node, HttpCall call, CatalogRead read) {
     return SnapshotBuilder.instancesAt(read.catalog(), node.name()).stream()
         .map(ServiceEntry::instance)
         .filter(ConsulFilters.of(call, ConsulFilters.SERVICE))
+        .map(ServiceJson::of)
         .toList();
   }
 }

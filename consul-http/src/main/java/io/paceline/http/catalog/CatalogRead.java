@@ -9,7 +9,6 @@ import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.http.blocking.BlockingQueries;
-import io.paceline.http.json.Json;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One read of the catalog with Consul's common parameters: {@code dc}, {@code tag} (several must
@@ -174,7 +174,7 @@ public final class CatalogRead {
   }
 
   /** The response with the headers of a catalog read; {@link BlockingQueries} adds the index. */
-  public HttpReply reply(Json.Body body) {
+  public HttpReply reply(@Nullable Object body) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("X-Consul-Knownleader", "true");
     headers.put("X-Consul-Lastcontact", "0");
@@ -183,7 +183,7 @@ public final class CatalogRead {
     if (remote.filter(RemoteDatacenter::isStale).isPresent()) {
       headers.put("X-Paceline-Stale", "true");
     }
-    return HttpReply.json(Json.bytes(call.has("pretty"), body)).withHeaders(headers);
+    return HttpReply.json(call, body).withHeaders(headers);
   }
 
   /** True if present without a value; otherwise parsed as Go parses a boolean. */

@@ -1,18 +1,23 @@
 package io.paceline.http.catalog;
 
-import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.selection.Selector;
 import io.paceline.http.blocking.BlockingQueries;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.Json;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** {@code /v1/paceline/}: endpoints that Consul's API lacks. */
 public final class PacelineApi {
@@ -25,40 +30,77 @@ public final class PacelineApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get(
-        "/v1/paceline/services",
-        new ImportingReads(agent)
-            .ofAll(call -> blocking.answer(call, this::services, CatalogSnapshot::version)));
+    ImportingReads imports = new ImportingReads(agent);
+    routes
+        .get(
+            "/v1/paceline/services",
+            imports.ofAll(call -> blocking.answer(call, this::services, CatalogSnapshot::version)))
+        .get(
+            "/v1/paceline/choose/",
+            imports.ofService(
+                call -> true, call -> CompletableFuture.completedStage(choose(call))));
   }
 
   /** Instances of many services in one answer; Consul needs a request per service for that. */
-  HttpReply services(HttpCall call) {
+  private HttpReply services(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
-    List<ServiceEntry> entries = read.named();
-    return read.reply(
-        out -> Json.array(out, entries, (json, entry) -> instance(json, entry, read.isRemote())));
+    return instances(read, read.named());
   }
 
-  public static void instance(JsonWriter out, ServiceEntry entry, boolean remote)
-      throws IOException {
-    ServiceInstance instance = entry.instance();
-    out.beginObject();
-    out.name("Service").value(instance.service());
-    out.name("ID").value(instance.id());
-    out.name("Node").value(entry.node().name());
-    out.name("Address").value(entry.address());
-    out.name("Port").value(instance.port());
-    out.name("Transport").value(instance.transport().label());
-    Json.strings(out, "Tags", instance.tags());
-    ConsulJson.attributes(out, "Attributes", instance.attributes());
-    Json.strings(out, "Meta", instance.meta());
-    out.name("Status").value(instance.health().text());
-    out.name("Suspect").value(entry.suspect());
-    if (remote) {
-      out.name("Datacenter").value(entry.node().datacenter());
-      out.name("Stale").value(entry.isStale());
+  private static HttpReply instances(CatalogRead read, List<ServiceEntry> entries) {
+    return read.reply(
+        entries.stream().map(entry -> InstanceJson.of(entry, read.isRemote())).toList());
+  }
+
+  /**
+   * {@code /v1/paceline/choose/NAME}: the instances eligible for traffic, in the order to try them.
+   * It uses the same selector as the Java API and DNS. Consul's endpoints return every instance and
+   * leave the choice to the client. Each request makes a new selection, so none blocks.
+   */
+  private HttpReply choose(HttpCall call) {
+    if (call.rest().isEmpty()) {
+      throw new HttpProblem(400, "Missing service name");
     }
-    ConsulJson.preferences(out, "", instance);
-    out.endObject();
+    SelectionPolicy policy = policy(call);
+    CatalogRead read =
+        new CatalogRead(call, agent)
+            .withFailover(call.rest(), ServiceFilter.atLeast(policy.worstHealth()));
+    List<ServiceEntry> chosen =
+        Selector.select(read.service(call.rest()), policy, context(call, read))
+            .shuffled(max(call), ThreadLocalRandom.current());
+    return instances(read, chosen);
+  }
+
+  /** A client that gives no location gets instances from any location. */
+  private static SelectionPolicy policy(HttpCall call) {
+    SelectionPolicy policy =
+        CatalogRead.passing(call)
+            ? SelectionPolicy.builder().worstHealth(HealthStatus.PASSING).build()
+            : SelectionPolicy.DEFAULT;
+    if (call.has("near") && call.has("zone")) {
+      throw new HttpProblem(400, "?near and ?zone are mutually exclusive");
+    }
+    if (call.has("near")) {
+      return policy.toBuilder().locality(Locality.SHORTEST_ROUND_TRIP).build();
+    }
+    return call.has("zone") ? policy.toBuilder().locality(Locality.SAME_ZONE).build() : policy;
+  }
+
+  private static SelectionContext context(HttpCall call, CatalogRead read) {
+    return SelectionContext.builder(Instant.now())
+        .zone(call.parameter("zone").orElse(""))
+        .roundTrips(read.roundTrips())
+        .build();
+  }
+
+  private static int max(HttpCall call) {
+    String text = call.parameter("max").orElse("");
+    if (text.isEmpty()) {
+      return Integer.MAX_VALUE;
+    }
+    if (!text.matches("[1-9][0-9]{0,8}")) {
+      throw new HttpProblem(400, "?max must be a number above 0, not \"" + text + "\"");
+    }
+    return Integer.parseInt(text);
   }
 }

@@ -1,18 +1,17 @@
 package io.paceline.http.catalog;
 
-import com.google.gson.stream.JsonWriter;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.Json;
+import io.paceline.consul.json.ServiceJson;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -47,35 +46,32 @@ public final class PrometheusTargetsApi {
             .filter(ServiceFilter.atLeast(worst))
             .filter(entry -> entry.instance().port() > 0)
             .toList();
-    return read.reply(out -> Json.array(out, entries, PrometheusTargetsApi::group));
+    return read.reply(entries.stream().map(PrometheusTargetsApi::group).toList());
   }
 
-  private static void group(JsonWriter out, ServiceEntry entry) throws IOException {
+  private record Group(
+      @SerializedName("targets") List<String> targets,
+      @SerializedName("labels") Map<String, String> labels) {}
+
+  private static Group group(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
-    String host = entry.address();
-    out.beginObject();
-    out.name("targets").beginArray();
-    out.value(HostAndPort.of(host, instance.port()).toString());
-    out.endArray();
-    out.name("labels").beginObject();
-    out.name(LABEL + "dc").value(entry.node().datacenter());
-    out.name(LABEL + "node").value(entry.node().name());
-    out.name(LABEL + "address").value(entry.node().address());
-    out.name(LABEL + "service").value(instance.service());
-    out.name(LABEL + "service_id").value(ConsulJson.idAtNode(instance));
-    out.name(LABEL + "health").value(instance.health().text());
-    out.name(LABEL + "tags").value("," + String.join(",", instance.tags()) + ",");
-    metadata(out, "metadata_", entry.node().meta());
-    metadata(out, "service_metadata_", instance.meta());
-    out.endObject();
-    out.endObject();
+    Map<String, String> labels = new LinkedHashMap<>();
+    labels.put(LABEL + "dc", entry.node().datacenter());
+    labels.put(LABEL + "node", entry.node().name());
+    labels.put(LABEL + "address", entry.node().address());
+    labels.put(LABEL + "service", instance.service());
+    labels.put(LABEL + "service_id", ServiceJson.idAtNode(instance));
+    labels.put(LABEL + "health", instance.health().text());
+    labels.put(LABEL + "tags", "," + String.join(",", instance.tags()) + ",");
+    metadata(labels, "metadata_", entry.node().meta());
+    metadata(labels, "service_metadata_", instance.meta());
+    return new Group(List.of(HostAndPort.of(entry.address(), instance.port()).toString()), labels);
   }
 
   /** Replaces invalid characters in label names with underscores, as Prometheus does. */
-  private static void metadata(JsonWriter out, String kind, Map<String, String> meta)
-      throws IOException {
+  private static void metadata(Map<String, String> labels, String kind, Map<String, String> meta) {
     for (Map.Entry<String, String> one : meta.entrySet()) {
-      out.name(LABEL + kind + one.getKey().replaceAll("[^a-zA-Z0-9_]", "_")).value(one.getValue());
+      labels.put(LABEL + kind + one.getKey().replaceAll("[^a-zA-Z0-9_]", "_"), one.getValue());
     }
   }
 }

@@ -9,6 +9,7 @@ import io.paceline.http.routing.HttpStream;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ChangeFeed {
-  private static final Bytes READY = ChangeSet.event("ready", null);
+  private static final Bytes READY = ChangeSet.event("ready", Map.of());
   private static final Bytes COMMENT = Bytes.utf8(":\n\n"); // so that a dead connection is noticed
 
   /** Where the state comes from. Thread-safe. */
@@ -108,7 +109,7 @@ final class ChangeFeed {
     }
     if (topics.contains(Topic.DATACENTERS) && !remotes.equals(source.catalog().remotes())) {
       remotes = source.catalog().remotes();
-      all = Stream.concat(all, Stream.of(ChangeSet.event("datacenters", null)));
+      all = Stream.concat(all, Stream.of(ChangeSet.event("datacenters", Map.of())));
     }
     all = Stream.concat(all, nextHistory());
     if (!ready) {

@@ -1,18 +1,18 @@
 package io.paceline.http.changes;
 
-import com.google.gson.stream.JsonWriter;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.consul.json.ConsulJson;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.serf.Members;
-import io.paceline.http.catalog.PacelineApi;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.Json;
-import java.io.IOException;
+import io.paceline.http.catalog.InstanceJson;
+import io.paceline.http.cluster.MemberJson;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +31,8 @@ final class ChangeSet {
   private static Bytes ofMember(Difference<Member> difference) {
     Member member = difference.latest();
     return difference.after() == null
-        ? event("member-gone", out -> gone(out, member.name()))
-        : event("member", out -> ConsulJson.member(out, member));
-  }
-
-  private static void gone(JsonWriter out, String name) throws IOException {
-    out.beginObject().name("Name").value(name).endObject();
+        ? event("member-gone", Map.of("Name", member.name()))
+        : event("member", MemberJson.of(member));
   }
 
   /**
@@ -64,35 +60,24 @@ final class ChangeSet {
   private static Bytes ofInstance(Difference<ServiceEntry> difference) {
     ServiceEntry entry = difference.latest();
     return difference.after() == null
-        ? event("service-gone", out -> gone(out, entry))
-        : event("service", out -> PacelineApi.instance(out, entry, false));
+        ? event(
+            "service-gone",
+            new Gone(entry.instance().service(), entry.instance().id(), entry.node().name()))
+        : event("service", InstanceJson.of(entry, false));
   }
 
-  private static void gone(JsonWriter out, ServiceEntry entry) throws IOException {
-    out.beginObject();
-    out.name("Service").value(entry.instance().service());
-    out.name("ID").value(entry.instance().id());
-    out.name("Node").value(entry.node().name());
-    out.endObject();
-  }
+  private record Gone(String service, @SerializedName("ID") String id, String node) {}
+
+  private record Happened(long number, String time, String what, String name, String detail) {}
 
   static Bytes ofHistory(History.Entry one) {
     return event(
         "happened",
-        out -> {
-          out.beginObject();
-          out.name("Number").value(one.number());
-          out.name("Time").value(one.at().toString());
-          out.name("What").value(one.what());
-          out.name("Name").value(one.name());
-          out.name("Detail").value(one.detail());
-          out.endObject();
-        });
+        new Happened(one.number(), one.at().toString(), one.what(), one.name(), one.detail()));
   }
 
   /** Compact JSON has no line feed, which would end the event. */
-  static Bytes event(String name, Json.@Nullable Body data) {
-    String json = data == null ? "{}" : Json.bytes(false, data).utf8();
-    return Bytes.utf8("event: " + name + "\ndata: " + json + "\n\n");
+  static Bytes event(String name, Object data) {
+    return Bytes.utf8("event: " + name + "\ndata: " + ConsulJson.write(data) + "\n\n");
   }
 }

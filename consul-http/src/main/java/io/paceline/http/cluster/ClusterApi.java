@@ -1,26 +1,21 @@
 package io.paceline.http.cluster;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.stream.JsonWriter;
-import io.paceline.catalog.Bytes;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.GoDuration;
+import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.cluster.SuspicionEvent;
 import io.paceline.http.blocking.BlockingQueries;
-import io.paceline.http.json.GoDuration;
-import io.paceline.http.json.Json;
-import io.paceline.http.json.JsonInput;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -64,24 +59,22 @@ public final class ClusterApi {
               if (history.isEmpty()) {
                 requireMember(call.rest());
               }
-              return json(call, out -> suspicionEvent(out, history));
+              return HttpReply.json(call, history.stream().map(Suspicion::of).toList());
             });
   }
 
-  private static void suspicionEvent(JsonWriter out, List<SuspicionEvent> history)
-      throws IOException {
-    out.beginArray();
-    for (SuspicionEvent line : history) {
-      out.beginObject();
-      out.name("Time").value(line.at().toString());
-      out.name("What").value(line.kind().name().toLowerCase(Locale.ROOT));
-      out.name("Incarnation").value(line.incarnation());
-      out.name("By").value(line.by().orElse(""));
-      out.name("Detail").value(line.detail().orElse(""));
-      out.endObject();
+  private record Suspicion(String time, String what, long incarnation, String by, String detail) {
+    static Suspicion of(SuspicionEvent event) {
+      return new Suspicion(
+          event.at().toString(),
+          event.kind().name().toLowerCase(Locale.ROOT),
+          event.incarnation(),
+          event.by().orElse(""),
+          event.detail().orElse(""));
     }
-    out.endArray();
   }
+
+  private record RoundTrip(String from, String to, double seconds) {}
 
   /** {@code /v1/paceline/rtt/A?to=B}; without it, to this agent. */
   private CompletionStage<HttpReply> rtt(HttpCall call) {
@@ -96,15 +89,8 @@ public final class ClusterApi {
                     404,
                     "no coordinates yet: both members must have acked a probe from this agent");
               }
-              return json(
-                  call,
-                  out -> {
-                    out.beginObject();
-                    out.name("From").value(call.rest());
-                    out.name("To").value(to);
-                    out.name("Seconds").value(rtt.get().toNanos() / 1e9);
-                    out.endObject();
-                  });
+              return HttpReply.json(
+                  call, new RoundTrip(call.rest(), to, rtt.get().toNanos() / 1e9));
             });
   }
 
@@ -124,7 +110,7 @@ public final class ClusterApi {
     if (call.has("timeout")) {
       request.timeout(timeout(call.parameter("timeout").orElse("")));
     }
-    return node.query(request.build()).thenApply(done -> json(call, out -> answers(out, done)));
+    return node.query(request.build()).thenApply(done -> HttpReply.json(call, Answers.of(done)));
   }
 
   private static Duration timeout(String text) {
@@ -136,35 +122,30 @@ public final class ClusterApi {
                     400, "Invalid timeout: must be a duration such as 5s, at most 10m"));
   }
 
-  private static void answers(JsonWriter out, Finished done) throws IOException {
-    out.beginObject();
-    Json.strings(out, "Acks", done.acknowledged());
-    out.name("Responses").beginArray();
-    for (Map.Entry<String, Bytes> answer : done.responses().entrySet()) {
-      out.beginObject();
-      out.name("From").value(answer.getKey());
-      out.name("Payload");
-      out.value(Base64.getEncoder().encodeToString(answer.getValue().toByteArray()));
-      out.endObject();
+  private record Answers(Collection<String> acks, List<Answer> responses) {
+    static Answers of(Finished done) {
+      List<Answer> responses = new ArrayList<>();
+      done.responses()
+          .forEach(
+              (from, payload) ->
+                  responses.add(
+                      new Answer(from, Base64.getEncoder().encodeToString(payload.toByteArray()))));
+      return new Answers(done.acknowledged(), responses);
     }
-    out.endArray();
-    out.endObject();
   }
 
-  /** {@code {"Set": {"KEY": "VALUE"}, "Delete": ["KEY"]}}; deletions come first. */
+  private record Answer(String from, String payload) {}
+
+  /** Deletions come first. */
+  @Ignored(unknownFields = true)
+  private record TagChange(Map<String, String> set, List<String> delete) {}
+
   private CompletionStage<HttpReply> setTags(HttpCall call) {
-    JsonObject body = JsonInput.object(call.body());
-    Map<String, String> set = new LinkedHashMap<>();
-    List<String> deleted = new ArrayList<>();
-    JsonInput.field(body, "Set").ifPresent(tags -> set.putAll(JsonInput.strings("Set", tags)));
-    for (JsonElement tag :
-        JsonInput.array("Delete", JsonInput.field(body, "Delete").orElseGet(JsonArray::new))) {
-      deleted.add(JsonInput.string("Delete", tag));
-    }
-    if (deleted.contains("dc") || set.containsKey("dc")) {
+    TagChange change = ConsulJson.readRequest(call.body(), TagChange.class);
+    if (change.delete().contains("dc") || change.set().containsKey("dc")) {
       throw new HttpProblem(400, "the tag dc is the agent's datacenter (" + datacenter + ")");
     }
-    return changeTags(set, deleted).thenApply(changed -> HttpReply.empty());
+    return changeTags(change.set(), change.delete()).thenApply(changed -> HttpReply.empty());
   }
 
   /** Changes are serialized, so that no update is lost. */
@@ -188,9 +169,5 @@ public final class ClusterApi {
     if (node.member(name).isEmpty()) {
       throw new HttpProblem(404, "no member is named \"" + name + "\"");
     }
-  }
-
-  private static HttpReply json(HttpCall call, Json.Body body) {
-    return HttpReply.json(Json.bytes(call.has("pretty"), body));
   }
 }

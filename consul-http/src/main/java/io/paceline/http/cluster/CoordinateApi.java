@@ -1,29 +1,24 @@
 package io.paceline.http.cluster;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.NetworkCoordinate;
-import io.paceline.gossip.message.Coordinate;
-import io.paceline.gossip.message.Vector;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.catalog.CatalogRead;
-import io.paceline.http.json.Json;
-import io.paceline.http.json.JsonInput;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -84,18 +79,14 @@ public final class CoordinateApi {
         read.nodes().stream()
             .map(NodeEntry::name)
             .collect(Collectors.partitioningBy(measured::contains));
-    return read.reply(out -> out.value(names + " " + external()));
+    return read.reply(names + " " + external());
   }
 
   private HttpReply reply(HttpCall call, Map<String, NetworkCoordinate> members) {
     Datacenters.requireKnown(call, agent); // coordinates do not cross links
     CatalogRead read = new CatalogRead(call, agent);
-    Map<String, Coordinate> shown = external();
-    members.forEach(
-        (name, at) ->
-            shown.put(
-                name,
-                new Coordinate(Vector.of(at.vector()), at.error(), at.adjustment(), at.height())));
+    Map<String, Coord> shown = external();
+    members.forEach((name, at) -> shown.put(name, Coord.of(at)));
     shown.keySet().removeIf(name -> read.catalog().node(name).filter(read::admits).isEmpty());
     if (!call.rest().isEmpty()) {
       shown.keySet().removeIf(name -> !name.equalsIgnoreCase(call.rest()));
@@ -103,25 +94,20 @@ public final class CoordinateApi {
         throw new HttpProblem(404, "no coordinate is known for node \"" + call.rest() + '"');
       }
     }
-    return Json.reply(
+    return HttpReply.json(
         call,
-        out -> {
-          out.beginArray();
-          for (Map.Entry<String, Coordinate> node : shown.entrySet()) {
-            out.beginObject().name("Node").value(node.getKey()).name("Segment").value("");
-            write(out.name("Coord"), node.getValue());
-            out.endObject();
-          }
-          out.endArray();
-        });
+        shown.entrySet().stream()
+            .map(at -> new NodeCoord(at.getKey(), "", at.getValue()))
+            .toList());
   }
 
-  private Map<String, Coordinate> external() {
-    Map<String, Coordinate> coordinates = new TreeMap<>();
+  private Map<String, Coord> external() {
+    Map<String, Coord> coordinates = new TreeMap<>();
     for (ServiceInstance record : agent.registry().registrations()) {
       String stored = record.meta().get(META_KEY);
       if (stored != null && NodeRecord.is(record)) {
-        coordinates.put(record.node().orElseThrow(), parse(JsonInput.object(Bytes.utf8(stored))));
+        coordinates.put(
+            record.node().orElseThrow(), ConsulJson.readRequest(Bytes.utf8(stored), Coord.class));
       }
     }
     return coordinates;
@@ -129,12 +115,13 @@ public final class CoordinateApi {
 
   private CompletionStage<HttpReply> update(HttpCall call) {
     Datacenters.requireLocal(call, agent);
-    JsonObject json = JsonInput.object(call.body());
-    String node = JsonInput.text(json, "Node");
-    Coordinate coordinate =
-        parse(JsonInput.object("Coord", JsonInput.field(json, "Coord").orElseGet(JsonObject::new)));
-    Map<String, String> meta =
-        Map.of(META_KEY, Json.bytes(false, out -> write(out, coordinate)).utf8());
+    NodeCoord request = ConsulJson.readRequest(call.body(), NodeCoord.class);
+    int dimensions = request.coord().vec().size();
+    if (dimensions != DIMENSIONS) {
+      throw new HttpProblem(400, "Vec must have " + DIMENSIONS + " numbers, has " + dimensions);
+    }
+    String node = request.node();
+    Map<String, String> meta = Map.of(META_KEY, ConsulJson.write(request.coord()));
     String id = NodeRecord.id(node);
     return agent
         .registry()
@@ -154,33 +141,14 @@ public final class CoordinateApi {
         .whenComplete((reply, failure) -> blocking.onChange());
   }
 
-  private static Coordinate parse(JsonObject json) {
-    JsonArray vector =
-        JsonInput.array("Vec", JsonInput.field(json, "Vec").orElseGet(JsonArray::new));
-    if (vector.size() != DIMENSIONS) {
-      throw new HttpProblem(400, "Vec must have " + DIMENSIONS + " numbers, has " + vector.size());
-    }
-    return new Coordinate(
-        Vector.of(
-            vector.asList().stream().mapToDouble(part -> JsonInput.number("Vec", part)).toArray()),
-        number(json, "Error"),
-        number(json, "Adjustment"),
-        number(json, "Height"));
-  }
+  @Ignored(unknownFields = true)
+  private record NodeCoord(String node, String segment, Coord coord) {}
 
-  private static double number(JsonObject json, String name) {
-    return JsonInput.field(json, name).map(value -> JsonInput.number(name, value)).orElse(0.0);
-  }
-
-  private static void write(JsonWriter out, Coordinate coordinate) throws IOException {
-    out.beginObject().name("Vec").beginArray();
-    for (double part : coordinate.vector().toArray()) {
-      out.value(part);
+  @Ignored(unknownFields = true)
+  private record Coord(List<Double> vec, double error, double adjustment, double height) {
+    static Coord of(NetworkCoordinate at) {
+      return new Coord(
+          Arrays.stream(at.vector()).boxed().toList(), at.error(), at.adjustment(), at.height());
     }
-    out.endArray();
-    out.name("Error").value(coordinate.error());
-    out.name("Adjustment").value(coordinate.adjustment());
-    out.name("Height").value(coordinate.height());
-    out.endObject();
   }
 }

@@ -1,15 +1,15 @@
 package io.paceline.http.cluster;
 
-import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.wan.WanStatus;
-import io.paceline.http.json.Json;
+import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** {@code /v1/paceline/datacenters}: the linked datacenters and this agent's links. */
 public final class DatacentersApi {
@@ -24,48 +24,55 @@ public final class DatacentersApi {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/datacenters",
-        call ->
-            node.wan().status().thenApply(status -> Json.reply(call, out -> write(out, status))));
+        call -> node.wan().status().thenApply(status -> HttpReply.json(call, overview(status))));
   }
 
-  private void write(JsonWriter out, WanStatus status) throws IOException {
-    out.beginObject().name("Datacenters").beginArray();
-    out.beginObject().name("Name").value(status.datacenter()).name("Status").value("local");
-    out.name("Members").value(status.members());
-    Json.strings(out, "Gateways", status.gateways());
-    out.endObject();
+  private Overview overview(WanStatus status) {
+    List<Object> datacenters = new ArrayList<>();
+    datacenters.add(new Local(status.datacenter(), "local", status.members(), status.gateways()));
     for (RemoteDatacenter remote : catalog.snapshot().remotes()) {
-      remote(out, remote, status.lag().getOrDefault(remote.name(), Duration.ZERO));
+      datacenters.add(Linked.of(remote, status.lag().getOrDefault(remote.name(), Duration.ZERO)));
     }
-    out.endArray().name("Links").beginArray();
-    for (WanStatus.Link link : status.links()) {
-      link(out, link);
-    }
-    out.endArray();
-    Json.strings(out, "Problems", status.problems());
-    out.endObject();
+    return new Overview(
+        datacenters, status.links().stream().map(Connection::of).toList(), status.problems());
   }
 
-  private static void remote(JsonWriter out, RemoteDatacenter remote, Duration lag)
-      throws IOException {
-    out.beginObject().name("Name").value(remote.name());
-    out.name("Status").value(remote.isStale() ? "stale" : "linked");
-    out.name("Members").value(remote.members());
-    Json.strings(out, "Gateways", remote.gateways());
-    out.name("RoundTripMillis").value(remote.roundTrip().toMillis());
-    out.name("LagMillis").value(lag.toMillis());
-    Json.strings(out, "Via", remote.via());
-    Json.strings(
-        out, "Imported", remote.catalog().services().stream().map(ServiceView::service).toList());
-    out.endObject();
+  private record Overview(
+      List<Object> datacenters, List<Connection> links, List<String> problems) {}
+
+  private record Local(String name, String status, int members, List<String> gateways) {}
+
+  private record Linked(
+      String name,
+      String status,
+      int members,
+      List<String> gateways,
+      long roundTripMillis,
+      long lagMillis,
+      List<String> via,
+      List<String> imported) {
+    static Linked of(RemoteDatacenter remote, Duration lag) {
+      return new Linked(
+          remote.name(),
+          remote.isStale() ? "stale" : "linked",
+          remote.members(),
+          remote.gateways(),
+          remote.roundTrip().toMillis(),
+          lag.toMillis(),
+          remote.via(),
+          remote.catalog().services().stream().map(ServiceView::service).toList());
+    }
   }
 
-  private static void link(JsonWriter out, WanStatus.Link link) throws IOException {
-    out.beginObject().name("Peer").value(link.peer());
-    out.name("Datacenter").value(link.datacenter());
-    out.name("RoundTripMillis").value(link.roundTrip().toMillis());
-    out.name("BytesSent").value(link.bytesSent());
-    out.name("BytesReceived").value(link.bytesReceived());
-    out.endObject();
+  private record Connection(
+      String peer, String datacenter, long roundTripMillis, long bytesSent, long bytesReceived) {
+    static Connection of(WanStatus.Link link) {
+      return new Connection(
+          link.peer(),
+          link.datacenter(),
+          link.roundTrip().toMillis(),
+          link.bytesSent(),
+          link.bytesReceived());
+    }
   }
 }

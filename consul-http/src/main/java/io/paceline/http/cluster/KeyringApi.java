@@ -1,19 +1,19 @@
 package io.paceline.http.cluster;
 
-import com.google.gson.JsonObject;
-import com.google.gson.stream.JsonWriter;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.concurrent.Futures;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.ClusterKeyring;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
-import io.paceline.http.json.Json;
-import io.paceline.http.json.JsonInput;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +49,11 @@ public final class KeyringApi {
     };
   }
 
+  @Ignored(unknownFields = true)
+  private record KeyRequest(String key) {}
+
   private static byte[] key(HttpCall call) {
-    JsonObject body = JsonInput.object(call.body());
-    String key = JsonInput.text(body, "Key");
+    String key = ConsulJson.readRequest(call.body(), KeyRequest.class).key();
     if (key.isEmpty()) {
       throw new HttpProblem(400, "Missing Key");
     }
@@ -93,35 +95,29 @@ public final class KeyringApi {
     return text.toString();
   }
 
-  private HttpReply listing(HttpCall call, KeyringReport report) {
-    return HttpReply.json(
-        Json.bytes(
-            call.has("pretty"),
-            out -> {
-              out.beginArray();
-              out.beginObject();
-              out.name("WAN").value(false);
-              out.name("Datacenter").value(datacenter);
-              out.name("Segment").value("");
-              out.name("Messages").beginObject();
-              for (String silent : report.unresponsive()) {
-                out.name(silent).value("did not answer");
-              }
-              out.endObject();
-              counts(out, "Keys", report.keyCounts());
-              counts(out, "PrimaryKeys", report.primaryKeyCounts());
-              out.name("NumNodes").value(report.responded().size() + report.unresponsive().size());
-              out.endObject();
-              out.endArray();
-            }));
-  }
+  private record Listing(
+      @SerializedName("WAN") boolean wan,
+      String datacenter,
+      String segment,
+      Map<String, String> messages,
+      Map<String, Integer> keys,
+      Map<String, Integer> primaryKeys,
+      int numNodes) {}
 
-  private static void counts(JsonWriter out, String name, Map<String, Integer> counts)
-      throws IOException {
-    out.name(name).beginObject();
-    for (Map.Entry<String, Integer> count : counts.entrySet()) {
-      out.name(count.getKey()).value(count.getValue());
-    }
-    out.endObject();
+  private HttpReply listing(HttpCall call, KeyringReport report) {
+    Map<String, String> messages = new LinkedHashMap<>();
+    report.unresponsive().forEach(silent -> messages.put(silent, "did not answer"));
+    int members = report.responded().size() + report.unresponsive().size();
+    return HttpReply.json(
+        call,
+        List.of(
+            new Listing(
+                false,
+                datacenter,
+                "",
+                messages,
+                report.keyCounts(),
+                report.primaryKeyCounts(),
+                members)));
   }
 }

@@ -1,14 +1,13 @@
 package io.paceline.http.cluster;
 
-import com.google.gson.stream.JsonWriter;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.NodeEntry;
+import io.paceline.consul.json.RawJson;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.http.filter.ConsulFilters;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.Json;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
@@ -16,7 +15,6 @@ import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import io.paceline.http.unsupported.UnsupportedApi;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -47,55 +45,60 @@ public final class MembersApi {
         .get("/v1/status/peers", call -> CompletableFuture.completedStage(peers(call)));
   }
 
+  private record Self(
+      Config config,
+      DebugConfig debugConfig,
+      RawJson coord,
+      MemberJson member,
+      Map<String, Map<String, String>> stats,
+      @SerializedName("xDS") RawJson xds,
+      Map<String, String> meta) {}
+
+  private record Config(
+      String datacenter,
+      String primaryDatacenter,
+      String nodeName,
+      @SerializedName("NodeID") String nodeId,
+      String revision,
+      boolean server,
+      String version,
+      String buildDate,
+      String bindAddr) {}
+
+  private record DebugConfig(
+      List<String> clientAddrs, @SerializedName("SerfAdvertiseAddrLAN") String serfAdvertiseAddr) {}
+
+  /** The agent calls itself a server, because like one it holds the whole catalog. */
   private HttpReply self(HttpCall call) {
     Member self = node.localMember();
-    return Json.reply(
+    MemberJson member = MemberJson.of(self);
+    String datacenter = agent.datacenter();
+    return HttpReply.json(
         call,
-        out -> {
-          out.beginObject();
-          out.name("Config");
-          config(out, self);
-          out.name("DebugConfig").beginObject();
-          Json.strings(out, "ClientAddrs", List.of(clientAddress.getHostAddress()));
-          out.name("SerfAdvertiseAddrLAN").value("tcp://" + PeerAddress.of(self.address()));
-          out.endObject();
-          out.name("Coord").nullValue();
-          out.name("Member");
-          ConsulJson.member(out, self);
-          out.name("Stats").beginObject();
-          Json.strings(
-              out, "consul", Map.of("leader_addr", PeerAddress.of(self.address()).toString()));
-          out.endObject();
-          out.name("xDS").nullValue();
-          Json.strings(out, "Meta", meta(self));
-          out.endObject();
-        });
-  }
-
-  private Map<String, String> meta(Member self) {
-    return agent.catalog().node(self.name()).map(NodeEntry::meta).orElse(self.tags());
-  }
-
-  private void config(JsonWriter out, Member self) throws IOException {
-    out.beginObject();
-    out.name("Datacenter").value(agent.datacenter());
-    out.name("PrimaryDatacenter").value(agent.datacenter());
-    out.name("NodeName").value(self.name());
-    out.name("NodeID").value("");
-    out.name("Revision").value("");
-    out.name("Server").value(true); // like a server, each agent holds the whole catalog
-    out.name("Version").value(version);
-    out.name("BuildDate").value("1970-01-01T00:00:01Z");
-    out.name("BindAddr").value(self.address().getAddress().getHostAddress());
-    out.endObject();
+        new Self(
+            new Config(
+                datacenter,
+                datacenter,
+                self.name(),
+                "",
+                "",
+                true,
+                version,
+                "1970-01-01T00:00:01Z",
+                member.addr()),
+            new DebugConfig(List.of(clientAddress.getHostAddress()), "tcp://" + address(self)),
+            RawJson.NULL,
+            member,
+            Map.of("consul", Map.of("leader_addr", address(self))),
+            RawJson.NULL,
+            agent.catalog().node(self.name()).map(NodeEntry::meta).orElse(self.tags())));
   }
 
   /** There is one pool, which is Consul's LAN pool: {@code ?wan} shows none. */
   private HttpReply members(HttpCall call) {
-    Predicate<Member> filter = ConsulFilters.of(call, ConsulFilters.MEMBER);
-    List<Member> members =
-        call.has("wan") ? List.of() : agent.members().stream().filter(filter).toList();
-    return Json.reply(call, out -> Json.array(out, members, ConsulJson::member));
+    Predicate<MemberJson> filter = ConsulFilters.of(call, MemberJson.FILTER);
+    List<Member> members = call.has("wan") ? List.of() : node.members();
+    return HttpReply.json(call, members.stream().map(MemberJson::of).filter(filter).toList());
   }
 
   /** Joins through one more seed. As in Consul, the agent's own address counts as reached. */
@@ -123,19 +126,20 @@ public final class MembersApi {
    */
   private HttpReply leader(HttpCall call) {
     Datacenters.requireKnown(call, agent);
-    String address = PeerAddress.of(node.localMember().address()).toString();
-    return HttpReply.json(Json.bytes(call.has("pretty"), out -> out.value(address)));
+    return HttpReply.json(call, address(node.localMember()));
   }
 
   private HttpReply peers(HttpCall call) {
     Datacenters.requireKnown(call, agent);
-    List<Member> up = agent.members().stream().filter(m -> m.status().isUp()).toList();
-    return Json.reply(
+    return HttpReply.json(
         call,
-        out ->
-            Json.array(
-                out,
-                up,
-                (json, member) -> json.value(PeerAddress.of(member.address()).toString())));
+        node.members().stream()
+            .filter(member -> member.status().isUp())
+            .map(MembersApi::address)
+            .toList());
+  }
+
+  private static String address(Member member) {
+    return PeerAddress.of(member.address()).toString();
   }
 }

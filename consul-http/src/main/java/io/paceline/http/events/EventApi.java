@@ -1,17 +1,16 @@
 package io.paceline.http.events;
 
-import com.google.gson.stream.JsonWriter;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
+import io.paceline.consul.json.RawJson;
 import io.paceline.gossip.GossipNode;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.QueryIndexes;
-import io.paceline.http.json.Json;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +49,7 @@ public final class EventApi {
         .thenCompose(named -> node.fireEvent(named, call.body().toByteArray(), false))
         .thenCompose(fired -> delivered.orTimeout(DELIVERY_SECONDS_MAX, TimeUnit.SECONDS))
         .whenComplete((entry, failure) -> delivered.cancel(false))
-        .thenApply(entry -> Json.reply(call, out -> event(out, entry)));
+        .thenApply(entry -> HttpReply.json(call, Event.of(entry)));
   }
 
   /** Blocks while {@code ?index=} is the index of the latest event. */
@@ -67,27 +66,34 @@ public final class EventApi {
   }
 
   private static HttpReply reply(HttpCall call, List<EventLog.Entry> entries) {
-    return Json.reply(call, out -> Json.array(out, entries, EventApi::event))
+    return HttpReply.json(call, entries.stream().map(Event::of).toList())
         .withHeader(QueryIndexes.HEADER, Long.toUnsignedString(index(entries)));
   }
 
-  private static void event(JsonWriter out, EventLog.Entry entry) throws IOException {
-    EventTopic topic = entry.topic();
-    Bytes payload = entry.event().payload();
-    out.beginObject();
-    out.name("ID").value(entry.id().toString());
-    out.name("Name").value(topic.name());
-    out.name("Payload");
-    if (payload.isEmpty()) {
-      out.nullValue();
-    } else {
-      out.value(Base64.getEncoder().encodeToString(payload.toByteArray()));
+  /** The payload is in base64, or null if it is empty. */
+  private record Event(
+      @SerializedName("ID") String id,
+      String name,
+      Object payload,
+      String nodeFilter,
+      String serviceFilter,
+      String tagFilter,
+      int version,
+      long lTime) {
+    static Event of(EventLog.Entry entry) {
+      EventTopic topic = entry.topic();
+      Bytes payload = entry.event().payload();
+      return new Event(
+          entry.id().toString(),
+          topic.name(),
+          payload.isEmpty()
+              ? RawJson.NULL
+              : Base64.getEncoder().encodeToString(payload.toByteArray()),
+          topic.node(),
+          topic.service(),
+          topic.tag(),
+          1,
+          entry.event().lTime());
     }
-    out.name("NodeFilter").value(topic.node());
-    out.name("ServiceFilter").value(topic.service());
-    out.name("TagFilter").value(topic.tag());
-    out.name("Version").value(1);
-    out.name("LTime").value(entry.event().lTime());
-    out.endObject();
   }
 }

@@ -1,15 +1,17 @@
 package io.paceline.http.filter;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
-import io.paceline.gossip.cluster.Member;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.HealthEntry;
-import io.paceline.http.json.ShownCheck;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.NodeJson;
+import io.paceline.consul.json.ServiceJson;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
+import java.util.List;
 import java.util.function.Predicate;
 
 /** The fields that {@code ?filter=} accepts for each response type, under Consul's names. */
@@ -20,7 +22,7 @@ public final class ConsulFilters {
           .text("Node", NodeEntry::name)
           .text("Address", NodeEntry::address)
           .text("Datacenter", NodeEntry::datacenter)
-          .map("TaggedAddresses", ConsulJson::nodeAddresses)
+          .map("TaggedAddresses", NodeJson::taggedAddresses)
           .map("Meta", NodeEntry::meta)
           .build();
 
@@ -43,18 +45,18 @@ public final class ConsulFilters {
           .flag("EnableTagOverride", ServiceInstance::enableTagOverride)
           .build();
 
-  public static final FilterSchema<ShownCheck> CHECK =
-      FilterSchema.<ShownCheck>builder()
-          .text("Node", ShownCheck::node)
-          .text("CheckID", check -> check.check().id())
-          .text("Name", check -> check.check().name())
-          .text("Status", check -> check.check().status().text())
-          .text("Notes", check -> check.check().notes())
-          .text("Output", check -> check.check().output())
-          .text("ServiceID", ShownCheck::serviceId)
-          .text("ServiceName", ShownCheck::serviceName)
-          .texts("ServiceTags", ShownCheck::serviceTags)
-          .text("Type", check -> check.check().type())
+  public static final FilterSchema<CheckJson> CHECK =
+      FilterSchema.<CheckJson>builder()
+          .text("Node", CheckJson::node)
+          .text("CheckID", CheckJson::checkId)
+          .text("Name", CheckJson::name)
+          .text("Status", CheckJson::status)
+          .text("Notes", CheckJson::notes)
+          .text("Output", CheckJson::output)
+          .text("ServiceID", CheckJson::serviceId)
+          .text("ServiceName", CheckJson::serviceName)
+          .texts("ServiceTags", check -> requireNonNullElse(check.serviceTags(), List.of()))
+          .text("Type", check -> requireNonNullElse(check.type(), ""))
           .build();
 
   public static final FilterSchema<HealthEntry> HEALTH =
@@ -70,7 +72,7 @@ public final class ConsulFilters {
           .part("", ServiceEntry::node, NODE)
           .map("NodeMeta", entry -> entry.node().meta())
           .text("ServiceKind", entry -> "")
-          .text("ServiceID", entry -> ConsulJson.idAtNode(entry.instance()))
+          .text("ServiceID", entry -> ServiceJson.idAtNode(entry.instance()))
           .text("ServiceName", entry -> entry.instance().service())
           .texts("ServiceTags", entry -> entry.instance().tags())
           .text("ServiceAddress", entry -> entry.instance().address().orElse(""))
@@ -80,14 +82,8 @@ public final class ConsulFilters {
           .flag("ServiceEnableTagOverride", entry -> entry.instance().enableTagOverride())
           .build();
 
-  public static final FilterSchema<Member> MEMBER =
-      FilterSchema.<Member>builder()
-          .text("Name", Member::name)
-          .text("Addr", member -> member.address().getAddress().getHostAddress())
-          .number("Port", member -> member.address().getPort())
-          .map("Tags", Member::tags)
-          .number("Status", member -> ConsulJson.statusCode(member.status()))
-          .build();
+  /** An instance with all checks that determine its health. */
+  public record HealthEntry(ServiceEntry entry, List<CheckJson> checks) {}
 
   private ConsulFilters() {}
 

@@ -4,14 +4,13 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.HealthEntryJson;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.catalog.CatalogRead;
 import io.paceline.http.catalog.ImportingReads;
 import io.paceline.http.filter.ConsulFilters;
-import io.paceline.http.json.ConsulJson;
-import io.paceline.http.json.HealthEntry;
-import io.paceline.http.json.Json;
-import io.paceline.http.json.ShownCheck;
+import io.paceline.http.filter.ConsulFilters.HealthEntry;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
@@ -98,7 +97,10 @@ public final class HealthApi {
             .map(entry -> new HealthEntry(entry, shown.of(entry)))
             .filter(filter)
             .toList();
-    return read.reply(out -> Json.array(out, entries, ConsulJson::healthEntry));
+    return read.reply(
+        entries.stream()
+            .map(health -> HealthEntryJson.of(health.entry(), health.checks()))
+            .toList());
   }
 
   /** The checks of a service, without those of the nodes that it runs on. */
@@ -106,8 +108,7 @@ public final class HealthApi {
     require(call, "service name");
     CatalogRead read = new CatalogRead(call, agent);
     ShownChecks shown = new ShownChecks(agent, outputs());
-    return checks(
-        read,
+    return read.reply(
         read.service(call.rest()).stream()
             .flatMap((ServiceEntry entry) -> shown.of(entry).stream())
             .filter(check -> !check.isOfNode())
@@ -118,7 +119,7 @@ public final class HealthApi {
   HttpReply node(HttpCall call) {
     require(call, "node name");
     CatalogRead read = new CatalogRead(call, agent);
-    List<ShownCheck> checks =
+    List<CheckJson> checks =
         read.catalog()
             .node(call.rest())
             .filter(read::admits)
@@ -127,8 +128,7 @@ public final class HealthApi {
                     new ShownChecks(agent, outputs())
                         .ofNode(node, SnapshotBuilder.instancesAt(read.catalog(), node.name())))
             .orElse(List.of());
-    return checks(
-        read, checks.stream().filter(ConsulFilters.of(call, ConsulFilters.CHECK)).toList());
+    return read.reply(checks.stream().filter(ConsulFilters.of(call, ConsulFilters.CHECK)).toList());
   }
 
   /** All checks in a state, or in {@code any}. */
@@ -137,16 +137,11 @@ public final class HealthApi {
     CatalogRead read = new CatalogRead(call, agent);
     ShownChecks shown = new ShownChecks(agent, outputs());
     String state = call.rest();
-    return checks(
-        read,
+    return read.reply(
         shown.ofNodes(read.nodes(), read.catalog()).stream()
-            .filter(check -> state.equals("any") || check.check().status().text().equals(state))
+            .filter(check -> state.equals("any") || check.status().equals(state))
             .filter(ConsulFilters.of(call, ConsulFilters.CHECK))
             .toList());
-  }
-
-  private static HttpReply checks(CatalogRead read, List<ShownCheck> checks) {
-    return read.reply(out -> ConsulJson.checks(out, checks));
   }
 
   private static void require(HttpCall call, String what) {

@@ -2,18 +2,19 @@ package io.paceline.http.health;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.gossip.cluster.Member;
-import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.Members;
-import io.paceline.http.json.GoDuration;
-import io.paceline.http.json.ShownCheck;
 import io.paceline.http.local.LocalAgent;
-import io.paceline.http.registration.CheckJson;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -25,12 +26,18 @@ import java.util.stream.Collectors;
 
 /** A snapshot of checks in Consul's order: an instance's node checks first, otherwise by ID. */
 public final class ShownChecks {
-  private static final Comparator<ShownCheck> BY_ID =
-      Comparator.comparing(check -> check.check().id());
+  /** It passes for every member that is in the catalog. */
+  private static final CheckReport SERF_HEALTH =
+      CheckReport.builder("serfHealth", HealthStatus.PASSING)
+          .name("Serf Health Status")
+          .output("Agent alive and reachable")
+          .build();
 
-  private static final Comparator<ShownCheck> ORDER =
-      Comparator.<ShownCheck, Boolean>comparing(check -> !check.isOfNode())
-          .thenComparing(check -> !check.check().id().equals("serfHealth"))
+  private static final Comparator<CheckJson> BY_ID = Comparator.comparing(CheckJson::checkId);
+
+  private static final Comparator<CheckJson> ORDER =
+      Comparator.<CheckJson, Boolean>comparing(check -> !check.isOfNode())
+          .thenComparing(check -> !check.checkId().equals(SERF_HEALTH.id()))
           .thenComparing(BY_ID);
 
   private final ServiceRegistry registry;
@@ -56,24 +63,24 @@ public final class ShownChecks {
   }
 
   /** The checks that determine an instance's health. */
-  List<ShownCheck> of(ServiceEntry entry) {
-    List<ShownCheck> checks = new ArrayList<>();
+  List<CheckJson> of(ServiceEntry entry) {
+    List<CheckJson> checks = new ArrayList<>();
     for (CheckReport check : entry.instance().checks()) {
       checks.add(
           isRemote(entry.node())
-              ? ShownCheck.of(entry, check)
-              : timed(ShownCheck.of(entry, outputs.newest(entry, check))));
+              ? CheckJson.of(entry.instance(), check)
+              : timed(CheckJson.of(entry.instance(), outputs.newest(entry, check))));
     }
-    boolean known = checks.stream().anyMatch(check -> check.check().id().equals("serfHealth"));
+    boolean known = checks.stream().anyMatch(check -> check.checkId().equals(SERF_HEALTH.id()));
     if (!known && isMember(entry.node())) { // Consul's instances bring their own
-      checks.add(ShownCheck.serfHealth(entry.node().name()));
+      checks.add(CheckJson.ofNode(entry.node().name(), SERF_HEALTH));
     }
     checks.sort(ORDER);
     return checks;
   }
 
   /** All checks of these nodes and their services, node by node, each check once. */
-  List<ShownCheck> ofNodes(List<NodeEntry> nodes, CatalogSnapshot catalog) {
+  List<CheckJson> ofNodes(List<NodeEntry> nodes, CatalogSnapshot catalog) {
     Map<String, List<ServiceEntry>> byNode =
         catalog.services().stream()
             .flatMap(view -> view.entries().stream())
@@ -84,31 +91,31 @@ public final class ShownChecks {
   }
 
   /** All checks of one node and of its instances. */
-  List<ShownCheck> ofNode(NodeEntry at, List<ServiceEntry> entries) {
+  List<CheckJson> ofNode(NodeEntry at, List<ServiceEntry> entries) {
     String node = at.name();
-    Map<List<String>, ShownCheck> checks = new LinkedHashMap<>();
+    Map<List<String>, CheckJson> checks = new LinkedHashMap<>();
     if (isMember(at)) {
-      put(checks, ShownCheck.serfHealth(node));
+      put(checks, CheckJson.ofNode(node, SERF_HEALTH));
     }
     for (CheckReport check : at.checks()) {
-      put(checks, ShownCheck.ofNode(node, check));
+      put(checks, CheckJson.ofNode(node, check));
     }
     if (node.equals(self) && !isRemote(at)) {
-      registry.nodeChecks().forEach(check -> put(checks, timed(ShownCheck.ofNode(node, check))));
+      registry.nodeChecks().forEach(check -> put(checks, timed(CheckJson.ofNode(node, check))));
     }
     entries.stream().flatMap(entry -> of(entry).stream()).forEach(check -> put(checks, check));
-    List<ShownCheck> sorted = new ArrayList<>(checks.values());
+    List<CheckJson> sorted = new ArrayList<>(checks.values());
     sorted.sort(BY_ID);
     return sorted;
   }
 
   /** The checks of the local node and its services. */
-  public List<ShownCheck> ofAgent(List<ServiceInstance> registrations) {
-    List<ShownCheck> checks = new ArrayList<>();
-    registry.nodeChecks().forEach(check -> checks.add(timed(ShownCheck.ofNode(self, check))));
+  public List<CheckJson> ofAgent(List<ServiceInstance> registrations) {
+    List<CheckJson> checks = new ArrayList<>();
+    registry.nodeChecks().forEach(check -> checks.add(timed(CheckJson.ofNode(self, check))));
     for (ServiceInstance instance : registrations) {
       for (CheckReport check : instance.checks()) {
-        ShownCheck shown = timed(ShownCheck.of(instance, check));
+        CheckJson shown = timed(CheckJson.of(instance, check));
         if (!shown.isOfNode()) {
           checks.add(shown);
         }
@@ -125,24 +132,28 @@ public final class ShownChecks {
   /** In a linked datacenter, members differ from external nodes by their tags. */
   private boolean isMember(NodeEntry node) {
     return isRemote(node)
-        ? node.meta().containsKey(CatalogProtocol.TAG)
+        ? MemberNode.isMember(node)
         : Members.find(members, node.name()).isPresent();
   }
 
-  private static void put(Map<List<String>, ShownCheck> checks, ShownCheck check) {
-    checks.put(List.of(check.serviceId(), check.check().id()), check);
+  private static void put(Map<List<String>, CheckJson> checks, CheckJson check) {
+    checks.put(List.of(check.serviceId(), check.checkId()), check);
   }
 
-  /** The check intervals of peers are not gossiped. */
-  private ShownCheck timed(ShownCheck check) {
+  /**
+   * The check intervals of peers are not gossiped. As in Consul, the default timeout is not shown.
+   */
+  private CheckJson timed(CheckJson check) {
     if (!check.node().equals(self)) {
       return check;
     }
-    RegisteredCheck known = registry.checks().get(check.check().id());
-    return known == null
-        ? check
-        : check.withTimes(
-            GoDuration.text(CheckJson.interval(known.check())),
-            GoDuration.text(CheckJson.timeout(known.check())));
+    RegisteredCheck known = registry.checks().get(check.checkId());
+    if (known == null || known.check().isTtl() || known.check().type().equals("alias")) {
+      return check;
+    }
+    Duration timeout = known.check().timeout();
+    return check.withTimes(
+        known.check().interval(),
+        timeout.equals(CheckTypeJson.TIMEOUT_DEFAULT) ? Duration.ZERO : timeout);
   }
 }

@@ -7,16 +7,16 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.http.json.JsonInput;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.Ignored;
 import io.paceline.http.routing.HttpReply;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The agent's node in Consul, as the owner of its clients' sessions (ADR 53). Thread-safe. */
 public final class SessionNode {
-  private static final JsonPrimitive SERF_HEALTH = new JsonPrimitive("serfHealth");
+  private static final String SERF_HEALTH = "serfHealth";
 
   /** The first registration is delayed at random by up to 5 s. */
   private static final int START_SECONDS_MAX = 10;
@@ -47,14 +47,14 @@ public final class SessionNode {
    * node. If the node could not be registered, the session belongs to the server.
    */
   CompletableFuture<Bytes> assign(Bytes body) {
-    JsonObject session = body.isEmpty() ? new JsonObject() : JsonInput.object(body);
-    String named = JsonInput.text(session, "Node");
+    JsonObject session = body.isEmpty() ? new JsonObject() : ConsulJson.parseRequest(body);
+    Fields fields = ConsulJson.readRequest(session, Fields.class);
+    String named = fields.node();
     if (!named.isEmpty() && !nameInConsul(named).equalsIgnoreCase(config.node())) {
       return CompletableFuture.completedFuture(body);
     }
-    session.keySet().removeIf("Node"::equalsIgnoreCase);
-    session.addProperty("Node", config.node());
-    replaceSerfHealth(session);
+    replace(session, "Node", new JsonPrimitive(config.node()));
+    replaceSerfHealth(session, fields);
     Bytes assigned = Bytes.utf8(session.toString());
     return started.thenApply(over -> registered ? assigned : body);
   }
@@ -73,24 +73,34 @@ public final class SessionNode {
   }
 
   private boolean isOwn(JsonObject session) {
-    return JsonInput.text(session, "Node").equals(config.node())
-        && JsonInput.text(session, "Name").equals(config.sessionName());
+    Fields fields = ConsulJson.readResponse(session, Fields.class);
+    return fields.node().equals(config.node()) && fields.name().equals(config.sessionName());
   }
 
-  private void replaceSerfHealth(JsonObject session) {
-    JsonPrimitive liveness = new JsonPrimitive(config.livenessCheck());
+  private void replaceSerfHealth(JsonObject session, Fields fields) {
     if (session.keySet().stream().noneMatch("NodeChecks"::equalsIgnoreCase)) {
-      JsonArray byDefault = new JsonArray();
-      byDefault.add(SERF_HEALTH);
-      session.add("NodeChecks", byDefault);
+      replace(session, "NodeChecks", withLiveness(List.of(SERF_HEALTH)));
+    } else if (fields.nodeChecks().contains(SERF_HEALTH)) {
+      replace(session, "NodeChecks", withLiveness(fields.nodeChecks()));
     }
-    Collections.replaceAll(list(session, "NodeChecks"), SERF_HEALTH, liveness);
-    if (list(session, "Checks").size() > 1) { // the server ignores serfHealth alone in this field
-      Collections.replaceAll(list(session, "Checks"), SERF_HEALTH, liveness);
+    if (fields.checks().size() > 1) { // the server ignores serfHealth alone in this field
+      replace(session, "Checks", withLiveness(fields.checks()));
     }
   }
 
-  private static List<JsonElement> list(JsonObject session, String name) {
-    return JsonInput.array(name, JsonInput.field(session, name).orElseGet(JsonArray::new)).asList();
+  private JsonArray withLiveness(List<String> checks) {
+    JsonArray replaced = new JsonArray();
+    checks.forEach(
+        check -> replaced.add(check.equals(SERF_HEALTH) ? config.livenessCheck() : check));
+    return replaced;
   }
+
+  private static void replace(JsonObject session, String name, JsonElement value) {
+    session.keySet().removeIf(name::equalsIgnoreCase);
+    session.add(name, value);
+  }
+
+  /** What is read of a session. Its other fields are passed on as they are. */
+  @Ignored(unknownFields = true)
+  private record Fields(String node, String name, List<String> nodeChecks, List<String> checks) {}
 }

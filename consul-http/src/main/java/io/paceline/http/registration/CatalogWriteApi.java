@@ -1,13 +1,19 @@
 package io.paceline.http.registration;
 
-import com.google.gson.JsonObject;
+import static java.util.Objects.requireNonNullElse;
+
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
-import io.paceline.http.json.JsonInput;
+import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.catalog.snapshot.NodeRecord;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.DeregisterJson;
+import io.paceline.consul.json.RegisterJson;
+import io.paceline.consul.json.ServiceJson;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
@@ -18,20 +24,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * {@code /v1/catalog/register} and {@code deregister}. Only its owner writes a record: this agent
  * writes those of its own node, and of the external nodes that were registered here.
+ *
+ * <p>An external node is, for instance, a managed database or a device. This member owns its
+ * records, so they replicate to the cluster and disappear with the member.
  */
 public final class CatalogWriteApi {
   private static final int CONFLICT = 409;
+  private static final Pattern UUID =
+      Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
   private final LocalAgent agent;
-  private final ExternalRegistrations externals;
 
   public CatalogWriteApi(LocalAgent agent) {
     this.agent = agent;
-    this.externals = new ExternalRegistrations(agent);
   }
 
   public void addTo(Router.Builder routes) {
@@ -40,16 +51,51 @@ public final class CatalogWriteApi {
         .write("/v1/catalog/deregister", this::deregister);
   }
 
+  /**
+   * A validated request: at most one service, and the last results of checks that run elsewhere.
+   */
+  private record Request(
+      RegisterJson json, Optional<ServiceInstance> service, List<Result> results) {}
+
+  /** A check of the node has no service ID. */
+  private record Result(String serviceId, CheckReport check) {
+    boolean isOfNode() {
+      return serviceId.isEmpty();
+    }
+
+    /** Adds the check to the record of its service, which must be on this node. */
+    void writeTo(RegistryDraft draft, String recordId, String node) {
+      if (draft
+          .service(recordId)
+          .filter(service -> service.instance().node().equals(Optional.of(node)))
+          .isEmpty()) {
+        throw new HttpProblem(500, "failed inserting check: Missing service registration");
+      }
+      draft.update(recordId, old -> old.toBuilder().putCheck(check).build());
+    }
+  }
+
   private CompletionStage<HttpReply> register(HttpCall call) {
-    CatalogRegistration request = CatalogRegistration.read(call.body());
-    String node = writableNode(call, request.datacenter(), request.node());
-    return node.equals(self())
+    RegisterJson json = ConsulJson.readRequest(call.body(), RegisterJson.class);
+    String id = requireNonNullElse(json.id(), "");
+    if (!id.isEmpty() && !UUID.matcher(id).matches()) {
+      throw new HttpProblem(500, "Bad node ID: not a UUID"); // Consul's status
+    }
+    Request request =
+        new Request(
+            json,
+            Optional.ofNullable(json.service()).map(service -> service.toDefinition().toInstance()),
+            json.allChecks().stream()
+                .map(check -> new Result(check.serviceId(), check.toRegisteredReport()))
+                .toList());
+    String node = writableNode(call, requireNonNullElse(json.datacenter(), ""), json.node());
+    return node.equals(agent.name())
         ? change(draft -> registerLocally(draft, request))
-        : change(draft -> externals.register(draft, node, request));
+        : change(draft -> registerExternal(draft, node, request));
   }
 
   /** The node's address and meta stay the member's, as a Consul agent would restore them. */
-  private void registerLocally(RegistryDraft draft, CatalogRegistration request) {
+  private void registerLocally(RegistryDraft draft, Request request) {
     if (request.service().isPresent()) {
       ServiceInstance service = request.service().get();
       Optional<RegisteredService> old = draft.service(service.id());
@@ -58,11 +104,11 @@ public final class CatalogWriteApi {
           service.toBuilder().checks(results).build(),
           old.map(RegisteredService::checks).orElse(List.of()));
     }
-    for (CatalogRegistration.Result result : request.results()) {
+    for (Result result : request.results()) {
       if (result.isOfNode()) {
         draft.update(RegisteredService.NODE, node -> withNodeCheck(node, result.check()));
       } else {
-        result.writeTo(draft, result.serviceId(), self());
+        result.writeTo(draft, result.serviceId(), agent.name());
       }
     }
   }
@@ -76,17 +122,16 @@ public final class CatalogWriteApi {
   }
 
   private CompletionStage<HttpReply> deregister(HttpCall call) {
-    JsonObject json = JsonInput.object(call.body());
-    String node =
-        writableNode(call, JsonInput.text(json, "Datacenter"), JsonInput.text(json, "Node"));
-    String service = JsonInput.text(json, "ServiceID");
-    String check = JsonInput.text(json, "CheckID");
-    if (!node.equals(self())) {
-      return change(draft -> externals.deregister(draft, node, service, check));
+    DeregisterJson json = ConsulJson.readRequest(call.body(), DeregisterJson.class);
+    String node = writableNode(call, json.datacenter(), json.node());
+    String service = json.serviceId();
+    String check = json.checkId();
+    if (!node.equals(agent.name())) {
+      return change(draft -> deregisterExternal(draft, node, service, check));
     }
     if (service.isEmpty() && check.isEmpty()) {
       throw new HttpProblem(
-          CONFLICT, "node \"" + self() + "\" is this agent itself: make it leave instead");
+          CONFLICT, "node \"" + agent.name() + "\" is this agent itself: make it leave instead");
     }
     return service.isEmpty()
         ? change(draft -> Registration.removeCheck(draft, check))
@@ -100,22 +145,18 @@ public final class CatalogWriteApi {
     if (name.isEmpty()) {
       throw new HttpProblem(500, "Must provide node"); // Consul's status and message
     }
-    if (name.equalsIgnoreCase(self())) {
-      return self();
+    if (name.equalsIgnoreCase(agent.name())) {
+      return agent.name();
     }
     if (agent.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(name))) {
       throw new HttpProblem(
           CONFLICT, "node \"" + name + "\" and its services are written by its own agent only");
     }
     Optional<String> known = agent.ownedNodes().node(name).map(NodeEntry::name);
-    if (known.isPresent() && !externals.has(known.get())) {
+    if (known.isPresent() && !hasExternal(known.get())) {
       throw new HttpProblem(CONFLICT, "node \"" + name + "\" was not registered by this agent");
     }
     return known.orElse(name);
-  }
-
-  private String self() {
-    return agent.name();
   }
 
   private CompletionStage<HttpReply> change(Consumer<RegistryDraft> change) {
@@ -126,5 +167,112 @@ public final class CatalogWriteApi {
               change.accept(draft);
               return HttpReply.json(Bytes.utf8("true"));
             });
+  }
+
+  // External nodes.
+
+  private boolean hasExternal(String node) {
+    return agent.registry().registrations().stream().anyMatch(service -> isOn(node, service));
+  }
+
+  private static boolean isOn(String node, ServiceInstance service) {
+    return service.externalNode().isPresent() && service.node().orElseThrow().equals(node);
+  }
+
+  /** The records of a node that were registered here: its own, and those of its services. */
+  private static List<ServiceInstance> on(String node, RegistryDraft draft) {
+    return draft.services().stream()
+        .map(RegisteredService::instance)
+        .filter(service -> isOn(node, service))
+        .toList();
+  }
+
+  /** Registers or changes a node with at most one of its services. */
+  private void registerExternal(RegistryDraft draft, String name, Request request) {
+    List<ServiceInstance> known = on(name, draft);
+    NodeEntry node =
+        request.json().skipNodeUpdate() && !known.isEmpty()
+            ? known.get(0).externalNode().orElseThrow()
+            : describedNode(name, request.json());
+    removeFormerName(draft, node);
+    for (ServiceInstance record : known) {
+      draft.update(record.id(), old -> old.toBuilder().externalNode(node).build());
+    }
+    if (known.stream().noneMatch(NodeRecord::is)) {
+      add(draft, NodeRecord.of(node), known);
+    }
+    if (request.service().isPresent()) {
+      ServiceInstance service = request.service().get();
+      add(
+          draft,
+          service.toBuilder()
+              .id(ServiceJson.externalId(name, service.id()))
+              .externalNode(node)
+              .build(),
+          known);
+    }
+    for (Result result : request.results()) {
+      if (result.isOfNode()) {
+        on(name, draft)
+            .forEach(
+                record ->
+                    draft.update(
+                        record.id(),
+                        old -> old.toBuilder().putCheck(NodeChecks.mark(result.check())).build()));
+      } else {
+        result.writeTo(draft, ServiceJson.externalId(name, result.serviceId()), name);
+      }
+    }
+  }
+
+  private NodeEntry describedNode(String name, RegisterJson json) {
+    if (json.address().isEmpty()) {
+      throw new HttpProblem(500, "Must provide address if SkipNodeUpdate is not set");
+    }
+    return json.toEntry(name, agent.datacenter());
+  }
+
+  /** As in Consul, a known ID under a new name replaces the old node with all its services. */
+  private static void removeFormerName(RegistryDraft draft, NodeEntry node) {
+    Predicate<NodeEntry> renamed =
+        old ->
+            old.id().isPresent() && old.id().equals(node.id()) && !old.name().equals(node.name());
+    for (RegisteredService service : List.copyOf(draft.services())) {
+      if (service.instance().externalNode().filter(renamed).isPresent()) {
+        draft.deregister(service.instance().id());
+      }
+    }
+  }
+
+  /** The record gets the checks of its node, and those of the record that it replaces. */
+  private static void add(
+      RegistryDraft draft, ServiceInstance record, List<ServiceInstance> known) {
+    if (draft
+        .service(record.id())
+        .filter(old -> !isOn(record.node().orElseThrow(), old.instance()))
+        .isPresent()) {
+      throw new HttpProblem(409, "the ID \"" + record.id() + "\" is already used on another node");
+    }
+    ServiceInstance checked = record;
+    for (ServiceInstance other : known) {
+      for (CheckReport check : other.checks()) {
+        if (other.id().equals(record.id()) || check.isNodeCheck()) {
+          checked = checked.toBuilder().putCheck(check).build();
+        }
+      }
+    }
+    draft.register(checked, List.of());
+  }
+
+  /** Removes a check, a service, or the node with all of them: the first that is named. */
+  private static void deregisterExternal(
+      RegistryDraft draft, String node, String serviceId, String checkId) {
+    for (ServiceInstance service : on(node, draft)) {
+      if (serviceId.isEmpty() && !checkId.isEmpty()) {
+        draft.update(service.id(), old -> old.toBuilder().removeCheck(checkId).build());
+      } else if (serviceId.isEmpty() || serviceId.equals(ServiceJson.idAtNode(service))) {
+        draft.deregister(service.id());
+      }
+    }
   }
 }

@@ -1,11 +1,14 @@
 package io.paceline.http.registration;
 
-import com.google.gson.JsonObject;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.consul.json.CheckTypeJson;
+import io.paceline.consul.json.ServiceDefinitionJson;
+import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.routing.HttpProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,9 +19,29 @@ import java.util.stream.Stream;
  *
  * @param source the input that both were parsed from; equal sources mean equal registrations
  */
-public record Registration(ServiceInstance instance, List<HealthCheck> checks, JsonObject source) {
+public record Registration(
+    ServiceInstance instance, List<HealthCheck> checks, ServiceDefinitionJson source) {
   public Registration {
     checks = List.copyOf(checks);
+  }
+
+  /**
+   * The service that a definition describes. Consul numbers its checks if it has several.
+   *
+   * @param targets where checks may connect to
+   * @throws HttpProblem if a check is invalid
+   * @throws IllegalArgumentException naming the part and its value, if another one is
+   */
+  public static Registration of(ServiceDefinitionJson json, CheckTargets targets) {
+    ServiceInstance instance = json.toInstance();
+    List<CheckTypeJson> types = json.checkTypes();
+    List<HealthCheck> checks = new ArrayList<>();
+    for (CheckTypeJson type : types) {
+      String number = types.size() == 1 ? "" : ":" + (checks.size() + 1);
+      checks.add(
+          CheckDefinitions.ofService(type, instance, "service:" + instance.id() + number, targets));
+    }
+    return new Registration(instance, checks, json);
   }
 
   /**

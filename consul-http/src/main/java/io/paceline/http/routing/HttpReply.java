@@ -1,10 +1,12 @@
 package io.paceline.http.routing;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.consul.json.ConsulJson;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A complete or streaming response.
@@ -43,6 +45,17 @@ public record HttpReply(
   /** JSON with status 200. */
   public static HttpReply json(Bytes json) {
     return new HttpReply(200, Map.of(CONTENT_TYPE, "application/json"), json);
+  }
+
+  /**
+   * The JSON of a value with status 200, indented if the request has {@code ?pretty}.
+   *
+   * @param value a record, collection, map or string; a component {@code name} is the field {@code
+   *     Name}
+   */
+  public static HttpReply json(HttpCall call, @Nullable Object value) {
+    return json(
+        Bytes.utf8(call.has("pretty") ? ConsulJson.writePretty(value) : ConsulJson.write(value)));
   }
 
   /** An empty success response. As in Consul, its content type is still JSON. */

@@ -1,6 +1,7 @@
 package io.paceline.http.routing;
 
 import io.paceline.concurrent.Futures;
+import io.paceline.consul.json.UnsupportedFieldException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -88,7 +89,8 @@ public final class Router implements HttpHandler {
       return problem.reply();
     }
     if (cause instanceof IllegalArgumentException) {
-      return HttpReply.text(400, String.valueOf(cause.getMessage()));
+      int status = cause instanceof UnsupportedFieldException ? 501 : 400;
+      return HttpReply.text(status, String.valueOf(cause.getMessage()));
     }
     if (cause instanceof IOException) { // caused by the environment, such as a full disk
       log.warn("{} {} failed: {}", method, path, cause.getMessage());

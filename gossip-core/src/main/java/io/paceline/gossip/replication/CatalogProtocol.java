@@ -3,6 +3,7 @@ package io.paceline.gossip.replication;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CatalogProtocol {
   /** The tag that a member announces the catalog with; its value is {@link #VERSION}. */
-  public static final String TAG = "pl";
+  public static final String TAG = MemberNode.PROTOCOL_TAG;
 
   /** The version of the protocol, in the tag and in every message. */
   public static final int VERSION = 1;

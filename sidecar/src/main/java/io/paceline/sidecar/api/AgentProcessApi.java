@@ -1,13 +1,13 @@
 package io.paceline.sidecar.api;
 
-import com.google.gson.stream.JsonWriter;
-import io.paceline.http.json.Json;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -39,36 +39,35 @@ public final class AgentProcessApi {
         .get("/v1/agent/version", call -> CompletableFuture.completedStage(version(call)))
         .get(
             "/v1/agent/host",
-            call -> CompletableFuture.completedStage(Json.reply(call, AgentProcessApi::host)))
+            call -> CompletableFuture.completedStage(HttpReply.json(call, host())))
         .write("/v1/agent/reload", call -> onReload.get().thenApply(AgentProcessApi::reloaded));
   }
 
+  private record Version(
+      @SerializedName("SHA") String sha,
+      String buildDate,
+      String humanVersion,
+      @SerializedName("FIPS") String fips) {}
+
   private HttpReply version(HttpCall call) {
-    return Json.reply(
-        call,
-        out -> {
-          out.beginObject();
-          out.name("SHA").value("");
-          out.name("BuildDate").value("1970-01-01T00:00:01Z");
-          out.name("HumanVersion").value(version);
-          out.name("FIPS").value("");
-          out.endObject();
-        });
+    return HttpReply.json(call, new Version("", "1970-01-01T00:00:01Z", version, ""));
   }
 
+  private record HostInfo(
+      Map<String, String> host,
+      @SerializedName("CPU") List<Map<String, Integer>> cpu,
+      long collectionTime) {}
+
   /** The part of Consul's host information that a JVM knows. */
-  private static void host(JsonWriter out) throws IOException {
-    out.beginObject();
-    out.name("Host").beginObject();
-    out.name("os").value(System.getProperty("os.name").toLowerCase(Locale.ROOT));
-    out.name("kernelVersion").value(System.getProperty("os.version"));
-    out.name("kernelArch").value(System.getProperty("os.arch"));
-    out.endObject();
-    out.name("CPU").beginArray().beginObject();
-    out.name("cores").value(Runtime.getRuntime().availableProcessors());
-    out.endObject().endArray();
-    out.name("CollectionTime").value(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
-    out.endObject();
+  private static HostInfo host() {
+    Map<String, String> host = new LinkedHashMap<>();
+    host.put("os", System.getProperty("os.name").toLowerCase(Locale.ROOT));
+    host.put("kernelVersion", System.getProperty("os.version"));
+    host.put("kernelArch", System.getProperty("os.arch"));
+    return new HostInfo(
+        host,
+        List.of(Map.of("cores", Runtime.getRuntime().availableProcessors())),
+        TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
   }
 
   private static HttpReply reloaded(List<String> errors) {

@@ -5,10 +5,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.files.FileProblem;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.registration.Registration;
-import io.paceline.http.registration.RegistrationJson;
 import io.paceline.http.routing.HttpProblem;
 import java.io.IOException;
 import java.io.StringReader;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -110,7 +112,7 @@ public final class DefinitionFile {
     }
     JsonObject fields = object(mapping);
     try {
-      return RegistrationJson.read(fields, targets);
+      return Registration.of(ConsulJson.readRequest(fields, ServiceDefinitionJson.class), targets);
     } catch (HttpProblem | IllegalArgumentException e) {
       String what = String.valueOf(e.getMessage());
       throw invalid(
@@ -122,7 +124,9 @@ public final class DefinitionFile {
   private Node offendingNode(MappingNode service, String sentence) {
     for (NodeTuple entry : service.getValue()) {
       String name = key(entry);
-      if (sentence.contains('"' + name + '"') || sentence.contains(name + " ")) {
+      if (sentence.contains('"' + name + '"')
+          || sentence.contains(name + " ")
+          || startsWith(sentence, name)) {
         return entry.getKeyNode();
       }
     }
@@ -184,5 +188,12 @@ public final class DefinitionFile {
   private IllegalArgumentException invalid(Optional<Mark> mark, String what) {
     String place = mark.map(m -> ":" + (m.getLine() + 1) + ":" + (m.getColumn() + 1)).orElse("");
     return new IllegalArgumentException(file + place + ": " + what);
+  }
+
+  /** Such a message has Consul's spelling of the name. */
+  private static boolean startsWith(String sentence, String name) {
+    return sentence
+        .toLowerCase(Locale.ROOT)
+        .startsWith(name.toLowerCase(Locale.ROOT).replace("_", "") + " ");
   }
 }

@@ -1,14 +1,11 @@
 package io.paceline.sidecar.api;
 
-import com.google.gson.stream.JsonWriter;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
-import io.paceline.http.json.Json;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -55,24 +52,23 @@ public final class MetricsApi {
   private CompletionStage<HttpReply> consulMetrics(HttpCall call) {
     return call.parameters("format").contains("prometheus")
         ? all().thenApply(this::text)
-        : all().thenApply(all -> Json.reply(call, out -> summary(out, all)));
+        : all().thenApply(all -> HttpReply.json(call, summary(all)));
   }
 
+  private record Summary(
+      String timestamp,
+      List<Value> gauges,
+      List<Value> points,
+      List<Value> counters,
+      List<Value> samples) {}
+
+  private record Value(String name, long value, Map<String, String> labels) {}
+
   /** Consul's counters cover the last 10 s; a total since the start is a gauge in its terms. */
-  private static void summary(JsonWriter out, List<Metric> all) throws IOException {
-    out.beginObject();
-    out.name("Timestamp").value(Instant.now().toString());
-    out.name("Gauges").beginArray();
-    for (Metric metric : all) {
-      out.beginObject().name("Name").value(metric.name()).name("Value").value(metric.value());
-      Json.strings(out, "Labels", metric.tags());
-      out.endObject();
-    }
-    out.endArray();
-    for (String unused : List.of("Points", "Counters", "Samples")) {
-      out.name(unused).beginArray().endArray();
-    }
-    out.endObject();
+  private static Summary summary(List<Metric> all) {
+    List<Value> gauges =
+        all.stream().map(one -> new Value(one.name(), one.value(), one.tags())).toList();
+    return new Summary(Instant.now().toString(), gauges, List.of(), List.of(), List.of());
   }
 
   private HttpReply text(List<Metric> all) {

@@ -1,13 +1,12 @@
 package io.paceline.sidecar.api;
 
-import com.google.gson.stream.JsonWriter;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.http.json.Json;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.io.IOException;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code /v1/paceline/overview}: what the page shows besides members, instances and history. */
@@ -29,22 +28,25 @@ public final class OverviewApi {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/overview",
-        call -> CompletableFuture.completedStage(HttpReply.json(Json.bytes(false, this::write))));
+        call -> CompletableFuture.completedStage(HttpReply.json(call, overview())));
   }
 
-  private void write(JsonWriter out) throws IOException {
-    out.beginObject();
-    out.name("DNSDomain").value(dnsDomain);
-    out.name("Down").beginArray();
-    for (DownServices.Down one : down.list()) {
-      if (catalog.snapshot().service(one.service()).isEmpty()) { // Consul may have an instance
-        out.beginObject();
-        out.name("Service").value(one.service());
-        out.name("Node").value(one.node());
-        out.name("Since").value(one.since().truncatedTo(ChronoUnit.MILLIS).toString());
-        out.endObject();
-      }
-    }
-    out.endArray().endObject();
+  private record Overview(@SerializedName("DNSDomain") String dnsDomain, List<Lost> down) {}
+
+  private record Lost(String service, String node, String since) {}
+
+  private Overview overview() {
+    return new Overview(
+        dnsDomain,
+        down.list().stream()
+            .filter(
+                one -> catalog.snapshot().service(one.service()).isEmpty()) // Consul may have one
+            .map(
+                one ->
+                    new Lost(
+                        one.service(),
+                        one.node(),
+                        one.since().truncatedTo(ChronoUnit.MILLIS).toString()))
+            .toList());
   }
 }

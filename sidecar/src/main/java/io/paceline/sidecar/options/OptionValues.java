@@ -1,9 +1,9 @@
 package io.paceline.sidecar.options;
 
 import io.paceline.catalog.HostAndPort;
+import io.paceline.consul.json.GoDuration;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.host.LocalAddress;
-import io.paceline.http.json.GoDuration;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -8,10 +8,11 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.consul.json.CheckTypeJson;
+import io.paceline.consul.json.ConsulJson;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.http.checks.CheckTargets;
-import io.paceline.http.json.JsonInput;
-import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class CheckJsonTest {
+class CheckDefinitionsTest {
   @Test
   void every_kind_of_check_is_read() {
     assertThat(read("{'Name':'a','TTL':'15s'}").check().type()).isEqualTo("ttl");
@@ -59,8 +60,10 @@ class CheckJsonTest {
   }
 
   private static HealthCheck pathCheck(String address) {
-    return CheckJson.ofService(
-        JsonParser.parseString("{'HTTP':'/q/health','Interval':'1s'}").getAsJsonObject(),
+    return CheckDefinitions.ofService(
+        ConsulJson.readRequest(
+            JsonParser.parseString("{'HTTP':'/q/health','Interval':'1s'}").getAsJsonObject(),
+            CheckTypeJson.class),
         ServiceInstance.builder("web").address(address).port(8080).build(),
         "service:web",
         CheckTargets.THIS_HOST);
@@ -101,13 +104,9 @@ class CheckJsonTest {
           403 | {'Name':'a','GRPC':'[2001:db8::1]:22','Interval':'1s'}    | may reach
           """)
   void rejection_names_its_reason(int status, String json, String reason) {
-    assertThatThrownBy(() -> read(json))
-        .isInstanceOfSatisfying(
-            HttpProblem.class,
-            problem -> {
-              assertThat(problem.reply().status()).isEqualTo(status);
-              assertThat(problem.reply().body().utf8()).contains(reason);
-            });
+    HttpReply reply = Rejections.of(() -> read(json));
+    assertThat(reply.status()).isEqualTo(status);
+    assertThat(reply.body().utf8()).contains(reason);
   }
 
   @Test
@@ -147,11 +146,16 @@ class CheckJsonTest {
   void the_operator_configures_the_allowed_targets() {
     CheckTargets targets = new CheckTargets(List.of(Cidr.parse("10.0.0.0/8")));
     String json = "{'Name':'a','TCP':'10.0.0.1:22','Interval':'1s'}".replace('\'', '"');
-    assertThat(CheckJson.alone(JsonInput.object(Bytes.utf8(json)), targets).id()).isEqualTo("a");
+    assertThat(
+            CheckDefinitions.alone(
+                    ConsulJson.readRequest(Bytes.utf8(json), CheckTypeJson.class), targets)
+                .id())
+        .isEqualTo("a");
   }
 
   private static RegisteredCheck read(String json) {
     Bytes body = Bytes.utf8(json.replace('\'', '"'));
-    return CheckJson.alone(JsonInput.object(body), CheckTargets.THIS_HOST);
+    return CheckDefinitions.alone(
+        ConsulJson.readRequest(body, CheckTypeJson.class), CheckTargets.THIS_HOST);
   }
 }

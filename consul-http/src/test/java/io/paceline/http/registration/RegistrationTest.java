@@ -7,8 +7,11 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.routing.HttpProblem;
+import io.paceline.http.routing.HttpReply;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
@@ -17,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RegistrationJsonTest {
+class RegistrationTest {
 
   @Test
   void every_field_arrives() {
@@ -151,7 +154,9 @@ class RegistrationJsonTest {
       }
       json.setLength(random.nextInt(json.length() + 1));
       try {
-        RegistrationJson.read(Bytes.utf8(json.toString()), CheckTargets.THIS_HOST);
+        Registration.of(
+            ConsulJson.readRequest(Bytes.utf8(json.toString()), ServiceDefinitionJson.class),
+            CheckTargets.THIS_HOST);
       } catch (HttpProblem | IllegalArgumentException expected) {
         // rejection is a valid outcome
       } catch (RuntimeException e) {
@@ -161,17 +166,16 @@ class RegistrationJsonTest {
   }
 
   private static void assertProblem(String json, int status, String reason) {
-    assertThatThrownBy(() -> read(json))
-        .isInstanceOfSatisfying(
-            HttpProblem.class,
-            problem -> {
-              assertThat(problem.reply().status()).isEqualTo(status);
-              assertThat(problem.reply().body().utf8()).contains(reason);
-            });
+    HttpReply reply = Rejections.of(() -> read(json));
+    assertThat(reply.status()).isEqualTo(status);
+    assertThat(reply.body().utf8()).contains(reason);
   }
 
   private static ServiceInstance read(String json) {
-    return RegistrationJson.read(Bytes.utf8(json.replace('\'', '"')), CheckTargets.THIS_HOST)
+    return Registration.of(
+            ConsulJson.readRequest(
+                Bytes.utf8(json.replace('\'', '"')), ServiceDefinitionJson.class),
+            CheckTargets.THIS_HOST)
         .instance();
   }
 }

@@ -1,4 +1,4 @@
-package io.paceline.http.json;
+package io.paceline.consul.json;
 
 import java.math.BigDecimal;
 import java.time.Duration;

@@ -1,0 +1,58 @@
+package io.paceline.http.catalog;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.gson.annotations.JsonAdapter;
+import com.google.gson.annotations.SerializedName;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.json.NullValues;
+import io.paceline.consul.json.ServiceExtras;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An instance as {@code /v1/paceline/} shows it. Datacenter and staleness appear if it is remote.
+ */
+public record InstanceJson(
+    String service,
+    @SerializedName("ID") String id,
+    String node,
+    String address,
+    int port,
+    String transport,
+    List<String> tags,
+    @JsonAdapter(NullValues.class) Map<String, @Nullable String> attributes,
+    Map<String, String> meta,
+    String status,
+    boolean suspect,
+    @Nullable String datacenter,
+    @Nullable Boolean stale,
+    @Nullable String zone,
+    @Nullable String warmUp,
+    @Nullable String drainingUntil) {
+
+  /** The entry of the agent's own datacenter, or of a linked one. */
+  public static InstanceJson of(ServiceEntry entry, boolean remote) {
+    ServiceInstance instance = entry.instance();
+    ServiceExtras extras = ServiceExtras.of(instance);
+    return new InstanceJson(
+        instance.service(),
+        instance.id(),
+        entry.node().name(),
+        entry.address(),
+        instance.port(),
+        instance.transport().label(),
+        instance.tags(),
+        requireNonNullElse(extras.attributes(), Map.of()),
+        instance.meta(),
+        instance.health().text(),
+        entry.suspect(),
+        remote ? entry.node().datacenter() : null,
+        remote ? entry.isStale() : null,
+        extras.zone(),
+        extras.warmUp(),
+        extras.drainingUntil());
+  }
+}

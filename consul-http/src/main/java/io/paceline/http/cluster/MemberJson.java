@@ -1,0 +1,57 @@
+package io.paceline.http.cluster;
+
+import io.paceline.gossip.cluster.Member;
+import io.paceline.http.filter.FilterSchema;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member as {@code /v1/agent/members} shows it. Paceline adds {@code Suspect} while it is true.
+ */
+public record MemberJson(
+    String name,
+    String addr,
+    int port,
+    Map<String, String> tags,
+    int status,
+    int protocolMin,
+    int protocolMax,
+    int protocolCur,
+    int delegateMin,
+    int delegateMax,
+    int delegateCur,
+    @Nullable Boolean suspect) {
+
+  static final FilterSchema<MemberJson> FILTER =
+      FilterSchema.<MemberJson>builder()
+          .text("Name", MemberJson::name)
+          .text("Addr", MemberJson::addr)
+          .number("Port", MemberJson::port)
+          .map("Tags", MemberJson::tags)
+          .number("Status", MemberJson::status)
+          .build();
+
+  /** The status has Serf's number. */
+  public static MemberJson of(Member member) {
+    int status =
+        switch (member.status()) {
+          case ALIVE -> 1;
+          case LEAVING -> 2;
+          case LEFT -> 3;
+          case FAILED -> 4;
+        };
+    return new MemberJson(
+        member.name(),
+        member.address().getAddress().getHostAddress(),
+        member.address().getPort(),
+        member.tags(),
+        status,
+        member.protocolVersions().min(),
+        member.protocolVersions().max(),
+        member.protocolVersions().current(),
+        member.delegateVersions().min(),
+        member.delegateVersions().max(),
+        member.delegateVersions().current(),
+        member.suspect() ? Boolean.TRUE : null);
+  }
+}

@@ -1,0 +1,205 @@
+package io.paceline.http.registration;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.netty.util.NetUtil;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.CheckTls;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.CheckTypeJson;
+import io.paceline.consul.json.Unsupported.Feature;
+import io.paceline.consul.json.UnsupportedFieldException;
+import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.routing.HttpProblem;
+import java.net.InetAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Turns Consul's definition of a check into one that the registry runs, with Consul's defaults and
+ * messages. Its target must be one that the operator allows.
+ */
+public final class CheckDefinitions {
+  private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
+  private static final Duration REAP_MIN = Duration.ofMinutes(1); // as in Consul
+
+  private final CheckTypeJson json;
+  private final String url;
+  private final CheckTargets targets;
+
+  private CheckDefinitions(CheckTypeJson json, String url, CheckTargets targets) {
+    this.json = json;
+    this.url = url;
+    this.targets = targets;
+  }
+
+  /**
+   * A check inside a service registration. A URL that is only a path is completed with the address
+   * and port of the service: Quarkus 3.33 registers {@code /q/health/live}, and does not start if
+   * that is rejected.
+   */
+  static HealthCheck ofService(
+      CheckTypeJson json, ServiceInstance service, String idDefault, CheckTargets targets) {
+    String url = json.http();
+    if (url.startsWith("/") && service.port() > 0) {
+      url = "http://" + HostAndPort.of(service.address().orElse("localhost"), service.port()) + url;
+    }
+    return new CheckDefinitions(json, url, targets)
+        .check(idDefault, "Service '" + service.service() + "' check");
+  }
+
+  /** A standalone check. It belongs to the service that it names, or else to the node. */
+  public static RegisteredCheck alone(CheckTypeJson json, CheckTargets targets) {
+    if (json.name().isEmpty()) {
+      throw new HttpProblem(400, "Missing check name");
+    }
+    return RegisteredCheck.of(
+        json.serviceId(),
+        new CheckDefinitions(json, json.http(), targets).check(json.name(), json.name()));
+  }
+
+  private HealthCheck check(String idDefault, String nameDefault) {
+    HealthCheck.Builder check =
+        kind()
+            .id(json.id().isEmpty() ? idDefault : json.id())
+            .name(json.name().isEmpty() ? nameDefault : json.name())
+            .notes(json.notes())
+            .initially(
+                json.status().isEmpty()
+                    ? HealthStatus.CRITICAL
+                    : CheckJson.parseStatus(json.status()));
+    if (!json.deregisterCriticalServiceAfter().isZero()) {
+      check.deregisterAfter(atLeast(REAP_MIN, json.deregisterCriticalServiceAfter()));
+    }
+    if (json.failuresBeforeWarning() > 0) {
+      check.failuresBeforeWarning(json.failuresBeforeWarning());
+    }
+    return check
+        .successesBeforePassing(Math.max(1, json.successBeforePassing()))
+        .failuresBeforeCritical(Math.max(1, json.failuresBeforeCritical()))
+        .build();
+  }
+
+  private HealthCheck.Builder kind() {
+    require(
+        json.interval().isZero() || json.ttl().isZero(),
+        "Interval and TTL cannot both be specified");
+    require(
+        json.failuresBeforeWarning() <= json.failuresBeforeCritical(),
+        "FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
+    boolean alias = !json.aliasNode().isEmpty() || !json.aliasService().isEmpty();
+    Optional<HealthCheck.Builder> probing = probe();
+    if (probing.isPresent()) {
+      require(
+          json.interval().compareTo(Duration.ZERO) > 0,
+          "Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks");
+      require(!alias, "Interval cannot be set for Alias checks");
+      return probing
+          .get()
+          .interval(atLeast(INTERVAL_MIN, json.interval()))
+          .timeout(json.timeout().isZero() ? CheckTypeJson.TIMEOUT_DEFAULT : json.timeout());
+    }
+    if (alias) {
+      require(json.ttl().isZero(), "TTL must be not be set for Alias checks");
+      return HealthCheck.alias(json.aliasNode(), json.aliasService());
+    }
+    require(json.ttl().compareTo(Duration.ZERO) > 0, "TTL must be > 0 for TTL checks");
+    return HealthCheck.ttl(json.ttl());
+  }
+
+  /** Absent if there is no target. Among several targets, Consul's precedence applies. */
+  private Optional<HealthCheck.Builder> probe() {
+    if (!url.isEmpty()) {
+      return Optional.of(httpCheck());
+    } else if (!json.tcp().isEmpty()) {
+      HostAndPort at = target("TCP", json.tcp());
+      return Optional.of(withTls(json.tcpUseTls(), HealthCheck.tcp(at.host(), at.port())));
+    } else if (!json.udp().isEmpty()) {
+      HostAndPort at = target("UDP", json.udp());
+      return Optional.of(HealthCheck.udp(at.host(), at.port()));
+    } else if (!json.grpc().isEmpty()) {
+      String[] parts = json.grpc().split("/", 2);
+      HostAndPort at = target("GRPC", parts[0]);
+      String service = parts.length == 2 ? parts[1] : "";
+      return Optional.of(
+          withTls(json.grpcUseTls(), HealthCheck.grpc(at.host(), at.port(), service)));
+    } else if (!json.h2ping().isEmpty()) {
+      boolean tls = requireNonNullElse(json.h2pingUseTls(), true); // Consul's default
+      HostAndPort at = target("H2PING", json.h2ping());
+      return Optional.of(withTls(tls, HealthCheck.h2ping(at.host(), at.port())));
+    }
+    return Optional.empty();
+  }
+
+  private HealthCheck.Builder httpCheck() {
+    rejectUnixSocket("HTTP", url);
+    Map<String, String> headers = new LinkedHashMap<>();
+    json.header()
+        .forEach(
+            (name, values) ->
+                values.forEach(value -> headers.merge(name, value, (a, b) -> a + ", " + b)));
+    HealthCheck.Builder check =
+        HealthCheck.http(url, headers)
+            .request(
+                json.method().isEmpty() ? "GET" : json.method().toUpperCase(Locale.ROOT),
+                json.body())
+            .followRedirects(!json.disableRedirects());
+    Optional.ofNullable(URI.create(url).getHost()).ifPresent(this::requireAllowed);
+    return withTls(true, check);
+  }
+
+  private HealthCheck.Builder withTls(boolean wanted, HealthCheck.Builder check) {
+    CheckTls tls = json.tlsSkipVerify() ? CheckTls.UNVERIFIED : CheckTls.VERIFIED;
+    return wanted ? check.tls(tls.serverName(json.tlsServerName())) : check;
+  }
+
+  private HostAndPort target(String field, String text) {
+    rejectUnixSocket(field, text);
+    try {
+      HostAndPort target = HostAndPort.parse(text, 0);
+      requireAllowed(target.host());
+      return target;
+    } catch (IllegalArgumentException e) {
+      throw new HttpProblem(400, "Invalid check: \"" + text + "\" is not HOST:PORT");
+    }
+  }
+
+  private static void rejectUnixSocket(String field, String target) {
+    if (target.matches("unix:(/.*)?")) {
+      throw new UnsupportedFieldException(field, Feature.UNIX_SOCKET);
+    }
+  }
+
+  /** The addresses of a name are tested at each run of the check instead. */
+  private void requireAllowed(String host) {
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    if (literal != null && !targets.admits(literal)) {
+      throw new HttpProblem(
+          403,
+          "checks of this agent may reach "
+              + targets
+              + " only, not "
+              + host
+              + "; see --check-allow");
+    }
+  }
+
+  /** Consul raises a time that is too short; it does not reject the check. */
+  private static Duration atLeast(Duration min, Duration time) {
+    return time.compareTo(min) < 0 ? min : time;
+  }
+
+  private static void require(boolean condition, String rule) {
+    if (!condition) {
+      throw new HttpProblem(400, "Invalid check: " + rule);
+    }
+  }
+}

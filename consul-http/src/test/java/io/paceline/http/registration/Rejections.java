@@ -1,0 +1,24 @@
+package io.paceline.http.registration;
+
+import io.paceline.http.TestAgent;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.util.concurrent.CompletableFuture;
+
+/** What a client gets if reading its request fails. */
+final class Rejections {
+  private Rejections() {}
+
+  static HttpReply of(Runnable reading) {
+    Router router =
+        Router.builder()
+            .put(
+                "/a",
+                call -> {
+                  reading.run();
+                  return CompletableFuture.completedStage(HttpReply.empty());
+                })
+            .build();
+    return router.handle(TestAgent.call("PUT", "/a", "")).toCompletableFuture().join();
+  }
+}

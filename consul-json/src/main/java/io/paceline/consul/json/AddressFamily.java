@@ -1,0 +1,40 @@
+package io.paceline.consul.json;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Classifies IP literals without a DNS lookup. */
+final class AddressFamily {
+  private static final String BYTE = "(?:[01]?\\d?\\d|2[0-4]\\d|25[0-5])";
+  private static final Pattern IPV4 = Pattern.compile(String.join("\\.", BYTE, BYTE, BYTE, BYTE));
+
+  private AddressFamily() {}
+
+  /** {@code ipv4}, {@code ipv6}, or "" for a host name and for no address. */
+  static String of(String address) {
+    if (IPV4.matcher(address).matches()) {
+      return "ipv4";
+    }
+    return ipv6(address).isPresent() ? "ipv6" : "";
+  }
+
+  /** Whether this is the wildcard address, which clients cannot connect to. */
+  static boolean isUnspecified(String address) {
+    return address.matches("0{1,3}(\\.0{1,3}){3}")
+        || ipv6(address).filter(InetAddress::isAnyLocalAddress).isPresent();
+  }
+
+  private static Optional<InetAddress> ipv6(String address) {
+    if (!address.contains(":")) {
+      return Optional.empty();
+    }
+    try {
+      // In brackets, even a malformed literal causes no lookup. The zone may be another host's.
+      return Optional.of(InetAddress.getByName("[" + address.replaceAll("^\\[|]$|%.*", "") + "]"));
+    } catch (UnknownHostException e) {
+      return Optional.empty();
+    }
+  }
+}

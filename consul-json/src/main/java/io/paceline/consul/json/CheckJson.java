@@ -1,0 +1,232 @@
+package io.paceline.consul.json;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.annotations.SerializedName;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.consul.json.Unsupported.Feature;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last result of a check in the catalog (Consul: {@code HealthCheck}). A check of a node has no
+ * service ID.
+ *
+ * @param interval a Go duration; known only for local checks
+ * @param timeout a Go duration; known only for local checks
+ * @param definition kept for an external monitor; as in Consul, no agent runs it
+ */
+@Unsupported(
+    feature = Feature.TENANCY,
+    fields = {"Namespace", "Partition", "PeerName"})
+@Ignored({
+  "Node",
+  "ServiceName",
+  "ServiceTags",
+  "Type",
+  "Interval",
+  "Timeout",
+  "ExposedPort",
+  "CreateIndex",
+  "ModifyIndex"
+})
+public record CheckJson(
+    String node,
+    @SerializedName("CheckID") String checkId,
+    String name,
+    String status,
+    String notes,
+    String output,
+    @SerializedName("ServiceID") String serviceId,
+    String serviceName,
+    @Nullable List<String> serviceTags,
+    @Nullable String type,
+    @Nullable String interval,
+    @Nullable String timeout,
+    @Nullable Integer exposedPort,
+    @Nullable RawJson definition,
+    @Nullable Long createIndex,
+    @Nullable Long modifyIndex) {
+
+  /** A check of a node as the HTTP API shows it. */
+  public static CheckJson ofNode(String node, CheckReport check) {
+    return shown(node, "", "", List.of(), check);
+  }
+
+  /** A check of an instance, or of its node, as the HTTP API shows it. */
+  public static CheckJson of(ServiceInstance instance, CheckReport check) {
+    String node = instance.node().orElseThrow();
+    return check.isNodeCheck()
+        ? ofNode(node, NodeChecks.unmark(check))
+        : shown(node, ServiceJson.idAtNode(instance), instance.service(), instance.tags(), check);
+  }
+
+  private static CheckJson shown(
+      String node, String serviceId, String serviceName, List<String> tags, CheckReport check) {
+    RawJson definition = check.definition().map(CheckJson::validated).orElse(RawJson.EMPTY_OBJECT);
+    return new CheckJson(
+        node,
+        check.id(),
+        check.name(),
+        check.status().text(),
+        check.notes(),
+        check.output(),
+        serviceId,
+        serviceName,
+        tags,
+        check.type(),
+        "",
+        "",
+        0,
+        definition,
+        0L,
+        0L);
+  }
+
+  /** A peer's record may have any text, which must not break a response. */
+  private static RawJson validated(String definition) {
+    try {
+      return new RawJson(
+          Definition.normalize(ConsulJson.parseRequest(Bytes.utf8(definition))).toString());
+    } catch (IllegalArgumentException e) {
+      return RawJson.EMPTY_OBJECT;
+    }
+  }
+
+  /** Whether it is a check of the node as a whole. */
+  public boolean isOfNode() {
+    return serviceId.isEmpty();
+  }
+
+  /** The same with the interval and the timeout, which are shown as "" if they are zero. */
+  public CheckJson withTimes(Duration every, Duration atMost) {
+    return new CheckJson(
+        node,
+        checkId,
+        name,
+        status,
+        notes,
+        output,
+        serviceId,
+        serviceName,
+        serviceTags,
+        type,
+        GoDuration.text(every),
+        GoDuration.text(atMost),
+        exposedPort,
+        definition,
+        createIndex,
+        modifyIndex);
+  }
+
+  /**
+   * The check of a server's response. It lacks the output, which would make an entry differ at
+   * every run of the check. An unknown status counts as critical.
+   *
+   * @throws IllegalArgumentException if the catalog's model rejects it
+   */
+  public CheckReport toReport() {
+    CheckReport check =
+        CheckReport.builder(checkId, known(status).orElse(HealthStatus.CRITICAL))
+            .name(name)
+            .type(requireNonNullElse(type, ""))
+            .notes(notes)
+            .build();
+    return isOfNode() ? NodeChecks.mark(check) : check;
+  }
+
+  /**
+   * The check of a client's request, with its output and definition.
+   *
+   * @throws IllegalArgumentException with Consul's message
+   */
+  public CheckReport toRegisteredReport() {
+    JsonObject kept =
+        definition == null
+            ? new JsonObject()
+            : Definition.normalize(
+                Normalizer.object("Definition", JsonParser.parseString(definition.text())));
+    if (checkId.isEmpty() && name.isEmpty()) {
+      throw new IllegalArgumentException("Missing check name");
+    }
+    return CheckReport.builder(
+            checkId.isEmpty() ? name : checkId,
+            status.isEmpty() ? HealthStatus.CRITICAL : parseStatus(status))
+        .name(name)
+        .notes(notes)
+        .output(output)
+        .definition(kept.isEmpty() ? "" : kept.toString())
+        .build();
+  }
+
+  /**
+   * A status in a client's request.
+   *
+   * @throws IllegalArgumentException with Consul's message
+   */
+  public static HealthStatus parseStatus(String text) {
+    return known(text)
+        .orElseThrow(() -> new IllegalArgumentException("Invalid check status: '" + text + "'"));
+  }
+
+  private static Optional<HealthStatus> known(String text) {
+    return Arrays.stream(HealthStatus.values())
+        .filter(status -> status.text().equals(text))
+        .findFirst();
+  }
+
+  /** Consul: {@code HealthCheckDefinition}. A duration is a text or a number. */
+  @Ignored(unknownFields = true)
+  private record Definition(
+      @SerializedName("HTTP") String http,
+      String method,
+      String body,
+      @SerializedName("TLSServerName") String tlsServerName,
+      @SerializedName("TCP") String tcp,
+      @SerializedName("UDP") String udp,
+      @SerializedName("H2PING") String h2ping,
+      @SerializedName("GRPC") String grpc,
+      @SerializedName("OSService") String osService,
+      String aliasNode,
+      String aliasService,
+      @SerializedName("TLSSkipVerify") boolean tlsSkipVerify,
+      boolean disableRedirects,
+      @SerializedName("TCPUseTLS") boolean tcpUseTls,
+      @SerializedName("H2PingUseTLS") boolean h2pingUseTls,
+      @SerializedName("GRPCUseTLS") boolean grpcUseTls,
+      @Nullable JsonElement interval,
+      @Nullable JsonElement timeout,
+      @Nullable JsonElement deregisterCriticalServiceAfter,
+      Map<String, List<String>> header) {
+
+    /** The definition as Consul writes it: without unknown fields and zero values. */
+    static JsonObject normalize(JsonObject given) {
+      JsonObject json = ConsulJson.toTree(ConsulJson.readRequest(given, Definition.class));
+      for (String name : List.of("Interval", "Timeout", "DeregisterCriticalServiceAfter")) {
+        json.asMap().computeIfPresent(name, Definition::duration);
+      }
+      json.asMap().values().removeIf(Normalizer::isZero);
+      return json;
+    }
+
+    private static JsonElement duration(String name, JsonElement value) {
+      Duration duration = Normalizer.duration(name, value);
+      if (duration.isNegative() || duration.compareTo(Duration.ofNanos(Long.MAX_VALUE)) > 0) {
+        throw new IllegalArgumentException(name + " (" + value + ") must be 0 to 292 years");
+      }
+      return new JsonPrimitive(GoDuration.text(Duration.ofMillis(duration.toMillis())));
+    }
+  }
+}

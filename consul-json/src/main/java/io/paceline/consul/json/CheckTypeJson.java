@@ -1,0 +1,57 @@
+package io.paceline.consul.json;
+
+import com.google.gson.annotations.SerializedName;
+import io.paceline.consul.json.Unsupported.Feature;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The definition of a check that the agent is to run (Consul: {@code CheckType}). Script and Docker
+ * checks are rejected on purpose: access to the API must not allow a client to run programs.
+ */
+@Unsupported(
+    feature = Feature.SCRIPT,
+    fields = {"Args", "ScriptArgs", "Script", "DockerContainerID"})
+@Unsupported(feature = Feature.OS_SERVICE, fields = "OSService")
+@Unsupported(
+    feature = Feature.MESH,
+    fields = {"ExposedPort", "ProxyHTTP", "ProxyGRPC"})
+@Unsupported(
+    feature = Feature.TENANCY,
+    fields = {"Namespace", "Partition"})
+@Ignored({"Token", "Shell", "OutputMaxSize"}) // no ACLs, no scripts, always 512 bytes
+public record CheckTypeJson(
+    @SerializedName(value = "CheckID", alternate = "ID") String id,
+    String name,
+    String notes,
+    @SerializedName("ServiceID") String serviceId,
+    String status,
+    String aliasNode,
+    String aliasService,
+    @SerializedName("TTL") Duration ttl,
+    Duration interval,
+    Duration timeout,
+    Duration deregisterCriticalServiceAfter,
+    int successBeforePassing,
+    int failuresBeforeCritical,
+    int failuresBeforeWarning,
+    @SerializedName("HTTP") String http,
+    String method,
+    String body,
+    Map<String, List<String>> header,
+    boolean disableRedirects,
+    @SerializedName("TCP") String tcp,
+    @SerializedName("TCPUseTLS") boolean tcpUseTls,
+    @SerializedName("UDP") String udp,
+    @SerializedName("GRPC") String grpc,
+    @SerializedName("GRPCUseTLS") boolean grpcUseTls,
+    @SerializedName("H2PING") String h2ping,
+    @SerializedName("H2PingUseTLS") @Nullable Boolean h2pingUseTls,
+    @SerializedName("TLSServerName") String tlsServerName,
+    @SerializedName("TLSSkipVerify") boolean tlsSkipVerify) {
+
+  /** The timeout of a check that sets none, as in Consul. */
+  public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
+}

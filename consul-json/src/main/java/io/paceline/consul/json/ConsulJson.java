@@ -1,0 +1,127 @@
+package io.paceline.consul.json;
+
+import com.google.gson.FieldNamingPolicy;
+import com.google.gson.FormattingStyle;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
+import com.google.gson.TypeAdapter;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.JsonWriter;
+import io.paceline.catalog.Bytes;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Binds JSON to records with Gson. A component {@code serviceName} is the field {@code
+ * ServiceName}. A null component is left out. Thread-safe.
+ *
+ * <p>Reading follows Go's decoder: names match in any letter case, also in snake case. An absent or
+ * null field gives null only if its component is {@link Nullable}, and otherwise the zero value:
+ * "", 0, false, an empty collection, or a record of those.
+ */
+public final class ConsulJson {
+  private static final int NESTING_MAX = 32;
+
+  private static final Gson COMPACT =
+      new GsonBuilder()
+          .setFieldNamingPolicy(FieldNamingPolicy.UPPER_CAMEL_CASE)
+          .registerTypeAdapter(Duration.class, new DurationAdapter().nullSafe())
+          .disableHtmlEscaping()
+          .create();
+  private static final Gson PRETTY =
+      COMPACT.newBuilder().setFormattingStyle(FormattingStyle.PRETTY.withIndent("    ")).create();
+
+  private ConsulJson() {}
+
+  /** Compact JSON of a record, or of a collection or map of them. */
+  public static String write(@Nullable Object value) {
+    return COMPACT.toJson(value);
+  }
+
+  /** The same, indented as Consul does for {@code ?pretty}. */
+  public static String writePretty(@Nullable Object value) {
+    return PRETTY.toJson(value);
+  }
+
+  /**
+   * Reads a response of Consul. Newer servers add fields, so unknown ones are ignored. A value of
+   * the wrong type, the whole response included, counts as absent.
+   */
+  public static <T extends Record> T readResponse(JsonElement json, Class<T> type) {
+    return COMPACT.fromJson(Normalizer.LENIENT.record(json, type), type);
+  }
+
+  /** The same for a list, which is empty unless the response is an array. */
+  public static <T extends Record> List<T> readResponses(JsonElement json, Class<T> type) {
+    return json instanceof JsonArray array
+        ? array.asList().stream().map(element -> readResponse(element, type)).toList()
+        : List.of();
+  }
+
+  /**
+   * Reads the body of a client's request. The caller has already limited its size.
+   *
+   * @throws UnsupportedFieldException if it sets a field that is {@link Unsupported}
+   * @throws IllegalArgumentException for malformed JSON, a wrong type, or an unknown field
+   */
+  public static <T extends Record> T readRequest(Bytes body, Class<T> type) {
+    return readRequest(parseRequest(body), type);
+  }
+
+  /** The same for a request that is parsed already. */
+  public static <T extends Record> T readRequest(JsonObject json, Class<T> type) {
+    return COMPACT.fromJson(Normalizer.STRICT.record(json, type), type);
+  }
+
+  /**
+   * Parses untrusted JSON with a strict grammar, bounded nesting and exactly one object.
+   *
+   * @throws IllegalArgumentException with the reason
+   */
+  public static JsonObject parseRequest(Bytes body) {
+    String text = body.utf8();
+    if (text.isBlank()) {
+      throw Normalizer.invalid("EOF");
+    }
+    try (JsonReader reader = new JsonReader(new StringReader(text))) {
+      reader.setStrictness(Strictness.STRICT);
+      reader.setNestingLimit(NESTING_MAX);
+      JsonElement value = JsonParser.parseReader(reader);
+      if (reader.peek() != JsonToken.END_DOCUMENT) {
+        throw Normalizer.invalid("malformed JSON");
+      }
+      return Normalizer.object("the body", value);
+    } catch (IOException | JsonParseException | NumberFormatException e) {
+      boolean cutOff = e instanceof EOFException || e.getCause() instanceof EOFException;
+      throw Normalizer.invalid(cutOff ? "unexpected EOF" : "malformed JSON");
+    }
+  }
+
+  static JsonObject toTree(Record value) {
+    return COMPACT.toJsonTree(value).getAsJsonObject();
+  }
+
+  /** Writes Go's form, and reads the ISO form that {@link Normalizer} makes of Go's two. */
+  private static final class DurationAdapter extends TypeAdapter<Duration> {
+    @Override
+    public void write(JsonWriter out, Duration value) throws IOException {
+      out.value(GoDuration.text(value));
+    }
+
+    @Override
+    public Duration read(JsonReader in) throws IOException {
+      return Duration.parse(in.nextString());
+    }
+  }
+}

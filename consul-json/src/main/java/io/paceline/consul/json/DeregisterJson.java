@@ -1,0 +1,13 @@
+package io.paceline.consul.json;
+
+import com.google.gson.annotations.SerializedName;
+
+/**
+ * The body of {@code PUT /v1/catalog/deregister}. Without a service or a check, it means the node.
+ */
+@Ignored(unknownFields = true)
+public record DeregisterJson(
+    String node,
+    String datacenter,
+    @SerializedName("ServiceID") String serviceId,
+    @SerializedName("CheckID") String checkId) {}

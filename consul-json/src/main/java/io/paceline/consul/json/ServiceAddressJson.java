@@ -1,0 +1,62 @@
+package io.paceline.consul.json;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TaggedAddress;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One of the {@code TaggedAddresses} of a service (Consul: {@code ServiceAddress}). */
+public record ServiceAddressJson(String address, int port) {
+  private static final int PORT_MAX = 65_535;
+
+  /** Those that were registered. */
+  static Map<String, ServiceAddressJson> registered(ServiceInstance instance) {
+    Map<String, ServiceAddressJson> all = new TreeMap<>();
+    instance
+        .taggedAddresses()
+        .forEach((tag, at) -> all.put(tag, new ServiceAddressJson(at.address(), at.port())));
+    return all;
+  }
+
+  /** Also those that Consul's agent derives from an IP address; null if there are none. */
+  static @Nullable Map<String, ServiceAddressJson> shown(ServiceInstance instance) {
+    Map<String, ServiceAddressJson> all = registered(instance);
+    String address = instance.address().orElse("");
+    String family = AddressFamily.of(address);
+    if (!family.isEmpty() && instance.externalNode().isEmpty()) {
+      ServiceAddressJson own = new ServiceAddressJson(address, instance.port());
+      all.putIfAbsent("lan_" + family, own);
+      all.putIfAbsent("wan_" + family, own);
+    }
+    return all.isEmpty() ? null : all;
+  }
+
+  /** Those of a response, without any whose port is invalid. */
+  static Map<String, TaggedAddress> usable(Map<String, ServiceAddressJson> json) {
+    Map<String, TaggedAddress> all = new LinkedHashMap<>();
+    json.forEach(
+        (tag, at) -> {
+          if (at.port >= 0 && at.port <= PORT_MAX) {
+            all.put(tag, TaggedAddress.of(at.address, at.port));
+          }
+        });
+    return all;
+  }
+
+  /** Those of a request, where a tag such as {@code lan_ipv6} requires its family. */
+  static Map<String, TaggedAddress> validated(Map<String, ServiceAddressJson> json) {
+    Map<String, TaggedAddress> all = new LinkedHashMap<>();
+    json.forEach(
+        (tag, at) -> {
+          String family = tag.substring(tag.indexOf('_') + 1);
+          if (tag.matches("[lw]an_ipv[46]") && !AddressFamily.of(at.address).equals(family)) {
+            throw new IllegalArgumentException(
+                "Service tagged address \"" + tag + "\" must be a valid " + family + " address");
+          }
+          all.put(tag, TaggedAddress.of(at.address, at.port));
+        });
+    return all;
+  }
+}

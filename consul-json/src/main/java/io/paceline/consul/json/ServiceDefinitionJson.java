@@ -1,0 +1,133 @@
+package io.paceline.consul.json;
+
+import com.google.gson.JsonObject;
+import com.google.gson.annotations.JsonAdapter;
+import com.google.gson.annotations.SerializedName;
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.Weights;
+import io.paceline.consul.json.Unsupported.Feature;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of {@code PUT /v1/agent/service/register} (Consul: {@code ServiceDefinition}).
+ *
+ * <p>Paceline adds {@code Attributes} (TXT attributes: a string, or null for no value), {@code
+ * Transport} ({@code tcp} or {@code udp}), {@code Zone}, and the Go durations {@code WarmUp} and
+ * {@code Drain}.
+ */
+@Unsupported(feature = Feature.SERVICE_KIND, fields = "Kind")
+@Unsupported(feature = Feature.SIDECAR, fields = "Connect")
+@Unsupported(feature = Feature.MESH, fields = "Proxy")
+@Unsupported(feature = Feature.UNIX_SOCKET, fields = "SocketPath")
+@Unsupported(feature = Feature.PORTS, fields = "Ports")
+@Unsupported(
+    feature = Feature.TENANCY,
+    fields = {"Namespace", "Partition"})
+@Ignored("Token") // for Consul's ACLs
+public record ServiceDefinitionJson(
+    @SerializedName("ID") String id,
+    String name,
+    List<String> tags,
+    String address,
+    Map<String, ServiceAddressJson> taggedAddresses,
+    Map<String, String> meta,
+    int port,
+    @Nullable WeightsJson weights,
+    boolean enableTagOverride,
+    @JsonAdapter(NullValues.class) Map<String, @Nullable String> attributes,
+    @Nullable String transport,
+    String zone,
+    @Nullable String warmUp,
+    @Nullable String drain,
+    @Nullable Place locality,
+    JsonObject check,
+    List<JsonObject> checks) {
+
+  /** Consul: {@code Locality}. Paceline knows zones, but no regions. */
+  @Ignored(unknownFields = true)
+  public record Place(String zone) {}
+
+  /**
+   * The instance to register, still without a node.
+   *
+   * @throws IllegalArgumentException naming the part and its value, if one is invalid
+   */
+  public ServiceInstance toInstance() {
+    if (AddressFamily.isUnspecified(address)) {
+      throw new IllegalArgumentException("Invalid service address");
+    }
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException("Missing service name");
+    }
+    ServiceInstance.Builder instance =
+        ServiceInstance.builder(name)
+            .id(id.isEmpty() ? name : id)
+            .address(address)
+            .port(port)
+            .taggedAddresses(ServiceAddressJson.validated(taggedAddresses))
+            .enableTagOverride(enableTagOverride)
+            .transport(transport == null ? Transport.TCP : parseTransport(transport))
+            .tags(tags)
+            .attributes(txtAttributes())
+            .meta(meta)
+            .weights(weights == null ? Weights.DEFAULT : weights.validated())
+            .zone(zone.isEmpty() && locality != null ? locality.zone : zone)
+            .warmUp(parseTime("WarmUp", warmUp));
+    Duration draining = parseTime("Drain", drain);
+    if (!draining.isZero()) {
+      instance.drainingUntil(Instant.now().plus(draining));
+    }
+    return instance.build();
+  }
+
+  /**
+   * The checks without the empty ones. Consul numbers {@code Check} before {@code Checks}.
+   *
+   * @throws IllegalArgumentException as {@link ConsulJson#readRequest(JsonObject, Class)} does
+   */
+  public List<CheckTypeJson> checkTypes() {
+    return Stream.concat(Stream.of(check), checks.stream())
+        .filter(json -> !Normalizer.isZero(json))
+        .map(json -> ConsulJson.readRequest(json, CheckTypeJson.class))
+        .toList();
+  }
+
+  private TxtAttributes txtAttributes() {
+    List<TxtAttributes.Attribute> all = new ArrayList<>();
+    attributes.forEach(
+        (key, value) ->
+            all.add(
+                value == null
+                    ? TxtAttributes.Attribute.of(key)
+                    : TxtAttributes.Attribute.of(key, Bytes.utf8(value))));
+    return TxtAttributes.of(all);
+  }
+
+  private static Transport parseTransport(String label) {
+    for (Transport known : Transport.values()) {
+      if (known.label().equals(label)) {
+        return known;
+      }
+    }
+    throw new IllegalArgumentException("Transport must be tcp or udp, not \"" + label + "\"");
+  }
+
+  private static Duration parseTime(String field, @Nullable String text) {
+    return text == null
+        ? Duration.ZERO
+        : GoDuration.parse(text)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        field + " must be a time such as 30s, not \"" + text + "\""));
+  }
+}

@@ -1,0 +1,175 @@
+package io.paceline.consul.json;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.gson.JsonObject;
+import com.google.gson.annotations.JsonAdapter;
+import com.google.gson.annotations.SerializedName;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Weights;
+import io.paceline.consul.json.Unsupported.Feature;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service at a node (Consul: {@code NodeService}), as {@code /v1/health/service} and {@code
+ * /v1/catalog/node} show it and {@code /v1/catalog/register} takes it.
+ */
+@Unsupported(feature = Feature.SERVICE_KIND, fields = "Kind")
+@Unsupported(
+    feature = Feature.MESH,
+    fields = {"Proxy", "Connect"})
+@Unsupported(feature = Feature.UNIX_SOCKET, fields = "SocketPath")
+@Unsupported(feature = Feature.PORTS, fields = "Ports")
+@Unsupported(
+    feature = Feature.TENANCY,
+    fields = {"Namespace", "Partition", "PeerName"})
+@Ignored({"Token", "CreateIndex", "ModifyIndex", "ContentHash", "Datacenter"})
+public record ServiceJson(
+    @SerializedName("ID") String id,
+    @SerializedName(value = "Service", alternate = "Name") String service,
+    List<String> tags,
+    String address,
+    @Nullable Map<String, ServiceAddressJson> taggedAddresses,
+    @JsonAdapter(NullIfEmpty.class) Map<String, String> meta,
+    @Nullable Integer port,
+    @Nullable WeightsJson weights,
+    @Nullable Boolean enableTagOverride,
+    @Nullable Proxy proxy,
+    @Nullable RawJson connect,
+    @Nullable String peerName,
+    @JsonAdapter(NullValues.class) @Nullable Map<String, @Nullable String> attributes,
+    @Nullable String transport,
+    @Nullable String zone,
+    @Nullable String warmUp,
+    @Nullable String drainingUntil,
+    @Nullable String drain,
+    ServiceDefinitionJson.@Nullable Place locality,
+    @Nullable Long createIndex,
+    @Nullable Long modifyIndex) {
+
+  /** Consul shows this for every service, also for one that is no proxy. */
+  public record Proxy(String mode, @Nullable RawJson meshGateway, @Nullable RawJson expose) {
+    static final Proxy NONE = new Proxy("", RawJson.EMPTY_OBJECT, RawJson.EMPTY_OBJECT);
+  }
+
+  /** The instance as the HTTP API shows it. Consul leaves out a port of 0 here, and only here. */
+  public static ServiceJson of(ServiceInstance instance) {
+    ServiceExtras extras = ServiceExtras.of(instance);
+    return new ServiceJson(
+        idAtNode(instance),
+        instance.service(),
+        instance.tags(),
+        instance.address().orElse(""),
+        ServiceAddressJson.shown(instance),
+        instance.meta(),
+        instance.port() == 0 ? null : instance.port(),
+        WeightsJson.of(instance.weights()),
+        instance.enableTagOverride(),
+        Proxy.NONE,
+        RawJson.EMPTY_OBJECT,
+        "",
+        extras.attributes(),
+        extras.transport(),
+        extras.zone(),
+        extras.warmUp(),
+        extras.drainingUntil(),
+        null,
+        null,
+        0L,
+        0L);
+  }
+
+  /**
+   * The instance for Consul's servers, which reject every field that they do not know.
+   *
+   * @param meta the instance's own, and what carries the fields that Consul lacks
+   * @param knowsField whether the servers know {@code TaggedAddresses} and {@code Weights}
+   */
+  public static ServiceJson forServers(
+      ServiceInstance instance, Map<String, String> meta, Predicate<String> knowsField) {
+    boolean tagged = !instance.taggedAddresses().isEmpty() && knowsField.test("TaggedAddresses");
+    return new ServiceJson(
+        instance.id(),
+        instance.service(),
+        instance.tags(),
+        instance.address().orElse(""),
+        tagged ? ServiceAddressJson.registered(instance) : null,
+        meta,
+        instance.port(),
+        knowsField.test("Weights") ? WeightsJson.of(instance.weights()) : null,
+        instance.enableTagOverride() ? Boolean.TRUE : null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  /**
+   * The ID in the registry of a service at an external node. A service ID is unique only within its
+   * node, but those of a registry must be unique within the member.
+   */
+  public static String externalId(String node, String id) {
+    return node + "/" + id;
+  }
+
+  /** A service's ID at its node: the inverse of {@link #externalId}. */
+  public static String idAtNode(ServiceInstance instance) {
+    if (instance.externalNode().isEmpty()) {
+      return instance.id(); // fast path: this runs for each instance in each response
+    }
+    String prefix = externalId(instance.node().orElseThrow(), "");
+    return instance.id().startsWith(prefix)
+        ? instance.id().substring(prefix.length())
+        : instance.id();
+  }
+
+  /**
+   * The instance of a server's response, still without its node and checks.
+   *
+   * @throws IllegalArgumentException here or from the builder, if the catalog's model rejects it
+   */
+  public ServiceInstance.Builder toInstance() {
+    return ServiceInstance.builder(service)
+        .id(id)
+        .address(address)
+        .port(requireNonNullElse(port, 0))
+        .tags(tags)
+        .meta(meta)
+        .taggedAddresses(ServiceAddressJson.usable(requireNonNullElse(taggedAddresses, Map.of())))
+        .enableTagOverride(Boolean.TRUE.equals(enableTagOverride))
+        .weights(weights == null ? Weights.DEFAULT : weights.clamped());
+  }
+
+  /** The service of a client's request, as if it were registered at the agent. */
+  public ServiceDefinitionJson toDefinition() {
+    return new ServiceDefinitionJson(
+        id,
+        service,
+        tags,
+        address,
+        requireNonNullElse(taggedAddresses, Map.of()),
+        meta,
+        requireNonNullElse(port, 0),
+        weights == null || weights.isZero() ? null : weights,
+        Boolean.TRUE.equals(enableTagOverride),
+        requireNonNullElse(attributes, Map.of()),
+        transport,
+        requireNonNullElse(zone, ""),
+        warmUp,
+        drain,
+        locality,
+        new JsonObject(),
+        List.of());
+  }
+}

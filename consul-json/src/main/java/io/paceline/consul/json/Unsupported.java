@@ -1,0 +1,64 @@
+package io.paceline.consul.json;
+
+import com.google.gson.JsonElement;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Repeatable;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Fields of a request that ask for a feature that Paceline lacks. They are rejected unless they are
+ * empty, because the client would otherwise rely on the feature.
+ */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+@Repeatable(Unsupported.All.class)
+public @interface Unsupported {
+  /** What they ask for. */
+  Feature feature();
+
+  /** Their names. */
+  String[] fields();
+
+  /** Holds repeated annotations. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.TYPE)
+  @interface All {
+    /** In the order of their declaration. */
+    Unsupported[] value();
+  }
+
+  /** A feature of Consul, and why Paceline lacks it. */
+  enum Feature {
+    MESH("Paceline has no service mesh"),
+    SERVICE_KIND(MESH.reason),
+    SIDECAR(MESH.reason),
+    SCRIPT(
+        "this agent runs no scripts and no Docker checks, because its API must not start programs"),
+    OS_SERVICE("this agent does not check Windows services"),
+    UNIX_SOCKET("services and checks need a host and a port, not a Unix socket"),
+    PORTS("an instance has one port; register one instance for each"),
+    TENANCY("Paceline has no peerings, and only the namespace and the partition \"default\"");
+
+    final String reason;
+
+    Feature(String reason) {
+      this.reason = reason;
+    }
+
+    boolean isRequestedBy(String field, JsonElement value) {
+      boolean set = !Normalizer.isZero(value);
+      return switch (this) {
+        case SERVICE_KIND -> !Normalizer.string(field, value).equals("typical") && set;
+        case TENANCY -> !Normalizer.string(field, value).equals("default") && set;
+        // An empty SidecarService asks for a proxy with default settings.
+        case SIDECAR ->
+            set
+                || Normalizer.object(field, value).asMap().values().stream()
+                    .anyMatch(JsonElement::isJsonObject);
+        default -> set;
+      };
+    }
+  }
+}
