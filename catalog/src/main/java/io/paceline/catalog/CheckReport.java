@@ -1,17 +1,16 @@
 package io.paceline.catalog;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.auto.value.AutoValue;
+import io.paceline.validation.Arguments;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The last known result of one health check of an instance. The check itself runs in the owner's
  * process.
  */
-public final class CheckReport {
+@AutoValue
+public abstract class CheckReport {
   /** Longer outputs are truncated, because each record is replicated to every peer. */
   public static final int OUTPUT_BYTES_MAX = 512;
 
@@ -20,23 +19,7 @@ public final class CheckReport {
 
   private static final String MAINTENANCE = "maintenance";
 
-  private final String id;
-  private final String name;
-  private final HealthStatus status;
-  private final String type;
-  private final String notes;
-  private final String output;
-  private final String definition;
-
-  private CheckReport(Builder builder) {
-    id = builder.id;
-    name = builder.name;
-    status = builder.status;
-    type = builder.type;
-    notes = builder.notes;
-    output = builder.output;
-    definition = builder.definition;
-  }
+  CheckReport() {}
 
   /**
    * A builder for the result of a check.
@@ -44,68 +27,56 @@ public final class CheckReport {
    * @throws IllegalArgumentException if the id is empty
    */
   public static Builder builder(String id, HealthStatus status) {
-    return new Builder(id, status);
+    if (id.isEmpty()) {
+      throw new IllegalArgumentException("a check needs an id");
+    }
+    return new AutoValue_CheckReport.Builder()
+        .id(id)
+        .name(id)
+        .status(status)
+        .type("")
+        .notes("")
+        .output("");
   }
 
   /** A builder initialized from this check. */
-  public Builder toBuilder() {
-    return new Builder(id, status)
-        .name(name)
-        .type(type)
-        .notes(notes)
-        .output(output)
-        .definition(definition);
-  }
+  public abstract Builder toBuilder();
 
   /** The id, unique within the instance. */
-  public String id() {
-    return id;
-  }
+  public abstract String id();
 
   /** The display name. */
-  public String name() {
-    return name;
-  }
+  public abstract String name();
 
   /** The last result. */
-  public HealthStatus status() {
-    return status;
-  }
+  public abstract HealthStatus status();
 
   /** Free text that says how it is checked, for instance {@code ttl} or {@code http}. */
-  public String type() {
-    return type;
-  }
+  public abstract String type();
 
   /** Free text for operators. */
-  public String notes() {
-    return notes;
-  }
+  public abstract String notes();
 
   /** The output of the last run. */
-  public String output() {
-    return output;
-  }
+  public abstract String output();
 
   /**
    * How an external monitor such as consul-esm should run the check: Consul's {@code Definition},
    * as JSON. Paceline only stores it.
    */
-  public Optional<String> definition() {
-    return definition.isEmpty() ? Optional.empty() : Optional.of(definition);
-  }
+  public abstract Optional<String> definition();
 
   /**
    * Whether this is a node check. Gossip replicates only services, so a node check is copied into
    * each service of its node, with the type prefix {@code node/}.
    */
   public boolean isNodeCheck() {
-    return type.startsWith(NODE_TYPE_PREFIX);
+    return type().startsWith(NODE_TYPE_PREFIX);
   }
 
   /** Whether it marks its service, or its node, as under maintenance. */
   public boolean isMaintenance() {
-    return type.equals(MAINTENANCE) || type.equals(NODE_TYPE_PREFIX + MAINTENANCE);
+    return type().equals(MAINTENANCE) || type().equals(NODE_TYPE_PREFIX + MAINTENANCE);
   }
 
   /** Cuts at a code point, so that the text stays valid UTF-8. */
@@ -121,89 +92,51 @@ public final class CheckReport {
     return new String(utf8, 0, end, StandardCharsets.UTF_8);
   }
 
+  /** Without the definition, which may hold secrets. */
   @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof CheckReport that
-        && id.equals(that.id)
-        && name.equals(that.name)
-        && status == that.status
-        && type.equals(that.type)
-        && notes.equals(that.notes)
-        && output.equals(that.output)
-        && definition.equals(that.definition);
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(id, name, status, type, notes, output, definition);
-  }
-
-  @Override
-  public String toString() {
-    return "Check[id=%s, name=%s, status=%s, type=%s, notes=%s, output=%s]"
-        .formatted(id, name, status, type, notes, output);
+  public final String toString() {
+    return "CheckReport{id=%s, name=%s, status=%s, type=%s, notes=%s, output=%s}"
+        .formatted(id(), name(), status(), type(), notes(), output());
   }
 
   /** Builds a check. Not thread-safe. */
-  public static final class Builder {
-    private final String id;
-    private String name;
-    private HealthStatus status;
-    private String type = "";
-    private String notes = "";
-    private String output = "";
-    private String definition = "";
-
-    private Builder(String id, HealthStatus status) {
-      if (id.isEmpty()) {
-        throw new IllegalArgumentException("a check needs an id");
-      }
-      this.id = id;
-      this.name = id;
-      this.status = requireNonNull(status, "status");
-    }
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /** The display name; the id by default. */
-    public Builder name(String value) {
-      name = requireNonNull(value, "name");
-      return this;
-    }
+    public abstract Builder name(String value);
 
     /** Replaces the last result. */
-    public Builder status(HealthStatus value) {
-      status = requireNonNull(value, "status");
-      return this;
-    }
+    public abstract Builder status(HealthStatus value);
 
     /** How it is checked; empty by default. */
-    public Builder type(String value) {
-      type = requireNonNull(value, "type");
-      return this;
-    }
+    public abstract Builder type(String value);
 
     /** Free text for operators; empty by default. */
-    public Builder notes(String value) {
-      notes = requireNonNull(value, "notes");
-      return this;
-    }
+    public abstract Builder notes(String value);
 
     /** Truncated to {@value CheckReport#OUTPUT_BYTES_MAX} bytes of UTF-8; empty by default. */
-    public Builder output(String value) {
-      output = truncate(value);
-      return this;
-    }
+    public abstract Builder output(String value);
 
     /**
      * See {@link CheckReport#definition}; empty for none, the default. Every member can read it.
      */
     public Builder definition(String value) {
-      definition = requireNonNull(value, "definition");
-      return this;
+      return definition(Arguments.unlessEmpty("definition", value));
     }
 
     /** Builds the immutable check. */
     public CheckReport build() {
-      return new CheckReport(this);
+      return output(truncate(output())).autoBuild();
     }
+
+    abstract Builder id(String value);
+
+    abstract Builder definition(Optional<String> value);
+
+    abstract String output();
+
+    abstract CheckReport autoBuild();
   }
 }

@@ -1,13 +1,10 @@
 package io.paceline.catalog;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Objects;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An address as it is written in options, settings and files: a host with an optional port. This is
@@ -23,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nothing is resolved here.
  */
-public final class HostAndPort {
+@AutoValue
+public abstract class HostAndPort {
   private static final int PORT_MAX = 65_535;
 
   private static final String OCTET = "(25[0-5]|2[0-4]\\d|1?\\d?\\d)";
@@ -33,13 +31,7 @@ public final class HostAndPort {
   private static final Pattern PORT = Pattern.compile("\\d{1,5}");
   private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,252}");
 
-  private final String host;
-  private final int port;
-
-  private HostAndPort(String host, int port) {
-    this.host = requireNonNull(host, "host");
-    this.port = Arguments.uint16("port", port);
-  }
+  HostAndPort() {}
 
   /**
    * A host, without brackets, and a port. The host is not validated.
@@ -47,7 +39,7 @@ public final class HostAndPort {
    * @throws IllegalArgumentException unless the port is 0 to 65535
    */
   public static HostAndPort of(String host, int port) {
-    return new HostAndPort(host, port);
+    return new AutoValue_HostAndPort(host, Arguments.uint16("port", port));
   }
 
   /**
@@ -58,13 +50,13 @@ public final class HostAndPort {
    */
   public static HostAndPort parse(String text, int defaultPort) {
     HostAndPort parsed = split(text, defaultPort);
-    if (parsed.port == 0) {
+    if (parsed.port() == 0) {
       throw invalid(text, "its port must be 1 to " + PORT_MAX);
     }
-    if (parsed.host.isEmpty()) {
-      return new HostAndPort("localhost", parsed.port);
+    if (parsed.host().isEmpty()) {
+      return of("localhost", parsed.port());
     }
-    requireHost(text, parsed.host);
+    requireHost(text, parsed.host());
     return parsed;
   }
 
@@ -78,9 +70,9 @@ public final class HostAndPort {
    */
   public static HostAndPort parseLocal(String text, int defaultPort) {
     HostAndPort parsed = split(text, defaultPort);
-    if (!parsed.host.isEmpty()) {
-      int slash = parsed.host.indexOf('/');
-      requireHost(text, slash < 0 ? parsed.host : parsed.host.substring(0, slash));
+    if (!parsed.host().isEmpty()) {
+      int slash = parsed.host().indexOf('/');
+      requireHost(text, slash < 0 ? parsed.host() : parsed.host().substring(0, slash));
     }
     return parsed;
   }
@@ -100,7 +92,7 @@ public final class HostAndPort {
       throw invalid(text, "it is empty");
     }
     String host = text.startsWith("[") ? text.substring(1, end - 1) : text.substring(0, end);
-    return new HostAndPort(host, end == text.length() ? defaultPort : port(text, end));
+    return of(host, end == text.length() ? defaultPort : port(text, end));
   }
 
   /** Parses the port after the colon at this index. */
@@ -145,33 +137,19 @@ public final class HostAndPort {
   }
 
   /** A name or an IP address, without brackets; see also {@link #parseLocal}. */
-  public String host() {
-    return host;
-  }
+  public abstract String host();
 
   /** The port, 0 to 65535. */
-  public int port() {
-    return port;
-  }
+  public abstract int port();
 
   /** Whether the host is an IP address, so that there is no name to resolve. */
   public boolean isIpAddress() {
-    return host.indexOf(':') >= 0 || IPV4.matcher(host).matches();
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof HostAndPort that && host.equals(that.host) && port == that.port;
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(host, port);
+    return host().indexOf(':') >= 0 || IPV4.matcher(host()).matches();
   }
 
   /** {@code db-1:7946} or {@code [2001:db8::1]:7946}. */
   @Override
-  public String toString() {
-    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+  public final String toString() {
+    return (host().indexOf(':') < 0 ? host() : "[" + host() + "]") + ":" + port();
   }
 }

@@ -1,30 +1,18 @@
 package io.paceline.catalog;
 
-import static java.util.Objects.requireNonNull;
-
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import com.google.auto.value.AutoValue;
 
 /** An instance together with its node, as a catalog shows it (Consul's service entry). */
-public final class ServiceEntry {
+@AutoValue
+public abstract class ServiceEntry {
 
-  private final ServiceInstance instance;
-  private final NodeEntry node;
-  private final Suspicion suspicion;
-  private final boolean stale;
-
-  private ServiceEntry(
-      ServiceInstance instance, NodeEntry node, Suspicion suspicion, boolean stale) {
-    this.instance =
-        instance.node().isPresent() ? instance : instance.toBuilder().node(node.name()).build();
-    this.node = requireNonNull(node, "node");
-    this.suspicion = requireNonNull(suspicion, "suspicion");
-    this.stale = stale;
-  }
+  ServiceEntry() {}
 
   /** An instance on its node, for implementations of a catalog. Fills in a missing node name. */
   public static ServiceEntry of(ServiceInstance instance, NodeEntry node, Suspicion suspicion) {
-    return new ServiceEntry(instance, node, suspicion, false);
+    ServiceInstance placed =
+        instance.node().isPresent() ? instance : instance.toBuilder().node(node.name()).build();
+    return new AutoValue_ServiceEntry(placed, node, suspicion, false);
   }
 
   /** An entry whose owner is not suspected. */
@@ -33,58 +21,29 @@ public final class ServiceEntry {
   }
 
   /** The instance, as its owner describes it. */
-  public ServiceInstance instance() {
-    return instance;
-  }
+  public abstract ServiceInstance instance();
 
   /** The node that the instance runs on. */
-  public NodeEntry node() {
-    return node;
-  }
+  public abstract NodeEntry node();
 
   /** How strongly the owner is currently suspected. */
-  public Suspicion suspicion() {
-    return suspicion;
-  }
+  public abstract Suspicion suspicion();
 
   /** Whether the owner is suspected. */
   public boolean suspect() {
-    return suspicion != Suspicion.NONE;
+    return suspicion() != Suspicion.NONE;
   }
 
   /** Whether this is the last known state of an instance in a stale {@link RemoteDatacenter}. */
-  public boolean isStale() {
-    return stale;
-  }
+  public abstract boolean isStale();
 
   /** The same entry, marked stale, for implementations of a catalog. */
   public ServiceEntry asStale() {
-    return new ServiceEntry(instance, node, suspicion, true);
+    return new AutoValue_ServiceEntry(instance(), node(), suspicion(), true);
   }
 
   /** Where to reach it: the instance's own address, else its node's. */
   public String address() {
-    return instance.address().orElse(node.address());
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return this == other
-        || (other instanceof ServiceEntry that
-            && instance.equals(that.instance)
-            && node.equals(that.node)
-            && suspicion == that.suspicion
-            && stale == that.stale);
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(instance, node, suspicion, stale);
-  }
-
-  @Override
-  public String toString() {
-    return "ServiceEntry[instance=%s, node=%s, suspicion=%s, stale=%s]"
-        .formatted(instance, node, suspicion, stale);
+    return instance().address().orElse(node().address());
   }
 }

@@ -1,7 +1,6 @@
 package io.paceline.catalog;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.auto.value.AutoValue;
 import io.paceline.collect.OrderedMap;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
@@ -10,115 +9,86 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** One running copy of a service; immutable. Its identity in a cluster is {@code (node, id)}. */
-public final class ServiceInstance {
-  private final InstanceFields fields;
+@AutoValue
+public abstract class ServiceInstance {
 
-  private ServiceInstance(InstanceFields fields) {
-    this.fields = fields;
-  }
+  ServiceInstance() {}
 
   /** A builder for an instance of this service; see {@link Builder#service} for valid names. */
   public static Builder builder(String service) {
-    return new Builder(service);
+    return new AutoValue_ServiceInstance.Builder()
+        .service(service)
+        .setId(service)
+        .setPort(0)
+        .setTaggedAddresses(Map.of())
+        .setTransport(Transport.TCP)
+        .setTags(List.of())
+        .setEnableTagOverride(false)
+        .setAttributes(TxtAttributes.NONE)
+        .setMeta(Map.of())
+        .setWeights(Weights.DEFAULT)
+        .setWarmUp(Duration.ZERO)
+        .setChecks(List.of());
   }
 
   /** A builder initialized from this instance. */
-  public Builder toBuilder() {
-    return new Builder(fields);
-  }
+  public abstract Builder toBuilder();
 
   /** The service's name, which need not be a DNS label. */
-  public String service() {
-    return fields.service();
-  }
+  public abstract String service();
 
   /** The id, unique among the owner's instances. */
-  public String id() {
-    return fields.id();
-  }
+  public abstract String id();
 
   /** The name of its node. Always present after registration. */
-  public Optional<String> node() {
-    return fields.node();
-  }
+  public abstract Optional<String> node();
 
   /** Its node, if that runs no member: for instance a managed database. */
-  public Optional<NodeEntry> externalNode() {
-    return fields.externalNode();
-  }
+  public abstract Optional<NodeEntry> externalNode();
 
   /** Its own IP address or host name. {@link ServiceEntry#address} falls back to the node's. */
-  public Optional<String> address() {
-    return fields.address();
-  }
+  public abstract Optional<String> address();
 
   /** The port; 0 is legal in SRV records. */
-  public int port() {
-    return fields.port();
-  }
+  public abstract int port();
 
   /** Further addresses by tag, for instance {@code wan}. */
-  public Map<String, TaggedAddress> taggedAddresses() {
-    return fields.taggedAddresses();
-  }
+  public abstract Map<String, TaggedAddress> taggedAddresses();
 
   /** TCP or UDP. */
-  public Transport transport() {
-    return fields.transport();
-  }
+  public abstract Transport transport();
 
   /** Free-form labels, in the order given. */
-  public List<String> tags() {
-    return fields.tags();
-  }
+  public abstract List<String> tags();
 
   /** Consul's flag of this name. It has no effect on gossip, where only the owner writes. */
-  public boolean enableTagOverride() {
-    return fields.enableTagOverride();
-  }
+  public abstract boolean enableTagOverride();
 
   /** The contents of its TXT record (RFC 6763 section 6). */
-  public TxtAttributes attributes() {
-    return fields.attributes();
-  }
+  public abstract TxtAttributes attributes();
 
   /** Consul's service meta: key-value metadata, which DNS does not show by default. */
-  public Map<String, String> meta() {
-    return fields.meta();
-  }
+  public abstract Map<String, String> meta();
 
   /** Its share of the traffic. */
-  public Weights weights() {
-    return fields.weights();
-  }
+  public abstract Weights weights();
 
   /** Its failure domain, for zone preference. */
-  public Optional<String> zone() {
-    return fields.zone();
-  }
+  public abstract Optional<String> zone();
 
   /** Present if new work should go elsewhere; existing work is finished until this time. */
-  public Optional<Instant> drainingUntil() {
-    return fields.drainingUntil();
-  }
+  public abstract Optional<Instant> drainingUntil();
 
   /** The time over which its weight ramps up. */
-  public Duration warmUp() {
-    return fields.warmUp();
-  }
+  public abstract Duration warmUp();
 
   /** The start of the warm-up. Registration fills it in if there is a warm-up. */
-  public Optional<Instant> startedAt() {
-    return fields.startedAt();
-  }
+  public abstract Optional<Instant> startedAt();
 
   /** The last results of its health checks. */
-  public List<CheckReport> checks() {
-    return fields.checks();
-  }
+  public abstract List<CheckReport> checks();
 
   /** The worst status of its checks; passing if it has none. */
   public HealthStatus health() {
@@ -134,121 +104,56 @@ public final class ServiceInstance {
     return checks().stream().filter(check -> check.id().equals(checkId)).findFirst();
   }
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return this == other || (other instanceof ServiceInstance that && fields.equals(that.fields));
-  }
-
-  @Override
-  public int hashCode() {
-    return fields.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return fields.toString().replaceFirst("\\w+", "ServiceInstance");
-  }
-
   /** Not thread-safe. A setter throws {@link IllegalArgumentException} for an invalid value. */
-  public static final class Builder {
-    private String service;
-    private String id;
-    private Optional<String> node = Optional.empty();
-    private Optional<NodeEntry> externalNode = Optional.empty();
-    private Optional<String> address = Optional.empty();
-    private int port;
-    private Map<String, TaggedAddress> taggedAddresses = Map.of();
-    private Transport transport = Transport.TCP;
-    private List<String> tags = List.of();
-    private boolean enableTagOverride;
-    private TxtAttributes attributes = TxtAttributes.NONE;
-    private Map<String, String> meta = Map.of();
-    private Weights weights = Weights.DEFAULT;
-    private Optional<String> zone = Optional.empty();
-    private Optional<Instant> drainingUntil = Optional.empty();
-    private Duration warmUp = Duration.ZERO;
-    private Optional<Instant> startedAt = Optional.empty();
-    private List<CheckReport> checks = List.of();
-
-    private Builder(String service) {
-      this.service = Arguments.name("service name", service);
-      this.id = service;
-    }
-
-    private Builder(InstanceFields from) {
-      service = from.service();
-      id = from.id();
-      node = from.node();
-      externalNode = from.externalNode();
-      address = from.address();
-      port = from.port();
-      taggedAddresses = from.taggedAddresses();
-      transport = from.transport();
-      tags = from.tags();
-      enableTagOverride = from.enableTagOverride();
-      attributes = from.attributes();
-      meta = from.meta();
-      weights = from.weights();
-      zone = from.zone();
-      drainingUntil = from.drainingUntil();
-      warmUp = from.warmUp();
-      startedAt = from.startedAt();
-      checks = from.checks();
-    }
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /** 1 to 255 bytes without control characters. Does not change the id. */
     public Builder service(String value) {
-      service = Arguments.name("service name", value);
-      return this;
+      return setService(Arguments.name("service name", value));
     }
 
     /** 1 to 255 bytes without control characters; the service's name by default. */
     public Builder id(String value) {
-      id = Arguments.name("service id", value);
-      return this;
+      return setId(Arguments.name("service id", value));
     }
 
     /** Filled in on registration. An empty text clears it; an external node overrides it. */
     public Builder node(String value) {
-      node = Arguments.unlessEmpty("node", value).map(name -> Arguments.name("node name", name));
-      return this;
+      return setNode(
+          Arguments.unlessEmpty("node", value).map(name -> Arguments.name("node name", name)));
     }
 
     /** Places the instance on a node that runs no member, and adds that node to the catalog. */
     public Builder externalNode(NodeEntry value) {
       Arguments.name("node name", value.name());
-      externalNode = Optional.of(value);
-      return this;
+      return setExternalNode(Optional.of(value));
     }
 
     /** IP address or host name. An empty text restores the default, the node's address. */
     public Builder address(String value) {
-      address = Arguments.unlessEmpty("address", value);
-      return this;
+      return setAddress(Arguments.unlessEmpty("address", value));
     }
 
     /** 0 to 65535; 0 by default. */
     public Builder port(int value) {
-      port = Arguments.uint16("port", value);
-      return this;
+      return setPort(Arguments.uint16("port", value));
     }
 
     /** Further addresses by tag; none by default. */
     public Builder taggedAddresses(Map<String, TaggedAddress> value) {
-      taggedAddresses = OrderedMap.copyOf(value);
-      return this;
+      return setTaggedAddresses(OrderedMap.copyOf(value));
     }
 
     /** TCP by default. */
     public Builder transport(Transport value) {
-      transport = requireNonNull(value, "transport");
-      return this;
+      return setTransport(value);
     }
 
     /** Free-form labels; none by default. */
     public Builder tags(List<String> value) {
-      tags = List.copyOf(value);
-      return this;
+      return setTags(List.copyOf(value));
     }
 
     /** Free-form labels; none by default. */
@@ -258,14 +163,12 @@ public final class ServiceInstance {
 
     /** Consul's flag of this name; false by default. */
     public Builder enableTagOverride(boolean value) {
-      enableTagOverride = value;
-      return this;
+      return setEnableTagOverride(value);
     }
 
     /** The contents of the TXT record; empty by default. */
     public Builder attributes(TxtAttributes value) {
-      attributes = requireNonNull(value, "attributes");
-      return this;
+      return setAttributes(value);
     }
 
     /** The contents of the TXT record, as keys with text values. */
@@ -275,55 +178,47 @@ public final class ServiceInstance {
 
     /** Key-value metadata; none by default. */
     public Builder meta(Map<String, String> value) {
-      meta = OrderedMap.copyOf(value);
-      return this;
+      return setMeta(OrderedMap.copyOf(value));
     }
 
     /** Share of the traffic; {@link Weights#DEFAULT} by default. */
     public Builder weights(Weights value) {
-      weights = requireNonNull(value, "weights");
-      return this;
+      return setWeights(value);
     }
 
     /** The failure domain. An empty text restores the default, an unknown zone. */
     public Builder zone(String value) {
-      zone = Arguments.unlessEmpty("zone", value);
-      return this;
+      return setZone(Arguments.unlessEmpty("zone", value));
     }
 
     /** Drains until this time, truncated to milliseconds; not draining by default. */
     public Builder drainingUntil(Instant value) {
-      drainingUntil = Optional.of(Arguments.epochMillis("end of draining", value));
-      return this;
+      return setDrainingUntil(Optional.of(Arguments.epochMillis("end of draining", value)));
     }
 
     /** Cancels the draining. */
     public Builder notDraining() {
-      drainingUntil = Optional.empty();
-      return this;
+      return setDrainingUntil(Optional.empty());
     }
 
     /** The time over which the weight ramps up; not negative, and zero by default. */
     public Builder warmUp(Duration value) {
-      warmUp = Arguments.notNegative("warm-up", value);
-      return this;
+      return setWarmUp(Arguments.notNegative("warm-up", value));
     }
 
     /** The start of the warm-up, truncated to milliseconds; by default the time of registration. */
     public Builder startedAt(Instant value) {
-      startedAt = Optional.of(Arguments.epochMillis("start time", value));
-      return this;
+      return setStartedAt(Optional.of(Arguments.epochMillis("start time", value)));
     }
 
     /** Last results of health checks that run elsewhere; none by default. */
     public Builder checks(List<CheckReport> value) {
-      checks = List.copyOf(value);
-      return this;
+      return setChecks(List.copyOf(value));
     }
 
     /** Replaces the check with the same id, or appends this one. */
     public Builder putCheck(CheckReport check) {
-      List<CheckReport> changed = new ArrayList<>(checks);
+      List<CheckReport> changed = new ArrayList<>(checks());
       changed.replaceAll(old -> old.id().equals(check.id()) ? check : old);
       if (!changed.contains(check)) {
         changed.add(check);
@@ -333,31 +228,59 @@ public final class ServiceInstance {
 
     /** Removes the check with this id, if there is one. */
     public Builder removeCheck(String checkId) {
-      return checks(checks.stream().filter(check -> !checkId.equals(check.id())).toList());
+      return checks(checks().stream().filter(check -> !checkId.equals(check.id())).toList());
     }
 
     /** Builds the instance. */
     public ServiceInstance build() {
-      return new ServiceInstance(
-          new InstanceFields(
-              service,
-              id,
-              externalNode.isPresent() ? externalNode.map(NodeEntry::name) : node,
-              externalNode,
-              address,
-              port,
-              taggedAddresses,
-              transport,
-              tags,
-              enableTagOverride,
-              attributes,
-              meta,
-              weights,
-              zone,
-              drainingUntil,
-              warmUp,
-              startedAt,
-              checks));
+      if (externalNode().isPresent()) {
+        setNode(externalNode().map(NodeEntry::name));
+      }
+      return autoBuild();
     }
+
+    // Generated. The public setters validate and copy first.
+
+    abstract Builder setService(String value);
+
+    abstract Builder setId(String value);
+
+    abstract Builder setNode(Optional<String> value);
+
+    abstract Builder setExternalNode(Optional<NodeEntry> value);
+
+    abstract Builder setAddress(Optional<String> value);
+
+    abstract Builder setPort(int value);
+
+    abstract Builder setTaggedAddresses(Map<String, TaggedAddress> value);
+
+    abstract Builder setTransport(Transport value);
+
+    abstract Builder setTags(List<String> value);
+
+    abstract Builder setEnableTagOverride(boolean value);
+
+    abstract Builder setAttributes(TxtAttributes value);
+
+    abstract Builder setMeta(Map<String, String> value);
+
+    abstract Builder setWeights(Weights value);
+
+    abstract Builder setZone(Optional<String> value);
+
+    abstract Builder setDrainingUntil(Optional<Instant> value);
+
+    abstract Builder setWarmUp(Duration value);
+
+    abstract Builder setStartedAt(Optional<Instant> value);
+
+    abstract Builder setChecks(List<CheckReport> value);
+
+    abstract Optional<NodeEntry> externalNode();
+
+    abstract List<CheckReport> checks();
+
+    abstract ServiceInstance autoBuild();
   }
 }

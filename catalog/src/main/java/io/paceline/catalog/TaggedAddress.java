@@ -1,24 +1,16 @@
 package io.paceline.catalog;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A further address of an instance, for instance the one that other networks use (Consul: {@code
  * ServiceAddress}).
  */
-public final class TaggedAddress {
+@AutoValue
+public abstract class TaggedAddress {
 
-  private final String address;
-  private final int port;
-
-  private TaggedAddress(String address, int port) {
-    this.address = requireNonNull(address, "address");
-    this.port = Arguments.uint16("port", port);
-  }
+  TaggedAddress() {}
 
   /**
    * An IP address or host name with its port.
@@ -26,31 +18,12 @@ public final class TaggedAddress {
    * @throws IllegalArgumentException unless the port is 0 to 65535
    */
   public static TaggedAddress of(String address, int port) {
-    return new TaggedAddress(address, port);
+    return new AutoValue_TaggedAddress(address, Arguments.uint16("port", port));
   }
 
   /** The IP address or host name. */
-  public String address() {
-    return address;
-  }
+  public abstract String address();
 
   /** The port, 0 to 65535. */
-  public int port() {
-    return port;
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof TaggedAddress that && address.equals(that.address) && port == that.port;
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(address, port);
-  }
-
-  @Override
-  public String toString() {
-    return "TaggedAddress[address=%s, port=%s]".formatted(address, port);
-  }
+  public abstract int port();
 }

@@ -1,13 +1,13 @@
 package io.paceline.catalog;
 
+import com.google.auto.value.AutoValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The attributes of an instance that become the strings of its TXT record (RFC 6763 section 6), in
@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * regard to case; values are opaque bytes and may be absent ({@code key} differs from {@code
  * key=}).
  */
-public final class TxtAttributes {
+@AutoValue
+public abstract class TxtAttributes {
   /** No attributes: a TXT record with one empty string. */
-  public static final TxtAttributes NONE = new TxtAttributes(List.of());
+  public static final TxtAttributes NONE = new AutoValue_TxtAttributes(List.of());
 
   /** All strings of a TXT record together, each with its length byte (RFC 6763 section 6.2). */
   public static final int BYTES_MAX = 8_900;
@@ -25,20 +26,9 @@ public final class TxtAttributes {
   private static final int STRING_BYTES_MAX = 255;
 
   /** One attribute: a key, with or without a value. */
-  public static final class Attribute {
-    private final String key;
-    private final Optional<Bytes> value;
-
-    private Attribute(String key, Optional<Bytes> value) {
-      requireKey(key);
-      int bytes = key.length() + value.map(v -> v.size() + 1).orElse(0);
-      if (bytes > STRING_BYTES_MAX) {
-        throw new IllegalArgumentException(
-            "TXT attribute \"" + key + "\" takes " + bytes + " bytes, at most 255 are allowed");
-      }
-      this.key = key;
-      this.value = value;
-    }
+  @AutoValue
+  public abstract static class Attribute {
+    Attribute() {}
 
     /**
      * An attribute without a value: {@code key}.
@@ -46,7 +36,7 @@ public final class TxtAttributes {
      * @throws IllegalArgumentException if the key is invalid, or the attribute exceeds 255 bytes
      */
     public static Attribute of(String key) {
-      return new Attribute(key, Optional.empty());
+      return checked(key, Optional.empty());
     }
 
     /**
@@ -55,32 +45,23 @@ public final class TxtAttributes {
      * @throws IllegalArgumentException if the key is invalid, or the attribute exceeds 255 bytes
      */
     public static Attribute of(String key, Bytes value) {
-      return new Attribute(key, Optional.of(value));
+      return checked(key, Optional.of(value));
     }
 
     /** Printable ASCII without {@code =}. */
-    public String key() {
-      return key;
-    }
+    public abstract String key();
 
     /** Absent for an attribute without {@code =} (RFC 6763 section 6.4). */
-    public Optional<Bytes> value() {
-      return value;
-    }
+    public abstract Optional<Bytes> value();
 
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Attribute that && key.equals(that.key) && value.equals(that.value);
-    }
-
-    @Override
-    public int hashCode() {
-      return Objects.hash(key, value);
-    }
-
-    @Override
-    public String toString() {
-      return "Attribute[key=%s, value=%s]".formatted(key, value);
+    private static Attribute checked(String key, Optional<Bytes> value) {
+      requireKey(key);
+      int bytes = key.length() + value.map(v -> v.size() + 1).orElse(0);
+      if (bytes > STRING_BYTES_MAX) {
+        throw new IllegalArgumentException(
+            "TXT attribute \"" + key + "\" takes " + bytes + " bytes, at most 255 are allowed");
+      }
+      return new AutoValue_TxtAttributes_Attribute(key, value);
     }
 
     private static void requireKey(String key) {
@@ -92,11 +73,7 @@ public final class TxtAttributes {
     }
   }
 
-  private final List<Attribute> entries;
-
-  private TxtAttributes(List<Attribute> entries) {
-    this.entries = entries;
-  }
+  TxtAttributes() {}
 
   /**
    * Keeps the first of several attributes whose keys differ in case only (RFC 6763 section 6.4).
@@ -115,7 +92,7 @@ public final class TxtAttributes {
       throw new IllegalArgumentException(
           "TXT attributes take " + bytes + " bytes, at most " + BYTES_MAX + " are allowed");
     }
-    return unique.isEmpty() ? NONE : new TxtAttributes(List.copyOf(unique.values()));
+    return unique.isEmpty() ? NONE : new AutoValue_TxtAttributes(List.copyOf(unique.values()));
   }
 
   /** Attributes with text values, in the map's order of iteration. */
@@ -126,23 +103,21 @@ public final class TxtAttributes {
   }
 
   /** The attributes in record order. */
-  public List<Attribute> entries() {
-    return entries;
-  }
+  public abstract List<Attribute> entries();
 
   /** Whether there are no attributes. */
   public boolean isEmpty() {
-    return entries.isEmpty();
+    return entries().isEmpty();
   }
 
   /** Whether the key is there, with or without a value. */
   public boolean contains(String key) {
-    return entries.stream().anyMatch(e -> e.key().equalsIgnoreCase(key));
+    return entries().stream().anyMatch(e -> e.key().equalsIgnoreCase(key));
   }
 
   /** The value of a key as UTF-8 text; absent if the key is missing or has no value. */
   public Optional<String> text(String key) {
-    return entries.stream()
+    return entries().stream()
         .filter(e -> e.key().equalsIgnoreCase(key))
         .findFirst()
         .flatMap(Attribute::value)
@@ -151,7 +126,7 @@ public final class TxtAttributes {
 
   /** The strings of the TXT record: {@code key} or {@code key=value}, each at most 255 bytes. */
   public List<Bytes> strings() {
-    return entries.stream().map(TxtAttributes::string).toList();
+    return entries().stream().map(TxtAttributes::string).toList();
   }
 
   private static Bytes string(Attribute entry) {
@@ -168,21 +143,11 @@ public final class TxtAttributes {
   }
 
   private static String lowerCase(String key) {
-    return key.toLowerCase(java.util.Locale.ROOT);
+    return key.toLowerCase(Locale.ROOT);
   }
 
   @Override
-  public boolean equals(Object other) {
-    return other instanceof TxtAttributes that && entries.equals(that.entries);
-  }
-
-  @Override
-  public int hashCode() {
-    return entries.hashCode();
-  }
-
-  @Override
-  public String toString() {
-    return entries.stream().map(Attribute::key).toList().toString();
+  public final String toString() {
+    return entries().stream().map(Attribute::key).toList().toString();
   }
 }

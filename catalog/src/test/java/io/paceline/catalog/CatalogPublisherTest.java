@@ -51,7 +51,7 @@ class CatalogPublisherTest {
       if (throwing) {
         throw new IllegalStateException("thrown by the test");
       }
-      notifications.add(event.getClass().getSimpleName());
+      notifications.add(event.getClass().getSuperclass().getSimpleName());
       if (event instanceof Current current) {
         state.clear();
         current.view().entries().forEach(this::add);

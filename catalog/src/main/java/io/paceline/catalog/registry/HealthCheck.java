@@ -1,12 +1,17 @@
 package io.paceline.catalog.registry;
 
+import static io.paceline.catalog.probe.CheckSource.text;
 import static java.util.Objects.requireNonNull;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.probe.CheckSource;
 import io.paceline.catalog.probe.HttpCheckRequest;
 import io.paceline.catalog.probe.Probe;
+import io.paceline.validation.Arguments;
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -26,7 +31,8 @@ import java.util.concurrent.Callable;
  * <p>A check begins critical and stays so until its first run, at a random moment within the first
  * interval; {@link Builder#initially} changes that.
  */
-public final class HealthCheck {
+@AutoValue
+public abstract class HealthCheck {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
@@ -34,19 +40,14 @@ public final class HealthCheck {
   private static final Duration TIME_MAX = Duration.ofDays(150 * 365); // fits a long of nanoseconds
   private static final int THRESHOLD_MAX = 1_000;
 
-  /** A private copy that never changes. */
-  private final Builder settings;
-
-  private HealthCheck(Builder builder) {
-    settings = builder.copy();
-  }
+  HealthCheck() {}
 
   /**
    * A TTL check: the service must call {@link ServiceRegistry#report} at least this often, or the
    * check becomes critical.
    */
   public static Builder ttl(Duration ttl) {
-    return new Builder("ttl", new CheckSource.Ttl()).interval(ttl);
+    return builder("ttl", new CheckSource.Ttl()).interval(ttl);
   }
 
   /**
@@ -62,12 +63,12 @@ public final class HealthCheck {
   public static Builder http(String url, Map<String, String> headers) {
     HttpCheckRequest request =
         new HttpCheckRequest("GET", HttpCheckRequest.parse(url), headers, "");
-    return new Builder("http", new Probe.Http(request, Probe.Tls.VERIFIED, false));
+    return builder("http", new Probe.Http(request, Probe.Tls.VERIFIED, false));
   }
 
   /** Passes if a connection is accepted. */
   public static Builder tcp(String host, int port) {
-    return new Builder("tcp", new Probe.Tcp(Probe.target(host, port), null));
+    return builder("tcp", new Probe.Tcp(Probe.target(host, port), null));
   }
 
   /**
@@ -77,17 +78,17 @@ public final class HealthCheck {
    * @param service the gRPC service to check; empty for the server as a whole
    */
   public static Builder grpc(String host, int port, String service) {
-    return new Builder("grpc", new Probe.Grpc(Probe.target(host, port), service, null));
+    return builder("grpc", new Probe.Grpc(Probe.target(host, port), service, null));
   }
 
   /** Sends a datagram; critical only if the host rejects it by ICMP. */
   public static Builder udp(String host, int port) {
-    return new Builder("udp", new Probe.Udp(Probe.target(host, port)));
+    return builder("udp", new Probe.Udp(Probe.target(host, port)));
   }
 
   /** Passes if an HTTP/2 ping is acknowledged; in the clear unless {@link Builder#tls} is set. */
   public static Builder h2ping(String host, int port) {
-    return new Builder("h2ping", new Probe.H2Ping(Probe.target(host, port), null));
+    return builder("h2ping", new Probe.H2Ping(Probe.target(host, port), null));
   }
 
   /**
@@ -97,7 +98,7 @@ public final class HealthCheck {
    * @param serviceId the instance's id; empty for the health of the node as a whole
    */
   public static Builder alias(String node, String serviceId) {
-    return new Builder(
+    return builder(
         "alias",
         new CheckSource.Alias(
             requireNonNull(node, "node"), requireNonNull(serviceId, "serviceId")));
@@ -109,77 +110,84 @@ public final class HealthCheck {
    * timeout, and is not called again until it returns.
    */
   public static Builder callback(Callable<CheckResult> callback) {
-    Builder builder = new Builder("callback", new CheckSource.Callback());
-    builder.callback = Optional.of(requireNonNull(callback, "callback"));
-    return builder;
+    return builder("callback", new CheckSource.Callback()).callback(callback);
+  }
+
+  private static Builder builder(String type, CheckSource source) {
+    return new AutoValue_HealthCheck.Builder()
+        .type(type)
+        .source(source)
+        .id(type)
+        .name("")
+        .notes("")
+        .interval(INTERVAL)
+        .timeout(TIMEOUT)
+        .jitterPercent(10)
+        .successesBeforePassing(1)
+        .failuresBeforeWarning(THRESHOLD_MAX)
+        .failuresBeforeCritical(1)
+        .initially(HealthStatus.CRITICAL);
   }
 
   /** The code that a callback check runs; absent for the other types. */
-  public Optional<Callable<CheckResult>> callback() {
-    return settings.callback;
-  }
+  public abstract Optional<Callable<CheckResult>> callback();
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    return settings.copy();
-  }
+  public abstract Builder toBuilder();
 
   /** The id, as passed to {@code report}. */
-  public String id() {
-    return settings.id;
-  }
+  public abstract String id();
 
   /** The name of the method that made it, such as {@code ttl} or {@code http}. */
-  public String type() {
-    return settings.type;
-  }
+  public abstract String type();
 
   /** The display name. */
-  public String name() {
-    return settings.name;
-  }
+  public abstract String name();
 
   /** Free-form notes for operators. */
-  public String notes() {
-    return settings.notes;
-  }
+  public abstract String notes();
 
   /** The time between runs, or the TTL of a TTL check. */
-  public Duration interval() {
-    return settings.interval;
-  }
+  public abstract Duration interval();
 
   /** The timeout of one run. */
-  public Duration timeout() {
-    return settings.timeout;
-  }
+  public abstract Duration timeout();
 
   /** See {@link Builder#jitterPercent}. */
-  public int jitterPercent() {
-    return settings.jitterPercent;
-  }
+  public abstract int jitterPercent();
 
   /** See {@link Builder#successesBeforePassing}. */
-  public int successesBeforePassing() {
-    return settings.successesBeforePassing;
-  }
+  public abstract int successesBeforePassing();
 
   /** See {@link Builder#failuresBeforeWarning}. */
-  public int failuresBeforeWarning() {
-    return settings.failuresBeforeWarning;
-  }
+  public abstract int failuresBeforeWarning();
 
   /** See {@link Builder#failuresBeforeCritical}. */
-  public int failuresBeforeCritical() {
-    return settings.failuresBeforeCritical;
-  }
+  public abstract int failuresBeforeCritical();
 
   /**
    * The definition from which {@link #of} recreates this check, for instance after a restart. It
    * may contain secrets, such as HTTP headers. Absent for a callback, which cannot be stored.
    */
   public Optional<Map<String, String>> definition() {
-    return CheckDefinition.of(this);
+    if (callback().isPresent()) {
+      return Optional.empty();
+    }
+    Map<String, String> all = new LinkedHashMap<>();
+    source().writeTo(all);
+    all.put("type", type());
+    all.put("id", id());
+    all.put("name", name());
+    all.put("notes", notes());
+    all.put("interval", interval().toString());
+    all.put("timeout", timeout().toString());
+    all.put("jitter", Integer.toString(jitterPercent()));
+    all.put("successes", Integer.toString(successesBeforePassing()));
+    all.put("failures", Integer.toString(failuresBeforeCritical()));
+    all.put("failures-before-warning", Integer.toString(failuresBeforeWarning()));
+    all.put("initially", initially().text());
+    deregisterAfter().ifPresent(after -> all.put("deregister-after", after.toString()));
+    return Optional.of(all);
   }
 
   /**
@@ -188,84 +196,75 @@ public final class HealthCheck {
    * @throws IllegalArgumentException if it does not come from {@link #definition}
    */
   public static HealthCheck of(Map<String, String> definition) {
-    return CheckDefinition.read(definition);
+    try {
+      Builder check =
+          builder(text(definition, "type"), CheckSource.read(definition))
+              .id(text(definition, "id"))
+              .name(text(definition, "name"))
+              .notes(text(definition, "notes"))
+              .interval(Duration.parse(text(definition, "interval")))
+              .timeout(Duration.parse(text(definition, "timeout")))
+              .jitterPercent(number(definition, "jitter"))
+              .successesBeforePassing(number(definition, "successes"))
+              .failuresBeforeCritical(number(definition, "failures"))
+              .failuresBeforeWarning(number(definition, "failures-before-warning"))
+              .initially(HealthStatus.parse(text(definition, "initially")));
+      if (definition.containsKey("deregister-after")) {
+        check.deregisterAfter(Duration.parse(text(definition, "deregister-after")));
+      }
+      return check.build();
+    } catch (DateTimeParseException e) {
+      throw new IllegalArgumentException("not the definition of a check: " + e.getMessage(), e);
+    }
+  }
+
+  private static int number(Map<String, String> definition, String key) {
+    return Integer.parseInt(text(definition, key));
   }
 
   /** See {@link Builder#initially}. */
-  public HealthStatus initially() {
-    return settings.initially;
-  }
+  public abstract HealthStatus initially();
 
   /** See {@link Builder#deregisterAfter}. */
-  public Optional<Duration> deregisterAfter() {
-    return settings.deregisterAfter;
-  }
+  public abstract Optional<Duration> deregisterAfter();
 
   /** Whether this is a TTL check. */
   public boolean isTtl() {
-    return settings.source instanceof CheckSource.Ttl;
+    return source() instanceof CheckSource.Ttl;
   }
 
-  CheckSource source() {
-    return settings.source;
+  abstract CheckSource source();
+
+  private static void requireTime(String what, Duration value, Duration min) {
+    boolean valid = value.compareTo(min) >= 0 && value.compareTo(TIME_MAX) <= 0;
+    Arguments.require(valid, what, value, "be " + min + " to 150 years");
   }
 
-  private static Duration requireTime(String what, Duration value, Duration min) {
-    if (value.compareTo(min) < 0 || value.compareTo(TIME_MAX) > 0) {
-      throw new IllegalArgumentException(
-          what + " (" + value + ") must be " + min + " to 150 years");
-    }
-    return value;
-  }
-
-  private static int requireThreshold(int value) {
-    if (value < 1 || value > THRESHOLD_MAX) {
-      throw new IllegalArgumentException(
-          "check threshold (" + value + ") must be 1 to " + THRESHOLD_MAX);
-    }
-    return value;
+  private static void requireThreshold(int value) {
+    Arguments.require(
+        value >= 1 && value <= THRESHOLD_MAX, "check threshold", value, "be 1 to " + THRESHOLD_MAX);
   }
 
   /** Without addresses or headers, which may hold secrets. */
   @Override
-  public String toString() {
+  public final String toString() {
     return type() + " check \"" + id() + "\" every " + interval();
   }
 
   /**
-   * Collects the settings. A setter throws {@link IllegalArgumentException} if the value is invalid
-   * for the check. Not thread-safe.
+   * Collects the settings. A setter that does not apply to the type of the check throws {@link
+   * IllegalArgumentException}. Not thread-safe.
    */
-  public static final class Builder {
-    private final String type;
-    private CheckSource source;
-    private Optional<Callable<CheckResult>> callback = Optional.empty();
-
-    private String id;
-    private String name = "";
-    private String notes = "";
-    private Duration interval = INTERVAL;
-    private Duration timeout = TIMEOUT;
-    private int jitterPercent = 10;
-    private int successesBeforePassing = 1;
-    private int failuresBeforeWarning = THRESHOLD_MAX;
-    private int failuresBeforeCritical = 1;
-    private HealthStatus initially = HealthStatus.CRITICAL;
-    private Optional<Duration> deregisterAfter = Optional.empty();
-
-    Builder(String type, CheckSource source) {
-      this.type = type;
-      this.source = source;
-      this.id = type;
-    }
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /** The method and the body, which may be empty, of an HTTP check. */
     public Builder request(String method, String body) {
       Probe.Http http = httpProbe();
       HttpCheckRequest request =
           new HttpCheckRequest(method, http.request().uri(), http.request().headers(), body);
-      source = new Probe.Http(request, http.tls(), http.followsRedirects());
-      return this;
+      return source(new Probe.Http(request, http.tls(), http.followsRedirects()));
     }
 
     /**
@@ -273,123 +272,93 @@ public final class HealthCheck {
      */
     public Builder followRedirects(boolean value) {
       Probe.Http http = httpProbe();
-      source = new Probe.Http(http.request(), http.tls(), value);
-      return this;
+      return source(new Probe.Http(http.request(), http.tls(), value));
     }
 
     /** Enables TLS for a TCP, gRPC or H2PING check, or configures it for {@code https} URLs. */
     public Builder tls(CheckTls value) {
-      source = source.withTls(requireNonNull(value, "tls").settings());
-      return this;
+      return source(source().withTls(requireNonNull(value, "tls").settings()));
     }
 
     /** Unique within the instance; by default the type, such as {@code http}. */
-    public Builder id(String value) {
-      if (value.isEmpty()) {
-        throw new IllegalArgumentException("a check needs an id");
-      }
-      id = value;
-      return this;
-    }
+    public abstract Builder id(String value);
 
     /** A display name. */
-    public Builder name(String value) {
-      name = requireNonNull(value, "name");
-      return this;
-    }
+    public abstract Builder name(String value);
 
     /** Free-form notes for operators. */
-    public Builder notes(String value) {
-      notes = requireNonNull(value, "notes");
-      return this;
-    }
+    public abstract Builder notes(String value);
 
     /** The time between runs; 10 s by default. Runs never overlap. */
-    public Builder interval(Duration value) {
-      interval =
-          requireTime(
-              "check interval", value, source instanceof CheckSource.Ttl ? TIME_MIN : INTERVAL_MIN);
-      return this;
-    }
+    public abstract Builder interval(Duration value);
 
     /** A run that takes longer is critical; 2 s by default. */
-    public Builder timeout(Duration value) {
-      timeout = requireTime("check timeout", value, TIME_MIN);
-      return this;
-    }
+    public abstract Builder timeout(Duration value);
 
     /**
      * The random variation of the interval in percent, 0 to 50; 10 by default. It keeps many checks
      * from running at the same moment.
      */
-    public Builder jitterPercent(int value) {
-      if (value < 0 || value > 50) {
-        throw new IllegalArgumentException("check jitter (" + value + ") must be 0 to 50 percent");
-      }
-      jitterPercent = value;
-      return this;
-    }
+    public abstract Builder jitterPercent(int value);
 
     /** The number of consecutive better results needed to improve the status; 1 by default. */
-    public Builder successesBeforePassing(int value) {
-      successesBeforePassing = requireThreshold(value);
-      return this;
-    }
+    public abstract Builder successesBeforePassing(int value);
 
     /**
      * The number of consecutive worse results needed to worsen the status; 1 by default. A higher
      * value tolerates isolated failures, but each increment delays detection by one interval.
      */
-    public Builder failuresBeforeCritical(int value) {
-      failuresBeforeCritical = requireThreshold(value);
-      return this;
-    }
+    public abstract Builder failuresBeforeCritical(int value);
 
     /** Failures in a row before a passing check warns, if it is not critical by then. */
-    public Builder failuresBeforeWarning(int value) {
-      failuresBeforeWarning = requireThreshold(value);
-      return this;
-    }
+    public abstract Builder failuresBeforeWarning(int value);
 
     /** The status before the first run; critical by default. */
-    public Builder initially(HealthStatus value) {
-      initially = requireNonNull(value, "initially");
-      return this;
-    }
+    public abstract Builder initially(HealthStatus value);
 
     /** Deregisters the service when this check has been critical for so long; never by default. */
-    public Builder deregisterAfter(Duration value) {
-      deregisterAfter = Optional.of(requireTime("deregister after", value, TIME_MIN));
-      return this;
-    }
+    public abstract Builder deregisterAfter(Duration value);
 
-    /** The check; later changes to this builder do not affect it. */
+    /**
+     * The check; later changes to this builder do not affect it.
+     *
+     * @throws IllegalArgumentException if a value is out of its range
+     */
     public HealthCheck build() {
-      return new HealthCheck(this);
+      HealthCheck check = autoBuild();
+      if (check.id().isEmpty()) {
+        throw new IllegalArgumentException("a check needs an id");
+      }
+      requireTime("check interval", check.interval(), check.isTtl() ? TIME_MIN : INTERVAL_MIN);
+      requireTime("check timeout", check.timeout(), TIME_MIN);
+      check.deregisterAfter().ifPresent(after -> requireTime("deregister after", after, TIME_MIN));
+      int jitter = check.jitterPercent();
+      Arguments.require(jitter >= 0 && jitter <= 50, "check jitter", jitter, "be 0 to 50 percent");
+      requireThreshold(check.successesBeforePassing());
+      requireThreshold(check.failuresBeforeWarning());
+      requireThreshold(check.failuresBeforeCritical());
+      return check;
     }
 
     private Probe.Http httpProbe() {
-      if (source instanceof Probe.Http http) {
+      if (source() instanceof Probe.Http http) {
         return http;
       }
-      throw new IllegalArgumentException(type + " check \"" + id + "\" is not an HTTP check");
+      throw new IllegalArgumentException(type() + " check \"" + id() + "\" is not an HTTP check");
     }
 
-    private Builder copy() {
-      Builder copy = new Builder(type, source);
-      copy.callback = callback;
-      copy.id = id;
-      copy.name = name;
-      copy.notes = notes;
-      copy.interval = interval;
-      copy.timeout = timeout;
-      copy.jitterPercent = jitterPercent;
-      copy.successesBeforePassing = successesBeforePassing;
-      copy.failuresBeforeCritical = failuresBeforeCritical;
-      copy.failuresBeforeWarning = failuresBeforeWarning;
-      copy.initially = initially;
-      copy.deregisterAfter = deregisterAfter;
-      return copy;
-    }
+    abstract Builder type(String value);
+
+    abstract Builder source(CheckSource value);
+
+    abstract Builder callback(Callable<CheckResult> value);
+
+    abstract String type();
+
+    abstract String id();
+
+    abstract CheckSource source();
+
+    abstract HealthCheck autoBuild();
   }
 }

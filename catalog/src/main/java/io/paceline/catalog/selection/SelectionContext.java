@@ -1,24 +1,15 @@
 package io.paceline.catalog.selection;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.auto.value.AutoValue;
+import io.paceline.validation.Arguments;
 import java.time.Instant;
 import java.util.Optional;
 
 /** The caller and the time of a selection. */
-public final class SelectionContext {
+@AutoValue
+public abstract class SelectionContext {
 
-  private final Instant now;
-  private final Optional<String> caller;
-  private final Optional<String> zone;
-  private final RoundTrips roundTrips;
-
-  private SelectionContext(Builder builder) {
-    now = builder.now;
-    caller = builder.caller;
-    zone = builder.zone;
-    roundTrips = builder.roundTrips;
-  }
+  SelectionContext() {}
 
   /** The context of an anonymous caller without locality data. */
   public static SelectionContext at(Instant now) {
@@ -27,83 +18,57 @@ public final class SelectionContext {
 
   /** A builder with the defaults. */
   public static Builder builder(Instant now) {
-    return new Builder(now);
+    return new AutoValue_SelectionContext.Builder().now(now).roundTrips(RoundTrips.UNKNOWN);
   }
 
   /** A builder with these settings. */
-  public Builder toBuilder() {
-    Builder builder = new Builder(now);
-    builder.caller = caller;
-    builder.zone = zone;
-    builder.roundTrips = roundTrips;
-    return builder;
-  }
+  public abstract Builder toBuilder();
 
   /** See {@link Builder#now}. */
-  public Instant now() {
-    return now;
-  }
+  public abstract Instant now();
 
   /** See {@link Builder#caller}. */
-  public Optional<String> caller() {
-    return caller;
-  }
+  public abstract Optional<String> caller();
 
   /** See {@link Builder#zone}. */
-  public Optional<String> zone() {
-    return zone;
-  }
+  public abstract Optional<String> zone();
 
   /** See {@link Builder#roundTrips}. */
-  public RoundTrips roundTrips() {
-    return roundTrips;
-  }
+  public abstract RoundTrips roundTrips();
 
   long nowEpochMillis() {
-    return now.toEpochMilli();
+    return now().toEpochMilli();
   }
 
-  /** Collects the settings. A setter throws if its value is invalid. Not thread-safe. */
-  public static final class Builder {
-    private Instant now;
-    private Optional<String> caller = Optional.empty();
-    private Optional<String> zone = Optional.empty();
-    private RoundTrips roundTrips = RoundTrips.UNKNOWN;
-
-    private Builder(Instant now) {
-      this.now = requireNonNull(now, "now");
-    }
+  /** Collects the settings. Not thread-safe. */
+  @AutoValue.Builder
+  public abstract static class Builder {
+    Builder() {}
 
     /** The wall-clock time for evaluating drain and warm-up. */
-    public Builder now(Instant value) {
-      now = requireNonNull(value, "now");
-      return this;
-    }
+    public abstract Builder now(Instant value);
 
     /**
      * Identifies the caller, for instance by its node's name. It determines the caller's subset of
      * a large service. Default, or if empty: anonymous.
      */
     public Builder caller(String value) {
-      caller = value.isEmpty() ? Optional.empty() : Optional.of(value);
-      return this;
+      return caller(Arguments.unlessEmpty("caller", value));
     }
 
     /** The caller's zone. Default, or if empty: unknown. */
     public Builder zone(String value) {
-      zone = value.isEmpty() ? Optional.empty() : Optional.of(value);
-      return this;
+      return zone(Arguments.unlessEmpty("zone", value));
     }
 
     /** Estimated round trips from the caller to nodes. Default: unknown. */
-    public Builder roundTrips(RoundTrips value) {
-      roundTrips = requireNonNull(value, "roundTrips");
-      return this;
-    }
+    public abstract Builder roundTrips(RoundTrips value);
 
     /** An immutable copy of the settings. */
-    public SelectionContext build() {
-      return new SelectionContext(this);
-    }
+    public abstract SelectionContext build();
+
+    abstract Builder caller(Optional<String> value);
+
+    abstract Builder zone(Optional<String> value);
   }
 }

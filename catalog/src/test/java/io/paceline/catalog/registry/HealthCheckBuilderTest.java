@@ -18,18 +18,19 @@ class HealthCheckBuilderTest {
   @Test
   void settings_out_of_range_are_refused_with_the_rule() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> callback.toBuilder().interval(Duration.ofMillis(99)))
+        .isThrownBy(() -> callback.toBuilder().interval(Duration.ofMillis(99)).build())
         .withMessageContaining("PT0.1S");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> callback.toBuilder().timeout(Duration.ZERO));
-    assertThatIllegalArgumentException().isThrownBy(() -> callback.toBuilder().jitterPercent(51));
+        .isThrownBy(() -> callback.toBuilder().timeout(Duration.ZERO).build());
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> callback.toBuilder().failuresBeforeCritical(0));
+        .isThrownBy(() -> callback.toBuilder().jitterPercent(51).build());
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> callback.toBuilder().successesBeforePassing(1_001));
+        .isThrownBy(() -> callback.toBuilder().failuresBeforeCritical(0).build());
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> callback.toBuilder().deregisterAfter(Duration.ZERO));
-    assertThatIllegalArgumentException().isThrownBy(() -> callback.toBuilder().id(""));
+        .isThrownBy(() -> callback.toBuilder().successesBeforePassing(1_001).build());
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> callback.toBuilder().deregisterAfter(Duration.ZERO).build());
+    assertThatIllegalArgumentException().isThrownBy(() -> callback.toBuilder().id("").build());
     assertThatIllegalArgumentException().isThrownBy(() -> HealthCheck.tcp("localhost", 0).build());
     assertThatIllegalArgumentException()
         .isThrownBy(() -> HealthCheck.http("file:///etc/passwd").build());

@@ -290,15 +290,16 @@ class SelectorTest {
   @Test
   void policies_out_of_range_are_refused_with_the_rule() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> SelectionPolicy.builder().spillBelowPercent(101))
+        .isThrownBy(() -> SelectionPolicy.builder().spillBelowPercent(101).build())
         .withMessageContaining("101");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> SelectionPolicy.builder().subsetMax(-1))
+        .isThrownBy(() -> SelectionPolicy.builder().subsetMax(-1).build())
         .withMessageContaining("-1");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> SelectionPolicy.builder().worstHealth(HealthStatus.CRITICAL));
+        .isThrownBy(() -> SelectionPolicy.builder().worstHealth(HealthStatus.CRITICAL).build());
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> SelectionPolicy.builder().roundTripTolerance(Duration.ofMillis(-1)));
+        .isThrownBy(
+            () -> SelectionPolicy.builder().roundTripTolerance(Duration.ofMillis(-1)).build());
   }
 
   private static Selection select(ServiceEntry... entries) {
