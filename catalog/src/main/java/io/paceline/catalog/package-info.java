@@ -1,6 +1,6 @@
 /**
  * The protocol-independent model shared by all modules: service instances, nodes, health, and the
- * read side of a catalog. Depends on no other part of Paceline.
+ * read side of a catalog. Start with {@link io.paceline.catalog.ServiceCatalog}.
  */
 @NullMarked
 package io.paceline.catalog;

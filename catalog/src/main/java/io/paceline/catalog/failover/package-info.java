@@ -1,4 +1,7 @@
-/** Decides what to answer when a service has no healthy local instance. Not API. */
+/**
+ * Supplies instances when local ones fail: from linked datacenters, or the last known good ones.
+ * Not API.
+ */
 @NullMarked
 package io.paceline.catalog.failover;
 

@@ -1,6 +1,7 @@
 package io.paceline.catalog.selection;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.hash.StableHash;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,7 +32,7 @@ public final class Selection {
   Selection(List<ServiceEntry> entries, double[] weights, int near, long validUntilEpochMillis) {
     this.entries = List.copyOf(entries);
     this.cumulative = cumulative(weights);
-    this.hashes = entries.stream().mapToLong(Rendezvous::hash).toArray();
+    this.hashes = entries.stream().mapToLong(Selection::hash).toArray();
     this.uniform = Arrays.stream(weights).distinct().count() <= 1;
     this.near = near;
     this.validUntilEpochMillis = validUntilEpochMillis;
@@ -119,18 +120,37 @@ public final class Selection {
     return Math.min(found < 0 ? -found - 1 : found + 1, size() - 1);
   }
 
-  /** The instance that a key belongs to. */
+  /**
+   * The instance that a key belongs to: the one with the highest score (rendezvous hashing [1] with
+   * weights [2]). Adding or removing an instance moves only its own keys, and all callers agree
+   * without coordination.
+   *
+   * <p>[1] D. Thaler, C. Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM
+   * Transactions on Networking 6(1), 1998. [2] J. Resch, "New hashing algorithms for data storage",
+   * SDC 2015: the score is -weight / ln(hash), which gives shares in exact proportion.
+   */
   int rendezvous(long keyHash) {
     int best = 0;
     double bestScore = -1;
     for (int i = 0; i < hashes.length; i++) {
-      double score = Rendezvous.score(keyHash, hashes[i], share(i));
+      double score = score(keyHash, hashes[i], share(i));
       if (score > bestScore) {
         best = i;
         bestScore = score;
       }
     }
     return best;
+  }
+
+  /** Hashes the stable identity of an instance: its node and id. */
+  static long hash(ServiceEntry entry) {
+    return StableHash.mix(
+        StableHash.of(entry.node().name()) * 31 + StableHash.of(entry.instance().id()));
+  }
+
+  static double score(long keyHash, long entryHash, double weight) {
+    long bits = StableHash.mix(keyHash ^ entryHash) >>> 11;
+    return -weight / Math.log((bits + 0.5) * 0x1p-53); // above 0 and below 1
   }
 
   private double total() {

@@ -2,13 +2,17 @@ package io.paceline.catalog.selection;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
 import io.paceline.hash.StableHash;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Computes which instances of a service are eligible for new work, and their shares. A pure
@@ -31,6 +35,9 @@ import java.util.List;
 public final class Selector {
   /** How long a selection by round trips is valid: the lifetime of an estimate. */
   private static final long ROUND_TRIPS_MILLIS = 1_000;
+
+  /** Coarse, since each step makes a new selection. */
+  static final int WARM_UP_STEPS = 20;
 
   private final SelectionPolicy policy;
   private final SelectionContext context;
@@ -56,10 +63,10 @@ public final class Selector {
     if (fit.isEmpty()) {
       return Selection.EMPTY;
     }
-    Nearness nearness = Nearness.of(all, fit, policy, context);
-    double nearShare = nearShare(all, fit, nearness);
-    List<ServiceEntry> near = nearShare > 0 ? subset(tier(fit, nearness, true)) : List.of();
-    List<ServiceEntry> far = nearShare < 1 ? subset(tier(fit, nearness, false)) : List.of();
+    Predicate<ServiceEntry> isNear = nearness(all, fit);
+    double nearShare = nearShare(all, fit, isNear);
+    List<ServiceEntry> near = nearShare > 0 ? subset(tier(fit, isNear, true)) : List.of();
+    List<ServiceEntry> far = nearShare < 1 ? subset(tier(fit, isNear, false)) : List.of();
     List<ServiceEntry> chosen = new ArrayList<>(near);
     chosen.addAll(far);
     double[] weights = new double[chosen.size()];
@@ -111,21 +118,58 @@ public final class Selector {
     long caller = StableHash.of(context.caller().orElse(""));
     List<ServiceEntry> chosen =
         entries.stream()
-            .sorted(
-                Comparator.comparingDouble(e -> -Rendezvous.score(caller, Rendezvous.hash(e), 1)))
+            .sorted(Comparator.comparingDouble(e -> -Selection.score(caller, Selection.hash(e), 1)))
             .limit(max)
             .toList();
     return entries.stream().filter(chosen::contains).toList(); // in the order of the view
   }
 
+  // Locality.
+
+  /**
+   * Which instances are near. Without any locality data, all are.
+   *
+   * @param fit the eligible instances; the nearest one is the baseline for round trips
+   */
+  private Predicate<ServiceEntry> nearness(List<ServiceEntry> all, List<ServiceEntry> fit) {
+    return switch (policy.locality()) {
+      case ANYWHERE -> entry -> true;
+      case SAME_ZONE ->
+          context
+              .zone()
+              .map(ServiceFilter::zone)
+              .filter(inZone -> all.stream().anyMatch(inZone))
+              .orElse(entry -> true);
+      case SHORTEST_ROUND_TRIP -> byRoundTrip(all, fit);
+    };
+  }
+
+  /** Each node is looked up once: estimates that change meanwhile must not split a tier. */
+  private Predicate<ServiceEntry> byRoundTrip(List<ServiceEntry> all, List<ServiceEntry> fit) {
+    Map<String, Double> seconds = new HashMap<>();
+    all.forEach(e -> seconds.computeIfAbsent(e.node().name(), context.roundTrips()::seconds));
+    double shortest =
+        fit.stream()
+            .mapToDouble(e -> seconds.getOrDefault(e.node().name(), Double.NaN))
+            .filter(known -> !Double.isNaN(known))
+            .min()
+            .orElse(Double.NaN);
+    if (Double.isNaN(shortest)) {
+      return entry -> true;
+    }
+    double limit = shortest + policy.roundTripTolerance().toNanos() / 1e9;
+    return entry -> seconds.getOrDefault(entry.node().name(), Double.NaN) <= limit;
+  }
+
   // Shares.
 
   /** The part of all work that stays near. */
-  private double nearShare(List<ServiceEntry> all, List<ServiceEntry> fit, Nearness nearness) {
+  private double nearShare(
+      List<ServiceEntry> all, List<ServiceEntry> fit, Predicate<ServiceEntry> isNear) {
     double fitNear = 0;
     boolean anyFar = false;
     for (ServiceEntry entry : fit) {
-      boolean near = nearness.isNear(entry);
+      boolean near = isNear.test(entry);
       anyFar |= !near;
       fitNear += near ? weight(entry.instance()) : 0;
     }
@@ -134,7 +178,7 @@ public final class Selector {
     }
     double allNear = 0;
     for (ServiceEntry entry : all) {
-      allNear += nearness.isNear(entry) ? Math.max(1, entry.instance().weights().passing()) : 0;
+      allNear += isNear.test(entry) ? Math.max(1, entry.instance().weights().passing()) : 0;
     }
     double threshold = policy.spillBelowPercent() / 100.0;
     return threshold == 0 ? 1 : Math.min(1, fitNear / allNear / threshold);
@@ -150,7 +194,7 @@ public final class Selector {
   /** Instances with weight 0 are used only if there are no others, and then share equally. */
   private double weight(ServiceInstance instance) {
     int configured = Math.max(1, configuredWeight(instance));
-    return configured * WarmUp.factor(instance, context.nowEpochMillis());
+    return configured * (warmUpSteps(instance) / (double) WARM_UP_STEPS);
   }
 
   private static int configuredWeight(ServiceInstance instance) {
@@ -160,8 +204,8 @@ public final class Selector {
   }
 
   private static List<ServiceEntry> tier(
-      List<ServiceEntry> entries, Nearness nearness, boolean near) {
-    return entries.stream().filter(e -> nearness.isNear(e) == near).toList();
+      List<ServiceEntry> entries, Predicate<ServiceEntry> isNear, boolean near) {
+    return entries.stream().filter(e -> isNear.test(e) == near).toList();
   }
 
   private long validUntil(List<ServiceEntry> all) {
@@ -170,12 +214,47 @@ public final class Selector {
     long until = moves ? now + ROUND_TRIPS_MILLIS : Long.MAX_VALUE;
     for (ServiceEntry entry : all) {
       ServiceInstance instance = entry.instance();
-      until = Math.min(until, WarmUp.nextChangeEpochMillis(instance, now));
+      until = Math.min(until, nextWarmUpStep(instance));
       long drained = instance.drainingUntil().map(Instant::toEpochMilli).orElse(now);
       if (drained > now) {
         until = Math.min(until, drained);
       }
     }
     return until;
+  }
+
+  // Warm-up.
+
+  /**
+   * How far an instance's weight has ramped up after its start, from 1 to {@link #WARM_UP_STEPS}. A
+   * JVM that receives its full share immediately compiles under load and responds slowly.
+   *
+   * <p>The start time comes from the owner's wall clock, the current time from the reader's. Clock
+   * skew below the warm-up time shortens or lengthens the ramp by that much. A start further in the
+   * future indicates a wrong clock, and the instance counts as warm.
+   */
+  private int warmUpSteps(ServiceInstance instance) {
+    if (instance.startedAt().isEmpty()) {
+      return WARM_UP_STEPS;
+    }
+    long seconds = Math.min(instance.warmUp().toSeconds(), 31_536_000L); // a year, against overflow
+    long warmUp = seconds * 1_000 + instance.warmUp().toMillisPart();
+    long elapsed = context.nowEpochMillis() - instance.startedAt().orElseThrow().toEpochMilli();
+    if (warmUp == 0 || elapsed >= warmUp || elapsed <= -warmUp) {
+      return WARM_UP_STEPS;
+    }
+    return Math.max(0, (int) (elapsed * WARM_UP_STEPS / warmUp)) + 1;
+  }
+
+  /** The epoch millisecond of the next step; {@link Long#MAX_VALUE} if the instance is warm. */
+  private long nextWarmUpStep(ServiceInstance instance) {
+    int steps = warmUpSteps(instance);
+    if (steps == WARM_UP_STEPS) {
+      return Long.MAX_VALUE;
+    }
+    double stepMillis = instance.warmUp().toMillis() / (double) WARM_UP_STEPS;
+    long next =
+        instance.startedAt().orElseThrow().toEpochMilli() + (long) Math.ceil(steps * stepMillis);
+    return Math.max(next, context.nowEpochMillis() + 1);
   }
 }

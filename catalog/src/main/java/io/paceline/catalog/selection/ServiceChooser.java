@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.failover.LastKnownGood;
+import io.paceline.catalog.selection.Chosen.Load;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

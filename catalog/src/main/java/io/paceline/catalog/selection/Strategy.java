@@ -1,6 +1,7 @@
 package io.paceline.catalog.selection;
 
 import io.paceline.hash.StableHash;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Picks one instance of a {@link Selection}. The built-in strategies are safe for use by many
@@ -19,12 +20,12 @@ public interface Strategy {
 
   /** Weighted round robin: in any sequence of choices, each instance stays close to its share. */
   static Strategy roundRobin() {
-    return new RoundRobin();
+    return Strategies.roundRobin(ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
   }
 
   /** Weighted random selection. Best for callers that make few calls. */
   static Strategy randomWeighted() {
-    return new RandomWeighted();
+    return Strategies.randomWeighted(ThreadLocalRandom::current);
   }
 
   /**
@@ -32,7 +33,7 @@ public interface Strategy {
    * calls that the caller reports; see {@link Chosen#begin}.
    */
   static Strategy leastLoaded() {
-    return new LeastLoaded();
+    return Strategies.leastLoaded(ThreadLocalRandom::current);
   }
 
   /** Every caller maps the same key to the same instance while that instance is available. */

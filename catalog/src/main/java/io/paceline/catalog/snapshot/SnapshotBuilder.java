@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.collect.AsciiTrie;
 import io.paceline.collect.SortedTree;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,7 @@ public final class SnapshotBuilder {
 
   /** Replaces all nodes by those of another builder's snapshot, and shares their memory. */
   public void replaceNodes(CatalogSnapshot built) {
-    nodes = ((PersistentSnapshot) built).nodeMap();
+    nodes = ((PersistentSnapshot) built).nodes;
   }
 
   /** Removes a node. The caller must remove the entries that refer to it. */
@@ -86,12 +87,12 @@ public final class SnapshotBuilder {
 
   /** The state after all changes so far; the same object if nothing changed. */
   public CatalogSnapshot snapshot() {
-    AsciiTrie<ServiceView> services = last.serviceMap();
+    AsciiTrie<ServiceView> services = last.services;
     for (Pending change : pending.values()) {
       services = apply(services, change);
     }
     pending.clear();
-    if (services != last.serviceMap() || nodes != last.nodeMap()) {
+    if (services != last.services || nodes != last.nodes) {
       last = new PersistentSnapshot(last.version() + 1, services, nodes);
     }
     return last;
@@ -147,5 +148,47 @@ public final class SnapshotBuilder {
       }
     }
     return entries;
+  }
+
+  /** A snapshot that shares what did not change with its predecessor. */
+  private static final class PersistentSnapshot implements CatalogSnapshot {
+    static final PersistentSnapshot EMPTY =
+        new PersistentSnapshot(0, AsciiTrie.empty(), AsciiTrie.empty());
+
+    private final long version;
+    private final AsciiTrie<ServiceView> services;
+    private final AsciiTrie<NodeEntry> nodes;
+
+    PersistentSnapshot(long version, AsciiTrie<ServiceView> services, AsciiTrie<NodeEntry> nodes) {
+      this.version = version;
+      this.services = services;
+      this.nodes = nodes;
+    }
+
+    @Override
+    public long version() {
+      return version;
+    }
+
+    @Override
+    public ServiceView service(String name) {
+      ServiceView view = services.get(name);
+      return view == null ? ServiceView.of(name, List.of()) : view;
+    }
+
+    @Override
+    public Collection<ServiceView> services() {
+      return services.values();
+    }
+
+    @Override
+    public Optional<NodeEntry> node(String name) {
+      return Optional.ofNullable(nodes.get(name));
+    }
+
+    @Override
+    public Collection<NodeEntry> nodes() {
+      return nodes.values();
+    }
   }
 }

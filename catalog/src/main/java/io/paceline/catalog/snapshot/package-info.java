@@ -1,4 +1,6 @@
-/** Builds and compares snapshots of a catalog. Not API. */
+/**
+ * Builds and compares snapshots of a catalog, and recognizes the special records in them. Not API.
+ */
 @NullMarked
 package io.paceline.catalog.snapshot;
 

@@ -2,14 +2,20 @@ package io.paceline.catalog.watch;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.CatalogEvent.Current;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.PersistentSnapshot;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.concurrent.CoalescedTask;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the watches of a {@link ServiceCatalog}. The catalog publishes its snapshots here, and
@@ -25,7 +31,7 @@ import java.util.function.Consumer;
 public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
   private final Set<SnapshotWatch> wholeWatches = ConcurrentHashMap.newKeySet();
-  private volatile CatalogSnapshot current = PersistentSnapshot.EMPTY;
+  private volatile CatalogSnapshot current = new SnapshotBuilder().snapshot();
 
   /** The last published snapshot; initially an empty catalog with version 0. */
   @Override
@@ -52,7 +58,7 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
     requireNonNull(service, "service");
     requireNonNull(listener, "listener");
-    Watch watch = new Watch(service, listener, executor, this::snapshot, watches::remove);
+    Watch watch = new Watch(service, listener, executor);
     watches.add(watch); // before the first run, so that no snapshot falls between the two
     watch.wake();
     return watch;
@@ -66,8 +72,7 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
   @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     requireNonNull(listener, "listener");
-    SnapshotWatch watch =
-        new SnapshotWatch(listener, executor, this::snapshot, wholeWatches::remove);
+    SnapshotWatch watch = new SnapshotWatch(listener, executor);
     wholeWatches.add(watch); // before the first run, so that no snapshot falls between the two
     watch.wake();
     return watch;
@@ -78,5 +83,102 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
   public void close() {
     wholeWatches.forEach(SnapshotWatch::close);
     watches.forEach(Watch::close);
+  }
+
+  /**
+   * A watch of one service. The publisher's thread wakes it, and {@link CoalescedTask} runs it on
+   * the listener's executor. The listener never runs concurrently, and each wake-up is followed by
+   * a read of that snapshot or a newer one.
+   */
+  private final class Watch implements Subscription {
+
+    private final String service;
+    private final ServiceListener listener;
+    private final CoalescedTask task;
+
+    /** The last view compared by the publisher; confined to its thread. */
+    private @Nullable ServiceView published;
+
+    /** The last delivered view; accessed only by the running task. */
+    private @Nullable ServiceView delivered;
+
+    Watch(String service, ServiceListener listener, Executor executor) {
+      this.service = service;
+      this.listener = listener;
+      this.task = new CoalescedTask("a listener of service " + service, this::deliver, executor);
+    }
+
+    void onPublished(CatalogSnapshot snapshot) {
+      ServiceView view = snapshot.preferred(service, Failover.ANY);
+      if (published == null || differs(published, view)) {
+        published = view;
+        wake();
+      }
+    }
+
+    void wake() {
+      task.wake();
+    }
+
+    private void deliver() {
+      ServiceView view = current.preferred(service, Failover.ANY);
+      ServiceView before = delivered;
+      delivered = view;
+      if (before == null) {
+        emit(Current.of(service, view));
+      } else if (differs(before, view)) {
+        CatalogEvent.between(service, before.entries(), view.entries()).forEach(this::emit);
+      }
+    }
+
+    private void emit(CatalogEvent event) {
+      task.call(() -> listener.onEvent(event));
+    }
+
+    /** Each lookup of a missing service returns a new empty view. */
+    @SuppressWarnings("ReferenceEquality") // a view is replaced only when something changed
+    private static boolean differs(ServiceView a, ServiceView b) {
+      return a != b && !(a.isEmpty() && b.isEmpty());
+    }
+
+    @Override
+    public void close() {
+      task.close();
+      watches.remove(this);
+    }
+  }
+
+  /** A watch of the whole catalog. It delivers the newest snapshot and skips older ones. */
+  private final class SnapshotWatch implements Subscription {
+
+    private final Consumer<? super CatalogSnapshot> listener;
+    private final CoalescedTask task;
+
+    /** The last delivered snapshot; accessed only by the running task. */
+    private @Nullable CatalogSnapshot delivered;
+
+    SnapshotWatch(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+      this.listener = listener;
+      this.task = new CoalescedTask("a listener of the catalog", this::deliver, executor);
+    }
+
+    void wake() {
+      task.wake();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a snapshot is replaced only when something changed
+    private void deliver() {
+      CatalogSnapshot snapshot = current;
+      if (snapshot != delivered) {
+        delivered = snapshot;
+        task.call(() -> listener.accept(snapshot));
+      }
+    }
+
+    @Override
+    public void close() {
+      task.close();
+      wholeWatches.remove(this);
+    }
   }
 }

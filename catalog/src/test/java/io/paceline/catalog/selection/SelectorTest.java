@@ -137,16 +137,16 @@ class SelectorTest {
     ServiceEntry fresh = warming("a", NOW, Duration.ofSeconds(20));
     double last = 0;
     long now = NOW;
-    for (int step = 1; step <= WarmUp.STEPS; step++) {
+    for (int step = 1; step <= Selector.WARM_UP_STEPS; step++) {
       Selection selection =
           Selector.select(
               List.of(fresh, on("b")), DEFAULT, SelectionContext.at(Instant.ofEpochMilli(now)));
       double weight = selection.share(0) / selection.share(1);
-      assertThat(weight).isEqualTo(step / (double) WarmUp.STEPS, offset(1e-9));
+      assertThat(weight).isEqualTo(step / (double) Selector.WARM_UP_STEPS, offset(1e-9));
       assertThat(weight).isGreaterThan(last);
       last = weight;
       long next = selection.validUntilEpochMillis();
-      assertThat(next).isEqualTo(step == WarmUp.STEPS ? Long.MAX_VALUE : now + 1_000);
+      assertThat(next).isEqualTo(step == Selector.WARM_UP_STEPS ? Long.MAX_VALUE : now + 1_000);
       now = next;
     }
   }

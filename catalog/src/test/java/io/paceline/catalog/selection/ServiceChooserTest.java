@@ -65,7 +65,7 @@ class ServiceChooserTest {
 
   private ServiceChooser.Builder chooser() {
     return ServiceChooser.builder(catalog, "web")
-        .strategy(new LeastLoaded(() -> random))
+        .strategy(Strategies.leastLoaded(() -> random))
         .clock(() -> Instant.ofEpochMilli(START_MILLIS + nanos.get() / 1_000_000))
         .nanoTime(nanos::get);
   }

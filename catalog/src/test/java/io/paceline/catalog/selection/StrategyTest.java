@@ -23,7 +23,7 @@ class StrategyTest {
   void round_robin_takes_turns_wherever_it_begins() {
     Selection three = select(many(3));
     for (int first : new int[] {0, 1, 2, Integer.MAX_VALUE - 1}) {
-      Strategy turns = new RoundRobin(first);
+      Strategy turns = Strategies.roundRobin(first);
       List<Integer> chosen = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
         chosen.add(turns.choose(three, IDLE, ""));
@@ -35,7 +35,7 @@ class StrategyTest {
   @Test
   void weighted_round_robin_keeps_each_instance_near_its_share_in_any_sequence() {
     Selection selection = select(List.of(weighing(1, "a"), weighing(2, "b"), weighing(7, "c")));
-    Strategy turns = new RoundRobin(random.nextInt(1_000_000));
+    Strategy turns = Strategies.roundRobin(random.nextInt(1_000_000));
     int[] count = new int[3];
     for (int i = 1; i <= 1_000; i++) {
       count[turns.choose(selection, IDLE, "")]++;
@@ -50,7 +50,7 @@ class StrategyTest {
   @Test
   void random_choices_follow_the_weights() {
     Selection selection = select(List.of(weighing(1, "a"), weighing(3, "b"), weighing(6, "c")));
-    int[] count = choices(new RandomWeighted(() -> random), selection, IDLE);
+    int[] count = choices(Strategies.randomWeighted(() -> random), selection, IDLE);
     assertThat(count[0] / 20_000.0).as("seed %s", seed).isEqualTo(0.1, offset(0.02));
     assertThat(count[1] / 20_000.0).as("seed %s", seed).isEqualTo(0.3, offset(0.02));
   }
@@ -58,7 +58,7 @@ class StrategyTest {
   @Test
   void the_most_loaded_of_all_is_never_the_choice_of_two() {
     Loads loads = index -> index == 2 ? 100 : index;
-    int[] count = choices(new LeastLoaded(() -> random), select(many(4)), loads);
+    int[] count = choices(Strategies.leastLoaded(() -> random), select(many(4)), loads);
     assertThat(count[2]).as("seed %s", seed).isZero();
     assertThat(count[0]).as("seed %s", seed).isGreaterThan(count[1]);
     assertThat(count[3]).as("seed %s", seed).isPositive();
@@ -67,13 +67,15 @@ class StrategyTest {
   @Test
   void load_is_compared_relative_to_the_share() {
     Selection selection = select(List.of(weighing(1, "a"), weighing(4, "b")));
-    assertThat(choices(new LeastLoaded(() -> random), selection, i -> i == 0 ? 2 : 4)[0]).isZero();
-    assertThat(choices(new LeastLoaded(() -> random), selection, i -> i == 0 ? 2 : 12)[1]).isZero();
+    assertThat(choices(Strategies.leastLoaded(() -> random), selection, i -> i == 0 ? 2 : 4)[0])
+        .isZero();
+    assertThat(choices(Strategies.leastLoaded(() -> random), selection, i -> i == 0 ? 2 : 12)[1])
+        .isZero();
   }
 
   @Test
   void one_instance_is_always_the_least_loaded() {
-    assertThat(new LeastLoaded(() -> random).choose(select(many(1)), IDLE, "")).isZero();
+    assertThat(Strategies.leastLoaded(() -> random).choose(select(many(1)), IDLE, "")).isZero();
   }
 
   @Test
