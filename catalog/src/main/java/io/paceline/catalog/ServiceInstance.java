@@ -239,7 +239,8 @@ public abstract class ServiceInstance {
       return autoBuild();
     }
 
-    // Generated. The public setters validate and copy first.
+    // The public setters validate and copy, so that build() need not: it runs at each result of a
+    // check.
 
     abstract Builder setService(String value);
 
