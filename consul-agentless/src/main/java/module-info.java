@@ -11,6 +11,7 @@ module io.paceline.consul {
   requires io.paceline.tls;
   requires com.github.benmanes.caffeine;
   requires com.google.gson;
+  requires io.paceline.consul.json;
   requires jdk.net; // for the keepalive options of HttpClient, which cannot declare it
   requires org.apache.httpcomponents.client5.httpclient5;
   requires org.apache.httpcomponents.core5.httpcore5;

@@ -1,7 +1,5 @@
 package io.paceline.consul;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
@@ -11,7 +9,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.json.ServiceNodeJson;
 import io.paceline.consul.status.ConsulException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -89,10 +87,10 @@ public final class ServerDiscovery implements AutoCloseable {
     ConsulRequest request =
         ConsulRequest.get(servers.requestDeadline(), "catalog", "service", "consul")
             .with(ReadConsistency.STALE);
-    for (JsonElement element : LenientJson.array(servers.call(request, cancellation).json())) {
-      JsonObject server = LenientJson.object(element);
-      hosts.add(LenientJson.text(server, "Address"));
-    }
+    servers
+        .call(request, cancellation)
+        .asList(ServiceNodeJson.class)
+        .forEach(server -> hosts.add(server.address()));
     return hosts;
   }
 

@@ -17,7 +17,6 @@ import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.consul.mapping.LenientJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.reap.FencedWrites;
 import io.paceline.consul.status.ConsulException;

@@ -8,7 +8,6 @@ import com.google.gson.JsonObject;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.consul.mapping.LenientJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;

@@ -7,7 +7,6 @@ import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.HttpTransport;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.mapping.LenientJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.RealProgram;

@@ -12,7 +12,6 @@ import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.mapping.LenientJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -156,14 +155,14 @@ public final class FakeConsul implements BufferedTransport {
   private ConsulResponse deregister(JsonObject body) {
     raftEntries++;
     String node = LenientJson.text(body, "Node");
-    if (body.has("ServiceID")) {
+    if (!LenientJson.text(body, "ServiceID").isEmpty()) {
       String id = LenientJson.text(body, "ServiceID");
       services.getOrDefault(node, new TreeMap<>()).remove(id);
       checks
           .getOrDefault(node, new TreeMap<>())
           .values()
           .removeIf(check -> LenientJson.text(check, "ServiceID").equals(id));
-    } else if (body.has("CheckID")) {
+    } else if (!LenientJson.text(body, "CheckID").isEmpty()) {
       checks.getOrDefault(node, new TreeMap<>()).remove(LenientJson.text(body, "CheckID"));
     } else {
       removeNode(node);

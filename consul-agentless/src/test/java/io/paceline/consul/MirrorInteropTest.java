@@ -17,7 +17,6 @@ import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
-import io.paceline.consul.mapping.LenientJson;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.gossip.GossipConfig;

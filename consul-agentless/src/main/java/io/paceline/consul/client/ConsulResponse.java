@@ -6,8 +6,10 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonParseException;
+import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -89,6 +91,16 @@ public record ConsulResponse(int status, String body, Headers headers) {
     } catch (JsonParseException e) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response is not JSON", e);
     }
+  }
+
+  /** The body as a record, in which a missing, null or wrongly typed value is empty. */
+  public <T extends Record> T as(Class<T> type) throws ConsulException {
+    return ConsulJson.readResponse(json(), type);
+  }
+
+  /** The body as a list of such records; empty unless it is an array. */
+  public <T extends Record> List<T> asList(Class<T> type) throws ConsulException {
+    return ConsulJson.readResponses(json(), type);
   }
 
   /** The error text, truncated because it is remote input that is logged. */

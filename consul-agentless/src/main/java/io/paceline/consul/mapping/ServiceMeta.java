@@ -5,6 +5,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.consul.json.ServiceJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -87,6 +88,17 @@ public final class ServiceMeta {
       throw new IllegalArgumentException(
           "the meta value of \"" + key + "\" has " + value.length() + " characters, at most 512");
     }
+  }
+
+  /**
+   * The instance of a server's response with what its meta carries, still without node and checks.
+   *
+   * @throws IllegalArgumentException here or from the builder, if the catalog's model rejects it
+   */
+  public static ServiceInstance.Builder toInstance(ServiceJson service) {
+    ServiceInstance.Builder instance = service.toInstance();
+    read(service.meta(), instance);
+    return instance;
   }
 
   /** Parses what {@link #write} wrote. Invalid values are ignored. */

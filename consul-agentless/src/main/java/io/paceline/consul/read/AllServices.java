@@ -1,6 +1,7 @@
 package io.paceline.consul.read;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonPrimitive;
 import io.paceline.consul.client.BoundedInput;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
@@ -10,7 +11,6 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.WireRequest;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulToken;
-import io.paceline.consul.mapping.LenientJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.util.List;
@@ -104,8 +104,11 @@ public final class AllServices implements CatalogPart {
           ConsulRequest.get(servers.requestDeadline(), "catalog", "datacenters");
       ConsulResponse response = servers.at(server, request, cancellation);
       defaultDeny = response.headers().defaultDeny();
-      JsonArray all = LenientJson.array(response.json());
-      datacenter = all.isEmpty() ? "" : LenientJson.text(all.get(0));
+      if (response.json() instanceof JsonArray all
+          && !all.isEmpty()
+          && all.get(0) instanceof JsonPrimitive own) {
+        datacenter = own.getAsString();
+      }
     }
     return datacenter;
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -13,8 +14,12 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.NodeJson;
+import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.mapping.HealthAnswer;
-import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.mapping.ServiceMeta;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -77,14 +82,15 @@ final class NodeDump {
     }
   }
 
-  private static void eachObject(JsonReader in, Consumer<JsonObject> action) throws IOException {
+  private static <T extends Record> void each(JsonReader in, Class<T> type, Consumer<T> action)
+      throws IOException {
     if (in.peek() != JsonToken.BEGIN_ARRAY) {
       in.skipValue();
       return;
     }
     in.beginArray();
     while (in.hasNext()) {
-      action.accept(LenientJson.object(JSON.read(in)));
+      action.accept(ConsulJson.readResponse(JSON.read(in), type));
     }
     in.endArray();
   }
@@ -109,47 +115,53 @@ final class NodeDump {
 
     private final Set<String> withInvalidCheck = new HashSet<>();
 
+    /** Whether it is a node of another cluster. */
+    private boolean imported;
+
     void read(JsonReader in) throws IOException {
       fields.addProperty("Datacenter", datacenter);
       in.beginObject();
       while (in.hasNext()) {
         String field = in.nextName();
         switch (field) {
-          case "Services" -> eachObject(in, this::onService);
-          case "Checks" -> eachObject(in, this::onCheck);
+          case "Services" -> each(in, ServiceJson.class, this::onService);
+          case "Checks" -> each(in, CheckJson.class, this::onCheck);
+          case "PeerName" ->
+              imported =
+                  JSON.read(in) instanceof JsonPrimitive peer && !peer.getAsString().isEmpty();
           default -> fields.add(field, JSON.read(in));
         }
       }
       in.endObject();
     }
 
-    private void onService(JsonObject service) {
-      names.add(LenientJson.text(service, "Service").toLowerCase(Locale.ROOT));
-      skipIfInvalid(() -> instances.put(id(service, "ID"), HealthAnswer.instance(service)));
+    private void onService(ServiceJson service) {
+      names.add(key(service.service()));
+      skipIfInvalid(() -> instances.put(key(service.id()), ServiceMeta.toInstance(service)));
     }
 
-    private void onCheck(JsonObject check) {
-      String id = id(check, "ServiceID");
+    private void onCheck(CheckJson check) {
+      String id = key(check.serviceId());
       try {
-        checks.computeIfAbsent(id, absent -> new ArrayList<>()).add(HealthAnswer.check(check));
+        checks.computeIfAbsent(id, absent -> new ArrayList<>()).add(check.toReport());
       } catch (IllegalArgumentException e) {
         withInvalidCheck.add(id); // without the check the instance might look healthy
       }
     }
 
-    /** Consul matches IDs in any letter case. */
-    private static String id(JsonObject json, String field) {
-      return LenientJson.text(json, field).toLowerCase(Locale.ROOT);
+    /** Consul matches names and IDs in any letter case. */
+    private static String key(String text) {
+      return text.toLowerCase(Locale.ROOT);
     }
 
     void addEntries() {
-      if (!LenientJson.text(fields, "PeerName").isEmpty()) {
-        return; // imported from another cluster
+      if (imported) {
+        return;
       }
       services.addAll(names);
       skipIfInvalid(
           () -> {
-            NodeEntry node = HealthAnswer.node(fields);
+            NodeEntry node = ConsulJson.readResponse(fields, NodeJson.class).toEntry();
             instances.forEach((id, instance) -> skipIfInvalid(() -> add(node, id, instance)));
           });
     }

@@ -4,8 +4,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.mapping.HealthAnswer;
-import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.register.OwnNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ public record OwnInstances(OwnNode node, Map<String, ServiceInstance> wanted) {
         .filter(CheckReport::isNodeCheck)
         .map(this::alive)
         .forEach(checks::add);
-    node.checks(local).forEach(check -> checks.add(HealthAnswer.check(LenientJson.object(check))));
+    node.checks(local).forEach(check -> checks.add(check.toReport()));
     return Optional.of(ServiceEntry.of(describe(local, copy).checks(checks).build(), copy.node()));
   }
 
@@ -47,7 +46,7 @@ public record OwnInstances(OwnNode node, Map<String, ServiceInstance> wanted) {
 
   private ServiceInstance.Builder describe(ServiceInstance local, ServiceEntry copy) {
     try {
-      return HealthAnswer.instance(node.service(local));
+      return ServiceMeta.toInstance(node.service(local));
     } catch (IllegalArgumentException e) {
       return copy.instance().toBuilder(); // invalid for Consul, which the mirror logs
     }

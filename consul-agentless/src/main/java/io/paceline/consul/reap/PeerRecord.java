@@ -1,13 +1,16 @@
 package io.paceline.consul.reap;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ReaperConfig;
-import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.NodeJson;
+import io.paceline.consul.json.NodeServicesJson;
+import io.paceline.consul.json.TxnOpJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
@@ -24,15 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param node as in {@code /v1/catalog/node}
  * @param liveness as in {@code /v1/health/node}; absent if the node has none
  */
-record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness) {
-  /**
-   * What is written back of a check as it was read. A transaction refuses other fields that a read
-   * shows; the definition is not among those, and the member writes it again when it comes back.
-   */
-  private static final List<String> CHECK_FIELDS =
-      List.of(
-          "Node", "CheckID", "Name", "Notes", "ServiceID", "ServiceName", "Type", "ModifyIndex");
-
+record PeerRecord(NodeJson node, Optional<CheckJson> liveness) {
   /** The timeout per request. A server that failed with the member must not delay failover. */
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
@@ -41,71 +36,48 @@ record PeerRecord(String member, JsonObject node, Optional<JsonObject> liveness)
       ServerGroup servers, ReaperConfig config, String member, ReadConsistency consistency)
       throws ConsulException {
     String name = NodeIdentity.of(config.prefix(), member).name();
-    JsonObject node =
-        LenientJson.object(LenientJson.object(get(servers, consistency, "catalog", name)), "Node");
-    Map<String, String> meta = LenientJson.texts(node, "Meta");
+    NodeJson node = get(servers, consistency, "catalog", name).as(NodeServicesJson.class).node();
+    Map<String, String> meta = node.meta();
     if (!member.equals(meta.get("member")) || !config.cluster().equals(meta.get("gossip"))) {
       return null;
     }
-    return new PeerRecord(
-        member, node, liveness(member, get(servers, consistency, "health", name)));
+    Optional<CheckJson> liveness =
+        get(servers, consistency, "health", name).asList(CheckJson.class).stream()
+            .filter(check -> check.checkId().equals(NodeIdentity.livenessId(member)))
+            .findFirst();
+    return new PeerRecord(node, liveness);
   }
 
-  private static JsonElement get(
-      ServerGroup servers, ReadConsistency consistency, String what, String name)
+  private static ConsulResponse get(
+      ServerGroup servers, ReadConsistency consistency, String api, String name)
       throws ConsulException {
-    ConsulRequest request = ConsulRequest.get(DEADLINE, what, "node", name);
-    return servers.call(request.with(consistency)).json();
-  }
-
-  private static Optional<JsonObject> liveness(String member, JsonElement checks) {
-    for (JsonElement element : LenientJson.array(checks)) {
-      JsonObject check = LenientJson.object(element);
-      if (LenientJson.text(check, "CheckID").equals(NodeIdentity.livenessId(member))) {
-        return Optional.of(check);
-      }
-    }
-    return Optional.empty();
+    return servers.call(ConsulRequest.get(DEADLINE, api, "node", name).with(consistency));
   }
 
   long incarnation() {
-    return NodeIdentity.incarnation(LenientJson.texts(node, "Meta"));
+    return NodeIdentity.incarnation(node.meta());
   }
 
   boolean isCritical() {
-    return liveness.map(check -> LenientJson.text(check, "Status").equals("critical")).orElse(true);
+    return liveness.map(check -> check.is(HealthStatus.CRITICAL)).orElse(true);
   }
 
-  /** Turns the liveness critical unless it was written since it was read. */
+  /**
+   * Turns the liveness critical unless it was written since it was read. That drops its definition,
+   * which the member writes again when it comes back.
+   */
   void turnCritical(ServerGroup servers) throws ConsulException {
-    JsonObject read = liveness.orElseThrow();
-    JsonObject check = new JsonObject();
-    for (String field : CHECK_FIELDS) {
-      check.add(field, read.get(field));
-    }
-    check.addProperty("Status", "critical");
-    check.addProperty("Output", "gossip: declared dead");
-    transact(servers, "Check", "cas", check);
+    CheckJson dead =
+        liveness.orElseThrow().withResult(HealthStatus.CRITICAL, "gossip: declared dead");
+    transact(servers, TxnOpJson.compareAndSet(dead));
   }
 
   /** Removes the node with all that is on it, unless it was written since it was read. */
   void remove(ServerGroup servers) throws ConsulException {
-    JsonObject reference = new JsonObject();
-    for (String key : new String[] {"ID", "Node", "ModifyIndex"}) {
-      reference.add(key, node.get(key));
-    }
-    transact(servers, "Node", "delete-cas", reference);
+    transact(servers, TxnOpJson.compareAndDelete(node));
   }
 
-  private static void transact(ServerGroup servers, String what, String verb, JsonObject content)
-      throws ConsulException {
-    JsonObject inner = new JsonObject();
-    inner.addProperty("Verb", verb);
-    inner.add(what, content);
-    JsonObject operation = new JsonObject();
-    operation.add(what, inner);
-    JsonArray operations = new JsonArray();
-    operations.add(operation);
-    servers.call(ConsulRequest.put(DEADLINE, operations.toString(), "txn"));
+  private static void transact(ServerGroup servers, TxnOpJson operation) throws ConsulException {
+    servers.call(ConsulRequest.put(DEADLINE, ConsulJson.write(List.of(operation)), "txn"));
   }
 }

@@ -1,14 +1,17 @@
 package io.paceline.consul.register;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.DeregisterJson;
+import io.paceline.consul.json.NodeServicesJson;
+import io.paceline.consul.json.RegisterJson;
+import io.paceline.consul.json.TxnOpJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -39,22 +42,22 @@ final class NodeWriter {
     this.cancellation = cancellation;
   }
 
-  /** What the catalog says of our node; JSON null if there is none. */
-  JsonElement readNode(ReadConsistency consistency) throws ConsulException {
-    return read(consistency, "catalog", "node", node.name());
+  /** What the catalog says of our node; its name is empty if there is none. */
+  NodeServicesJson readNode(ReadConsistency consistency) throws ConsulException {
+    return read(consistency, "catalog").as(NodeServicesJson.class);
   }
 
-  JsonElement readChecks(ReadConsistency consistency) throws ConsulException {
-    return read(consistency, "health", "node", node.name());
+  List<CheckJson> readChecks(ReadConsistency consistency) throws ConsulException {
+    return read(consistency, "health").asList(CheckJson.class);
   }
 
-  private JsonElement read(ReadConsistency consistency, String... segments) throws ConsulException {
+  private ConsulResponse read(ReadConsistency consistency, String api) throws ConsulException {
     try {
-      ConsulRequest request = ConsulRequest.get(deadline, segments);
-      return servers.call(request.with(consistency), cancellation).json();
+      ConsulRequest request = ConsulRequest.get(deadline, api, "node", node.name());
+      return servers.call(request.with(consistency), cancellation);
     } catch (ConsulException e) {
       if (e.kind() == Kind.NOT_FOUND) { // how some proxies put it
-        return JsonNull.INSTANCE;
+        return new ConsulResponse(200, "null", ConsulResponse.Headers.NONE);
       }
       throw e;
     }
@@ -66,9 +69,8 @@ final class NodeWriter {
       writeServices(services);
       return;
     }
-    List<ServiceInstance> first = services.subList(0, Math.min(1, services.size()));
-    register(() -> node.registration(incarnation, first));
-    writeServices(services.subList(first.size(), services.size()));
+    register(() -> node.registration(incarnation, services.isEmpty() ? null : services.get(0)));
+    writeServices(services.stream().skip(1).toList());
   }
 
   void writeServices(List<ServiceInstance> services) throws ConsulException {
@@ -76,37 +78,29 @@ final class NodeWriter {
       register(() -> node.update(services.get(0)));
       return;
     }
-    List<ServiceInstance> batch = new ArrayList<>();
-    int operations = 0;
+    List<TxnOpJson> batch = new ArrayList<>();
     for (ServiceInstance service : services) {
       if (!service.taggedAddresses().isEmpty()) { // a transaction of Consul 1.14 drops them
         register(() -> node.update(service));
         continue;
       }
-      int needed = 1 + service.checks().size();
-      if (operations + needed > OPERATIONS_MAX && !batch.isEmpty()) {
-        transact(batch);
+      List<TxnOpJson> operations = node.operations(service);
+      if (batch.size() + operations.size() > OPERATIONS_MAX && !batch.isEmpty()) {
+        put(batch, "txn");
         batch.clear();
-        operations = 0;
       }
-      batch.add(service);
-      operations += needed;
+      batch.addAll(operations);
     }
     if (!batch.isEmpty()) {
-      transact(batch);
+      put(batch, "txn");
     }
-  }
-
-  private void transact(List<ServiceInstance> batch) throws ConsulException {
-    JsonArray operations = node.operations(batch);
-    servers.call(ConsulRequest.put(deadline, operations.toString(), "txn"), cancellation);
   }
 
   /** Retries without a field if the servers reject it as unknown. */
-  private void register(Supplier<JsonObject> body) throws ConsulException {
+  private void register(Supplier<RegisterJson> body) throws ConsulException {
     while (true) {
       try {
-        put(body.get(), "register");
+        put(body.get(), "catalog", "register");
         return;
       } catch (ConsulException e) {
         if (!servers.dropsUnknownField(e, OwnNode.DROPPABLE)) {
@@ -117,28 +111,23 @@ final class NodeWriter {
   }
 
   void removeService(String id) throws ConsulException {
-    remove("ServiceID", id);
+    remove(id, "");
   }
 
   void removeCheck(String id) throws ConsulException {
-    remove("CheckID", id);
-  }
-
-  private void remove(String what, String id) throws ConsulException {
-    JsonObject body = new JsonObject();
-    body.addProperty("Node", node.name());
-    body.addProperty(what, id);
-    put(body, "deregister");
+    remove("", id);
   }
 
   /** The node with all that is on it, and its session: one raft entry. */
   void removeNode() throws ConsulException {
-    JsonObject body = new JsonObject();
-    body.addProperty("Node", node.name());
-    put(body, "deregister");
+    remove("", "");
   }
 
-  private void put(JsonObject body, String what) throws ConsulException {
-    servers.call(ConsulRequest.put(deadline, body.toString(), "catalog", what), cancellation);
+  private void remove(String serviceId, String checkId) throws ConsulException {
+    put(new DeregisterJson(node.name(), "", serviceId, checkId), "catalog", "deregister");
+  }
+
+  private void put(Object body, String... path) throws ConsulException {
+    servers.call(ConsulRequest.put(deadline, ConsulJson.write(body), path), cancellation);
   }
 }

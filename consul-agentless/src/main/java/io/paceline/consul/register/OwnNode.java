@@ -1,19 +1,23 @@
 package io.paceline.consul.register;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.NodeJson;
+import io.paceline.consul.json.RegisterJson;
+import io.paceline.consul.json.ServiceJson;
+import io.paceline.consul.json.SessionJson;
+import io.paceline.consul.json.TxnOpJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.mapping.ServiceMeta;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The JSON of this process's node, services and checks, as Consul's catalog wants it. A field that
@@ -68,10 +72,10 @@ public final class OwnNode {
   }
 
   /** Whether a node of this name in the catalog belongs to this process, or to an earlier run. */
-  boolean isOurs(JsonObject found) {
+  boolean isOurs(NodeJson found) {
     return isServers()
-        ? id().equals(LenientJson.text(found, "ID"))
-        : config.member().equals(LenientJson.texts(found, "Meta").get("member"));
+        ? id().equals(found.id())
+        : config.member().equals(found.meta().get("member"));
   }
 
   /** A liveness that is passing stays so: a critical one would end the sessions of applications. */
@@ -89,150 +93,89 @@ public final class OwnNode {
   }
 
   /** A register request: the node, its liveness, and possibly a service with its checks. */
-  JsonObject registration(long incarnation, List<ServiceInstance> atMostOne) {
-    JsonObject body = new JsonObject();
-    body.addProperty("ID", id());
-    body.addProperty("Node", name());
-    body.addProperty("Address", address());
-    if (knowsField.test("TaggedAddresses")) {
-      body.add("TaggedAddresses", LenientJson.of(Map.of("lan", address())));
+  RegisterJson registration(long incarnation, @Nullable ServiceInstance instance) {
+    List<CheckJson> checks = new ArrayList<>(List.of(liveness()));
+    if (instance != null) {
+      checks.addAll(checks(instance));
     }
-    body.add("NodeMeta", LenientJson.of(meta(incarnation)));
-    JsonArray checks = new JsonArray();
-    checks.add(liveness());
-    atMostOne.forEach(
-        instance -> {
-          body.add("Service", service(instance));
-          checks(instance).forEach(checks::add);
-        });
-    body.add("Checks", checks);
-    body.addProperty("SkipNodeUpdate", false);
-    return body;
+    return new RegisterJson(
+        id(),
+        name(),
+        address(),
+        /* datacenter= */ null,
+        knowsField.test("TaggedAddresses") ? Map.of("lan", address()) : null,
+        meta(incarnation),
+        instance == null ? null : service(instance),
+        /* check= */ null,
+        checks,
+        /* skipNodeUpdate= */ false);
   }
 
-  /** A register request that leaves the node as it is. */
-  JsonObject update(ServiceInstance instance) {
-    JsonObject body = new JsonObject();
-    body.addProperty("Node", name());
-    body.addProperty("Address", address()); // for servers that want it even so
-    body.add("Service", service(instance));
-    body.add("Checks", checks(instance));
-    body.addProperty("SkipNodeUpdate", true);
-    return body;
+  /** A register request that leaves the node as it is. Some servers want its address even so. */
+  RegisterJson update(ServiceInstance instance) {
+    return new RegisterJson(
+        null,
+        name(),
+        address(),
+        null,
+        null,
+        null,
+        service(instance),
+        null,
+        checks(instance),
+        /* skipNodeUpdate= */ true);
+  }
+
+  /** A service with its checks as operations of a transaction. */
+  List<TxnOpJson> operations(ServiceInstance instance) {
+    List<TxnOpJson> operations = new ArrayList<>();
+    operations.add(TxnOpJson.set(name(), service(instance)));
+    checks(instance).forEach(check -> operations.add(TxnOpJson.set(check)));
+    return operations;
   }
 
   /**
    * With a session, a new check is critical until the server sees the session. Without one, this
    * process sets the status.
    */
-  JsonObject liveness() {
-    JsonObject check = new JsonObject();
-    check.addProperty("Node", name());
-    check.addProperty("CheckID", livenessId());
-    check.addProperty("Name", "liveness of " + config.member());
-    check.addProperty("Status", isSessionBacked() && !foundPassing ? "critical" : "passing");
-    if (isSessionBacked()) {
-      check.addProperty("Type", "session");
-      JsonObject definition = new JsonObject();
-      definition.addProperty("SessionName", sessionName());
-      check.add("Definition", definition);
-    }
-    return check;
+  private CheckJson liveness() {
+    return CheckJson.forServers(
+        name(),
+        livenessId(),
+        "liveness of " + config.member(),
+        isSessionBacked() && !foundPassing ? HealthStatus.CRITICAL : HealthStatus.PASSING,
+        isSessionBacked() ? sessionName() : null);
   }
 
-  JsonObject session() {
-    JsonObject session = new JsonObject();
-    session.addProperty("Node", name());
-    session.addProperty("Name", sessionName());
-    session.addProperty("TTL", config.sessionTtl().toMillis() + "ms");
-    session.addProperty("Behavior", "delete");
-    session.addProperty("LockDelay", "0s");
-    session.add(
-        "NodeChecks", isSessionBacked() ? LenientJson.of(List.of(livenessId())) : new JsonArray());
-    session.add("Checks", new JsonArray()); // else: serfHealth, which this node does not have
-    return session;
+  /** Whether the liveness check is missing or not passing, if this process maintains it. */
+  boolean isLivenessLost(List<CheckJson> found) {
+    return !isServers()
+        && found.stream()
+            .noneMatch(
+                check -> check.checkId().equals(livenessId()) && check.is(HealthStatus.PASSING));
   }
 
-  public JsonObject service(ServiceInstance instance) {
-    JsonObject service = new JsonObject();
-    service.addProperty("Service", instance.service());
-    service.addProperty("ID", instance.id());
-    service.addProperty("Address", instance.address().orElse(""));
-    service.addProperty("Port", instance.port());
-    service.add("Tags", LenientJson.of(instance.tags()));
-    service.add("Meta", LenientJson.of(ServiceMeta.write(instance)));
-    if (instance.enableTagOverride()) {
-      service.addProperty("EnableTagOverride", true);
-    }
-    if (!instance.taggedAddresses().isEmpty() && knowsField.test("TaggedAddresses")) {
-      service.add("TaggedAddresses", taggedAddresses(instance));
-    }
-    JsonObject weights = new JsonObject();
-    weights.addProperty("Passing", instance.weights().passing());
-    weights.addProperty("Warning", instance.weights().warning());
-    if (knowsField.test("Weights")) {
-      service.add("Weights", weights);
-    }
-    return service;
+  SessionJson.Create session() {
+    return new SessionJson.Create(
+        name(),
+        sessionName(),
+        config.sessionTtl().toMillis() + "ms",
+        /* behavior= */ "delete",
+        /* lockDelay= */ "0s",
+        isSessionBacked() ? List.of(livenessId()) : List.of(),
+        List.of()); // else: serfHealth, which this node does not have
   }
 
-  private static JsonObject taggedAddresses(ServiceInstance instance) {
-    JsonObject all = new JsonObject();
-    instance
-        .taggedAddresses()
-        .forEach(
-            (tag, at) -> {
-              JsonObject one = LenientJson.of(Map.of("Address", at.address()));
-              one.addProperty("Port", at.port());
-              all.add(tag, one);
-            });
-    return all;
+  public ServiceJson service(ServiceInstance instance) {
+    return ServiceJson.forServers(instance, ServiceMeta.write(instance), knowsField);
   }
 
-  /** Without output: one that changes at each run would wake every watcher of the service. */
-  public JsonArray checks(ServiceInstance instance) {
-    JsonArray checks = new JsonArray();
-    for (CheckReport check : instance.checks()) {
-      JsonObject json = new JsonObject();
-      json.addProperty("Node", name());
-      json.addProperty("CheckID", checkId(instance, check));
-      json.addProperty("Name", check.name());
-      json.addProperty("Status", check.status().text());
-      json.addProperty("Notes", check.notes());
-      json.addProperty("ServiceID", instance.id());
-      json.addProperty("ServiceName", instance.service());
-      checks.add(json);
-    }
-    return checks;
-  }
-
-  /** Unique on the node, as Consul wants it. */
-  static String checkId(ServiceInstance instance, CheckReport check) {
-    return instance.id() + ":" + check.id();
-  }
-
-  /** Services with their checks as operations of a transaction. */
-  JsonArray operations(List<ServiceInstance> instances) {
-    JsonArray operations = new JsonArray();
-    for (ServiceInstance instance : instances) {
-      JsonObject service = new JsonObject();
-      service.addProperty("Verb", "set");
-      service.addProperty("Node", name());
-      service.add("Service", service(instance));
-      operations.add(operation("Service", service));
-      for (JsonElement check : checks(instance)) {
-        JsonObject set = new JsonObject();
-        set.addProperty("Verb", "set");
-        set.add("Check", check);
-        operations.add(operation("Check", set));
-      }
-    }
-    return operations;
-  }
-
-  private static JsonObject operation(String what, JsonObject verb) {
-    JsonObject operation = new JsonObject();
-    operation.add(what, verb);
-    return operation;
+  /** The instance's ID makes theirs unique on the node, as Consul wants it. */
+  public List<CheckJson> checks(ServiceInstance instance) {
+    return instance.checks().stream()
+        .map(
+            check ->
+                CheckJson.forServers(name(), instance.id() + ":" + check.id(), instance, check))
+        .toList();
   }
 }

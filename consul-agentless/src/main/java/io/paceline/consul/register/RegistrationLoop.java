@@ -1,14 +1,12 @@
 package io.paceline.consul.register;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.RegistrationConfig;
-import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
@@ -114,8 +112,7 @@ public final class RegistrationLoop {
    */
   private boolean seemsDead() {
     try {
-      JsonElement checks = writer.readChecks(ReadConsistency.STALE);
-      return Drift.between(node, incarnation, List.of(), checks, checks).livenessLost();
+      return node.isLivenessLost(writer.readChecks(ReadConsistency.STALE));
     } catch (ConsulException e) {
       return false; // the comparison will tell
     }
@@ -223,19 +220,18 @@ public final class RegistrationLoop {
    * Checks whether the node belongs to an earlier run, which is replaced, or to another process.
    */
   private void claim(NodeWriter reader) throws ConsulException {
-    JsonObject found =
-        LenientJson.object(LenientJson.object(reader.readNode(ReadConsistency.CONSISTENT)), "Node");
-    Map<String, String> meta = LenientJson.texts(found, "Meta");
-    if (node.isServers() && found.size() == 0) {
+    NodeJson found = reader.readNode(ReadConsistency.CONSISTENT).node();
+    boolean exists = !found.node().isEmpty();
+    if (node.isServers() && !exists) {
       throw new ConsulException(
           Kind.NOT_FOUND, "the servers have no node " + node.name() + " in their pool yet");
     }
-    if (found.size() > 0 && !node.isOurs(found)) {
+    if (exists && !node.isOurs(found)) {
       throw new ConsulException(
           Kind.DENIED, "node " + node.name() + " belongs to another process; not changing it");
     }
-    node.onClaimed(found.size() > 0 && !node.isServers() && isLivenessPassing(reader));
-    incarnation = Math.max(incarnation, NodeIdentity.incarnation(meta)) + 1;
+    node.onClaimed(exists && !node.isServers() && isLivenessPassing(reader));
+    incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
     claimed = true;
   }
 
@@ -259,8 +255,7 @@ public final class RegistrationLoop {
   }
 
   private boolean isLivenessPassing(NodeWriter reader) throws ConsulException {
-    JsonElement checks = reader.readChecks(ReadConsistency.CONSISTENT);
-    return !Drift.between(node, incarnation, List.of(), checks, checks).livenessLost();
+    return !node.isLivenessLost(reader.readChecks(ReadConsistency.CONSISTENT));
   }
 
   private void verifyOrRetry(long now) {

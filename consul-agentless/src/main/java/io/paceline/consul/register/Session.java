@@ -1,13 +1,12 @@
 package io.paceline.consul.register;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ReadConsistency;
-import io.paceline.consul.mapping.LenientJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.SessionJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
@@ -81,19 +80,17 @@ final class Session {
     ConsulRequest request =
         ConsulRequest.get(servers.requestDeadline(), "session", "node", node.name())
             .with(ReadConsistency.CONSISTENT);
-    for (JsonElement element : LenientJson.array(servers.call(request, cancellation).json())) {
-      JsonObject session = LenientJson.object(element);
-      if (LenientJson.text(session, "Name").equals(node.sessionName())) {
-        return LenientJson.text(session, "ID");
+    for (SessionJson session : servers.call(request, cancellation).asList(SessionJson.class)) {
+      if (session.name().equals(node.sessionName())) {
+        return session.id();
       }
     }
     return null;
   }
 
   private String create() throws ConsulException {
-    ConsulRequest create = put(node.session().toString(), "session", "create");
-    JsonObject answer = LenientJson.object(servers.call(create, cancellation).json());
-    String created = LenientJson.text(answer, "ID");
+    ConsulRequest create = put(ConsulJson.write(node.session()), "session", "create");
+    String created = servers.call(create, cancellation).as(SessionJson.class).id();
     if (created.isEmpty()) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response has no session ID");
     }

@@ -67,6 +67,19 @@ final class HealthAnswerTest {
   }
 
   @Test
+  void number_beyond_32_bits_is_too_large_and_not_absent() throws ConsulException {
+    String entry = "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"i\",\"Service\":\"s\",%s}}]";
+
+    assertThat(parse(entry.formatted("\"Port\":5000000000"))).isEmpty();
+    assertThat(
+            parse(entry.formatted("\"Weights\":{\"Passing\":5000000000}"))
+                .get(0)
+                .instance()
+                .weights())
+        .isEqualTo(Weights.of(65_535, 1));
+  }
+
+  @Test
   void unknown_status_is_critical() throws ConsulException {
     ServiceEntry entry =
         parse(

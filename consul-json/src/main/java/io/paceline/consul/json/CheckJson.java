@@ -105,6 +105,89 @@ public record CheckJson(
     }
   }
 
+  /**
+   * A check of an instance for Consul's servers. It lacks the output: one that changes at each run
+   * would wake every watcher of the service.
+   */
+  public static CheckJson forServers(
+      String node, String id, ServiceInstance instance, CheckReport check) {
+    return new CheckJson(
+        node,
+        id,
+        check.name(),
+        check.status().text(),
+        check.notes(),
+        "",
+        instance.id(),
+        instance.service(),
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  /**
+   * A check of a node for Consul's servers.
+   *
+   * @param session the name of the session whose state the servers copy to it, if there is one
+   */
+  public static CheckJson forServers(
+      String node, String id, String name, HealthStatus status, @Nullable String session) {
+    String type = session == null ? null : "session";
+    RawJson definition =
+        session == null ? null : new RawJson(ConsulJson.write(Map.of("SessionName", session)));
+    return new CheckJson(
+        node,
+        id,
+        name,
+        status.text(),
+        "",
+        "",
+        "",
+        "",
+        null,
+        type,
+        null,
+        null,
+        null,
+        definition,
+        null,
+        null);
+  }
+
+  /**
+   * This check of a response with another result, for a transaction. That rejects some fields which
+   * a response shows, so they are left out, and so is the definition.
+   */
+  public CheckJson withResult(HealthStatus result, String text) {
+    return new CheckJson(
+        node,
+        checkId,
+        name,
+        result.text(),
+        notes,
+        text,
+        serviceId,
+        serviceName,
+        null,
+        type,
+        null,
+        null,
+        null,
+        null,
+        null,
+        modifyIndex);
+  }
+
+  /** Whether it has exactly this status. */
+  public boolean is(HealthStatus wanted) {
+    return status.equals(wanted.text());
+  }
+
   /** Whether it is a check of the node as a whole. */
   public boolean isOfNode() {
     return serviceId.isEmpty();

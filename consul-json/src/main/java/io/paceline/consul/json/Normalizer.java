@@ -160,10 +160,13 @@ enum Normalizer {
             .orElseThrow(() -> invalid("time: invalid duration \"" + text + '"'));
   }
 
-  private static long integer(String name, JsonElement value, int bits) {
+  private long integer(String name, JsonElement value, int bits) {
     require(isNumber(value), name, "a number");
     String expected = bits == Integer.SIZE ? "a 32-bit integer" : "a 64-bit integer";
     long number = exact(name, value, expected);
+    if (this == LENIENT && bits == Integer.SIZE) { // Go's int has 64 bits; too large is not absent
+      return Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number));
+    }
     require(bits == Long.SIZE || number == (int) number, name, expected);
     return number;
   }
