@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
-      <artifactId>gossip-core</artifactId>
+      <artifactId>catalog</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -38,6 +38,11 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>gossip-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -27,7 +27,12 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>catalog</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>gossip-core</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
