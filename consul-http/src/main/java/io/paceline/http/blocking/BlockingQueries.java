@@ -44,9 +44,13 @@ public final class BlockingQueries {
   private final ServiceCatalog catalog;
   private final Executor executor;
   private final UnaryOperator<HttpReply> addHeaders;
-  private final HttpResponseCache cache;
-  private final QueryIndexes indexes = new QueryIndexes();
+
   private final Map<Awaited, Group> held = new ConcurrentHashMap<>(); // at most one per connection
+
+  // Guarded by this. Created by the first read, so that an agent does not load Caffeine at its
+  // start.
+  private @Nullable HttpResponseCache cache;
+  private @Nullable QueryIndexes indexes;
 
   /**
    * Holds no query yet.
@@ -59,7 +63,6 @@ public final class BlockingQueries {
     this.catalog = catalog;
     this.executor = executor;
     this.addHeaders = addHeaders;
-    this.cache = new HttpResponseCache(catalog);
   }
 
   /**
@@ -71,11 +74,11 @@ public final class BlockingQueries {
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
     // With all its headers, so that a cached response is not copied for each client.
     Function<HttpCall, HttpReply> indexed =
-        asked -> addHeaders.apply(indexes.indexed(asked, read.apply(asked)));
+        asked -> addHeaders.apply(indexes().indexed(asked, read.apply(asked)));
     long index = index(call);
     String seen =
         index == NEXT_CHANGE
-            ? cache
+            ? cache()
                 .get(call, indexed, inputs)
                 .reply()
                 .headers()
@@ -97,7 +100,7 @@ public final class BlockingQueries {
       Function<HttpCall, HttpReply> read,
       Function<CatalogSnapshot, Object> inputs) {
     Duration wait = wait(call);
-    Response current = cache.get(call, read, inputs);
+    Response current = cache().get(call, read, inputs);
     if (!seen.equals(current.reply().headers().get(header))) {
       return CompletableFuture.completedStage(current.reply());
     }
@@ -118,6 +121,20 @@ public final class BlockingQueries {
   /** Answers the held queries whose response has changed. To be called after any input changes. */
   public void onChange() {
     held.values().forEach(Group::wakeIfChanged);
+  }
+
+  private synchronized HttpResponseCache cache() {
+    if (cache == null) {
+      cache = new HttpResponseCache(catalog);
+    }
+    return cache;
+  }
+
+  private synchronized QueryIndexes indexes() {
+    if (indexes == null) {
+      indexes = new QueryIndexes();
+    }
+    return indexes;
   }
 
   /** A read, and the header value of the response that its clients already have. */
@@ -168,7 +185,7 @@ public final class BlockingQueries {
         return;
       }
       try {
-        Response response = cache.get(call, read, inputs);
+        Response response = cache().get(call, read, inputs);
         if (key.seen.equals(response.reply().headers().get(key.header))) {
           checkedInputs = response.inputs();
         } else if (held.remove(key, this)) {
@@ -188,7 +205,7 @@ public final class BlockingQueries {
 
     private CompletableFuture<HttpReply> expire(Query query) {
       remove(query);
-      return CompletableFuture.supplyAsync(() -> cache.get(call, read, inputs).reply(), executor);
+      return CompletableFuture.supplyAsync(() -> cache().get(call, read, inputs).reply(), executor);
     }
 
     private void remove(Query query) {

@@ -1,5 +1,7 @@
 package io.paceline.http.blocking;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.http.routing.HttpCall;
@@ -24,7 +26,14 @@ final class HttpResponseCache {
   record Response(HttpReply reply, @Nullable Object inputs) {}
 
   private final ServiceCatalog catalog;
-  private final BoundedMap<QueryKey, Response> responses = new BoundedMap<>(BYTES_MAX);
+  private final Cache<QueryKey, Response> responses =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(BYTES_MAX)
+          .weigher(
+              (QueryKey key, Response cached) ->
+                  key.bytes() + HEADER_BYTES + cached.reply().body().size())
+          .build();
 
   HttpResponseCache(ServiceCatalog catalog) {
     this.catalog = catalog;
@@ -40,7 +49,7 @@ final class HttpResponseCache {
     QueryKey key = QueryKey.of(call);
     CatalogSnapshot before = catalog.snapshot();
     Object current = inputs.apply(before);
-    Response cached = responses.get(key);
+    Response cached = responses.getIfPresent(key);
     if (cached != null && current.equals(cached.inputs())) {
       return cached;
     }
@@ -50,7 +59,7 @@ final class HttpResponseCache {
     }
     Response response = new Response(reply, current);
     if (!call.has("near")) { // round trips change without a notification
-      responses.put(key, response, QueryKey.bytes(call) + HEADER_BYTES + reply.body().size());
+      responses.put(key, response);
     }
     return response;
   }

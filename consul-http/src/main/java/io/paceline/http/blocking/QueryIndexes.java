@@ -1,5 +1,7 @@
 package io.paceline.http.blocking;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 
@@ -15,7 +17,12 @@ public final class QueryIndexes {
 
   private record Indexed(String contentHash, long index) {}
 
-  private final BoundedMap<QueryKey, Indexed> known = new BoundedMap<>(BYTES_MAX);
+  private final Cache<QueryKey, Indexed> known =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(BYTES_MAX)
+          .weigher((QueryKey key, Indexed indexed) -> key.bytes())
+          .build();
 
   // Starts at the time, so that an index from before a restart does not match other content.
   private long last = System.currentTimeMillis(); // guarded by this
@@ -27,10 +34,10 @@ public final class QueryIndexes {
 
   private synchronized long index(HttpCall call, String contentHash) {
     QueryKey key = QueryKey.of(call);
-    Indexed indexed = known.get(key);
+    Indexed indexed = known.getIfPresent(key);
     if (indexed == null || !indexed.contentHash().equals(contentHash)) {
       indexed = new Indexed(contentHash, ++last);
-      known.put(key, indexed, QueryKey.bytes(call));
+      known.put(key, indexed);
     }
     return indexed.index();
   }

@@ -24,10 +24,10 @@ record QueryKey(String path, Map<String, List<String>> parameters) {
     return new QueryKey(call.path(), parameters);
   }
 
-  /** An estimate of the memory that the key of this call takes. */
-  static int bytes(HttpCall call) {
-    int bytes = OVERHEAD_BYTES + 2 * call.path().length();
-    for (Map.Entry<String, List<String>> parameter : call.query().entrySet()) {
+  /** An estimate of the memory that this key takes. */
+  int bytes() {
+    int bytes = OVERHEAD_BYTES + 2 * path.length();
+    for (Map.Entry<String, List<String>> parameter : parameters.entrySet()) {
       for (String value : parameter.getValue()) {
         bytes += PARAMETER_OVERHEAD_BYTES + 2 * (parameter.getKey().length() + value.length());
       }
