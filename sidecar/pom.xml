@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.paceline.sidecar</module.name>
+    <prometheus.version>1.10.0</prometheus.version>
     <!-- Logback is the provider of SLF4J here, also in tests. -->
     <maven.test.dependency.excludes>org.slf4j:slf4j-simple</maven.test.dependency.excludes>
   </properties>
@@ -49,6 +50,16 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <version>${prometheus.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-model</artifactId>
+      <version>${prometheus.version}</version>
     </dependency>
     <dependency>
       <groupId>org.yaml</groupId>

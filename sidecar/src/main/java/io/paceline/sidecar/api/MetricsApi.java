@@ -1,6 +1,5 @@
 package io.paceline.sidecar.api;
 
-import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.http.routing.HttpCall;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
  * /readyz} for supervisors.
  */
 public final class MetricsApi {
-  private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   private final GossipNode node;
   private final Supplier<List<Metric>> others;
@@ -72,8 +70,7 @@ public final class MetricsApi {
   }
 
   private HttpReply text(List<Metric> all) {
-    String text = PrometheusText.of(node.name(), all);
-    return new HttpReply(200, Map.of("Content-Type", CONTENT_TYPE), Bytes.utf8(text));
+    return PrometheusScrape.reply(node.name(), all);
   }
 
   private static CompletionStage<HttpReply> done(HttpReply reply) {

@@ -147,7 +147,7 @@ class AgentConsulInteropTest {
       register(agent, "shop", 83);
       awaitTrue(() -> consul.get("/v1/health/service/shop?passing").contains("\"Port\": 83"));
       assertThat(consul.get("/v1/health/service/shop")).contains("paceline-shown");
-      awaitTrue(() -> metrics(agent).contains("paceline_consul_registered{node=\"shown\"} 1\n"));
+      awaitTrue(() -> metrics(agent).contains("paceline_consul_registered{node=\"shown\"} 1.0\n"));
       agent.leave().join();
     }
     assertThat(consul.get("/v1/catalog/node/paceline-shown")).isEqualToIgnoringWhitespace("null");

@@ -211,7 +211,7 @@ class OperatorIT {
         .containsPattern("target_info\\{.*service_instance_id=\"a\",service_name=\"paceline\"")
         .containsPattern("process_resident_memory_bytes\\{node=\"a\"} [1-9]")
         .contains("paceline_gossip_packets_total{direction=\"in\",node=\"a\"} ")
-        .containsPattern("round_trip_seconds_bucket\\{le=\"\\+Inf\",node=\"a\"} [1-9]")
+        .containsPattern("round_trip_seconds_bucket\\{node=\"a\",le=\"\\+Inf\"} [1-9]")
         .containsPattern("round_trip_seconds_count\\{node=\"a\"} [1-9]")
         .containsPattern("round_trip_seconds_sum\\{node=\"a\"} \\d+\\.\\d*[1-9]");
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class PrometheusTextTest {
+class PrometheusScrapeTest {
   @Test
   void buckets_and_their_sum_are_one_histogram_in_seconds() {
     List<Metric> metrics =
@@ -16,12 +16,12 @@ class PrometheusTextTest {
             Metric.of("x.trip", Map.of("le", "0.25"), Kind.BUCKET, 1),
             Metric.of("x.trip", Map.of("le", "+Inf"), Kind.BUCKET, 3),
             Metric.of("x.trip", Map.of(), Kind.SUM_NANOS, 2_500_000_001L));
-    assertThat(PrometheusText.of("n", metrics).lines())
+    assertThat(PrometheusScrape.reply("n", metrics).body().utf8().lines())
         .containsExactly(
             "# HELP x_trip_seconds x.trip, explained in docs/metrics.md",
             "# TYPE x_trip_seconds histogram",
-            "x_trip_seconds_bucket{le=\"0.25\",node=\"n\"} 1",
-            "x_trip_seconds_bucket{le=\"+Inf\",node=\"n\"} 3",
+            "x_trip_seconds_bucket{node=\"n\",le=\"0.25\"} 1",
+            "x_trip_seconds_bucket{node=\"n\",le=\"+Inf\"} 3",
             "x_trip_seconds_count{node=\"n\"} 3",
             "x_trip_seconds_sum{node=\"n\"} 2.500000001");
   }
@@ -32,8 +32,20 @@ class PrometheusTextTest {
         List.of(
             Metric.of("x.count", Map.of("kind", "a\"b"), Kind.COUNTER, 7),
             Metric.of("x.now", Map.of(), Kind.GAUGE, -1));
-    assertThat(PrometheusText.of("n", metrics).lines())
-        .contains("# TYPE x_count_total counter", "x_count_total{kind=\"a\\\"b\",node=\"n\"} 7")
-        .contains("# TYPE x_now gauge", "x_now{node=\"n\"} -1");
+    assertThat(PrometheusScrape.reply("n", metrics).body().utf8().lines())
+        .contains("# TYPE x_count_total counter", "x_count_total{kind=\"a\\\"b\",node=\"n\"} 7.0")
+        .contains("# TYPE x_now gauge", "x_now{node=\"n\"} -1.0");
+  }
+
+  @Test
+  void durations_are_in_seconds_and_target_info_is_a_gauge() {
+    List<Metric> metrics =
+        List.of(
+            Metric.of("x.lag", Map.of(), Kind.GAUGE_NANOS, 1_500_000_000),
+            Metric.of("target.info", Map.of("a", "b"), Kind.GAUGE, 1));
+
+    assertThat(PrometheusScrape.reply("n", metrics).body().utf8().lines())
+        .contains("x_lag_seconds{node=\"n\"} 1.5")
+        .contains("# TYPE target_info gauge", "target_info{a=\"b\",node=\"n\"} 1");
   }
 }

@@ -1,0 +1,126 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.http.routing.HttpReply;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot;
+import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Hands one reading of the metrics to Prometheus' client, which writes its text format (ADR 66).
+ * Only this class uses that library, so the first scrape loads it.
+ */
+final class PrometheusScrape {
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  private final String node;
+
+  private PrometheusScrape(String node) {
+    this.node = node;
+  }
+
+  /** The response to a scrape. Each series has the label {@code node}. */
+  static HttpReply reply(String node, List<Metric> metrics) {
+    PrometheusScrape scrape = new PrometheusScrape(node);
+    List<MetricSnapshot> families =
+        metrics.stream().collect(Collectors.groupingBy(Metric::name)).values().stream()
+            .map(scrape::family)
+            .toList();
+    PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try {
+      writer.write(text, new MetricSnapshots(families));
+    } catch (IOException e) {
+      throw new UncheckedIOException("writing to memory", e); // unreachable
+    }
+    return new HttpReply(
+        200, Map.of("Content-Type", writer.getContentType()), Bytes.wrap(text.toByteArray()));
+  }
+
+  /** The metrics of one name, under the name that Micrometer would give them. */
+  private MetricSnapshot family(List<Metric> same) {
+    Metric first = same.get(0);
+    String name = first.name().replace('.', '_');
+    String help = first.name() + ", explained in docs/metrics.md";
+    return switch (first.kind()) {
+      case COUNTER -> counter(CounterSnapshot.builder().name(name).help(help), same);
+      case GAUGE ->
+          name.endsWith("_info")
+              ? info(InfoSnapshot.builder().name(name.replace("_info", "")).help(help), first)
+              : gauge(GaugeSnapshot.builder().name(name).help(help), same, 1);
+      case GAUGE_NANOS ->
+          gauge(GaugeSnapshot.builder().name(name + "_seconds").help(help), same, NANOS_PER_SECOND);
+      case BUCKET, SUM_NANOS ->
+          histogram(HistogramSnapshot.builder().name(name + "_seconds").help(help), same);
+    };
+  }
+
+  private MetricSnapshot counter(CounterSnapshot.Builder family, List<Metric> same) {
+    for (Metric metric : same) {
+      family.dataPoint(
+          CounterDataPointSnapshot.builder()
+              .labels(labels(metric.tags()))
+              .value((double) metric.value())
+              .build());
+    }
+    return family.build();
+  }
+
+  private MetricSnapshot gauge(GaugeSnapshot.Builder family, List<Metric> same, double divisor) {
+    for (Metric metric : same) {
+      family.dataPoint(
+          GaugeDataPointSnapshot.builder()
+              .labels(labels(metric.tags()))
+              .value(metric.value() / divisor)
+              .build());
+    }
+    return family.build();
+  }
+
+  private MetricSnapshot info(InfoSnapshot.Builder family, Metric metric) {
+    return family.dataPoint(new InfoDataPointSnapshot(labels(metric.tags()))).build();
+  }
+
+  /**
+   * Our buckets are cumulative and in ascending order; each of the client's counts only its own.
+   */
+  private MetricSnapshot histogram(HistogramSnapshot.Builder family, List<Metric> same) {
+    HistogramDataPointSnapshot.Builder point = HistogramDataPointSnapshot.builder();
+    ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
+    long below = 0;
+    for (Metric metric : same) {
+      String bound = metric.tags().get("le");
+      if (bound == null) {
+        point.labels(labels(metric.tags())).sum(metric.value() / NANOS_PER_SECOND);
+      } else {
+        buckets.bucket(
+            Double.parseDouble(bound.replace("+Inf", "Infinity")), metric.value() - below);
+        below = metric.value();
+      }
+    }
+    return family.dataPoint(point.classicHistogramBuckets(buckets.build()).build()).build();
+  }
+
+  private Labels labels(Map<String, String> tags) {
+    Labels.Builder labels = Labels.builder().label("node", node);
+    tags.forEach(labels::label);
+    return labels.build();
+  }
+}
