@@ -7,8 +7,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.gossip.GossipNode;
-import io.paceline.http.agent.AgentApi;
-import io.paceline.http.agent.AgentHealthApi;
+import io.paceline.http.agent.AgentServiceApi;
 import io.paceline.http.agent.RegistryApi;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.RequestPool;
@@ -181,8 +180,7 @@ public final class HttpApi implements HttpHandler {
 
       Router.Builder routes = Router.builder().afterWrite(catalog::caughtUp);
       new RegistryApi(registry, node, datacenter, checkTargets).addTo(routes);
-      new AgentApi(agent, blocking).addTo(routes);
-      new AgentHealthApi(agent).addTo(routes);
+      new AgentServiceApi(agent, blocking).addTo(routes);
       new CatalogApi(agent, blocking).addTo(routes);
       new HealthApi(agent, blocking).addTo(routes);
       new PacelineApi(agent, blocking).addTo(routes);

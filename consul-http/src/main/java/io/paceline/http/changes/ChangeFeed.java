@@ -1,10 +1,18 @@
 package io.paceline.http.changes;
 
+import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.Difference;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.consul.json.ConsulJson;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.serf.Members;
+import io.paceline.http.catalog.InstanceJson;
+import io.paceline.http.cluster.MemberJson;
 import io.paceline.http.routing.HttpStream;
 import java.util.Collections;
 import java.util.Iterator;
@@ -20,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ChangeFeed {
-  private static final Bytes READY = ChangeSet.event("ready", Map.of());
+  private static final Bytes READY = event("ready", Map.of());
   private static final Bytes COMMENT = Bytes.utf8(":\n\n"); // so that a dead connection is noticed
 
   /** Where the state comes from. Thread-safe. */
@@ -100,16 +108,16 @@ final class ChangeFeed {
     if (topics.contains(Topic.MEMBERS)) {
       List<Member> before = members;
       members = source.members();
-      all = Stream.concat(all, ChangeSet.ofMembers(before, members));
+      all = Stream.concat(all, ofMembers(before, members));
     }
     if (topics.contains(Topic.SERVICES)) {
       CatalogSnapshot before = catalog;
       catalog = source.catalog();
-      all = Stream.concat(all, ChangeSet.ofServices(before, catalog, service));
+      all = Stream.concat(all, ofServices(before, catalog, service));
     }
     if (topics.contains(Topic.DATACENTERS) && !remotes.equals(source.catalog().remotes())) {
       remotes = source.catalog().remotes();
-      all = Stream.concat(all, Stream.of(ChangeSet.event("datacenters", Map.of())));
+      all = Stream.concat(all, Stream.of(event("datacenters", Map.of())));
     }
     all = Stream.concat(all, nextHistory());
     if (!ready) {
@@ -132,6 +140,67 @@ final class ChangeFeed {
     if (topics.contains(Topic.EVENTS)) {
       all = Stream.concat(all, source.history().eventsAfter(seen).stream());
     }
-    return all.filter(one -> one.number() <= historyPosition).map(ChangeSet::ofHistory);
+    return all.filter(one -> one.number() <= historyPosition).map(ChangeFeed::ofHistory);
+  }
+
+  // Differences as server-sent events (WHATWG HTML, section 9.2). The streams are lazy, so a large
+  // difference needs no extra memory.
+
+  private static Stream<Bytes> ofMembers(List<Member> before, List<Member> now) {
+    return Members.differences(before, now).stream().map(ChangeFeed::ofMember);
+  }
+
+  private static Bytes ofMember(Difference<Member> difference) {
+    Member member = difference.latest();
+    return difference.after() == null
+        ? event("member-gone", Map.of("Name", member.name()))
+        : event("member", MemberJson.of(member));
+  }
+
+  /**
+   * The same for instances.
+   *
+   * @param only the service to include; empty for all
+   */
+  private static Stream<Bytes> ofServices(
+      CatalogSnapshot before, CatalogSnapshot now, String only) {
+    if (before == now) {
+      return Stream.empty();
+    }
+    Stream<Difference<ServiceEntry>> differences =
+        only.isEmpty()
+            ? Difference.ofInstances(before.services(), now.services())
+                .map(one -> new Difference<>(ifRegistered(one.before()), ifRegistered(one.after())))
+                .filter(one -> one.before() != null || one.after() != null)
+            : Difference.ofService(before.service(only), now.service(only)).stream();
+    return differences.map(ChangeFeed::ofInstance);
+  }
+
+  private static @Nullable ServiceEntry ifRegistered(@Nullable ServiceEntry entry) {
+    return entry == null || MemberNode.isDerived(entry) ? null : entry;
+  }
+
+  private static Bytes ofInstance(Difference<ServiceEntry> difference) {
+    ServiceEntry entry = difference.latest();
+    return difference.after() == null
+        ? event(
+            "service-gone",
+            new Gone(entry.instance().service(), entry.instance().id(), entry.node().name()))
+        : event("service", InstanceJson.of(entry, false));
+  }
+
+  private record Gone(String service, @SerializedName("ID") String id, String node) {}
+
+  private record Happened(long number, String time, String what, String name, String detail) {}
+
+  private static Bytes ofHistory(History.Entry one) {
+    return event(
+        "happened",
+        new Happened(one.number(), one.at().toString(), one.what(), one.name(), one.detail()));
+  }
+
+  /** Compact JSON has no line feed, which would end the event. */
+  private static Bytes event(String name, Object data) {
+    return Bytes.utf8("event: " + name + "\ndata: " + ConsulJson.write(data) + "\n\n");
   }
 }

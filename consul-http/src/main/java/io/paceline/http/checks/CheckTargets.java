@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
  *     also register checks on their non-loopback addresses
  */
 public record CheckTargets(List<Cidr> blocks) {
+  /** All addresses of this host. */
   public static final CheckTargets THIS_HOST = new CheckTargets(List.of());
 
   /** For an application that registers its own checks: it can connect to any address itself. */
@@ -25,6 +26,7 @@ public record CheckTargets(List<Cidr> blocks) {
     blocks = List.copyOf(blocks);
   }
 
+  /** Whether a check may connect to this address. */
   public boolean admits(InetAddress address) {
     return blocks.isEmpty()
         ? isOfThisHost(address)

@@ -44,6 +44,7 @@ public record HttpCall(
     return new HttpCall(method, path, value, query, body, caller);
   }
 
+  /** The same request with its body. */
   public HttpCall withBody(Bytes value) {
     return new HttpCall(method, path, rest, query, value, caller);
   }

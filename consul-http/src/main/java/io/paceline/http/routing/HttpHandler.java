@@ -8,5 +8,6 @@ import java.util.concurrent.CompletionStage;
  */
 @FunctionalInterface
 public interface HttpHandler {
+  /** Answers one request. It may throw, or fail with, an {@link HttpProblem}. */
   CompletionStage<HttpReply> handle(HttpCall call);
 }

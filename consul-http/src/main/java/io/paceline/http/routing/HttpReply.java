@@ -24,6 +24,7 @@ public record HttpReply(
     headers = Collections.unmodifiableMap(new LinkedHashMap<>(headers));
   }
 
+  /** A complete response. */
   public HttpReply(int status, Map<String, String> headers, Bytes body) {
     this(status, headers, body, Optional.empty());
   }
@@ -63,14 +64,17 @@ public record HttpReply(
     return new HttpReply(200, Map.of(CONTENT_TYPE, "application/json; charset=utf-8"), Bytes.EMPTY);
   }
 
+  /** The same with another status. */
   public HttpReply withStatus(int value) {
     return new HttpReply(value, headers, body, stream);
   }
 
+  /** The same with a header added or replaced. */
   public HttpReply withHeader(String name, String value) {
     return withHeaders(Map.of(name, value));
   }
 
+  /** The same with headers added or replaced. */
   public HttpReply withHeaders(Map<String, String> added) {
     Map<String, String> more = new LinkedHashMap<>(headers);
     more.putAll(added);

@@ -133,6 +133,7 @@ public final class HttpStream {
     onOffered = callback;
   }
 
+  /** Takes the next part; null if none is buffered. */
   public @Nullable Bytes poll() {
     Bytes part;
     Runnable drained = null;
@@ -154,6 +155,7 @@ public final class HttpStream {
     return aborted || (finite && !isOver());
   }
 
+  /** Whether the body has ended and all its parts were taken. */
   public synchronized boolean isOver() {
     return ended && parts.isEmpty();
   }

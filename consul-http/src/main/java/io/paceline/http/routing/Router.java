@@ -33,6 +33,7 @@ public final class Router implements HttpHandler {
     this.routes = new LinkedHashMap<>(routes);
   }
 
+  /** Starts without a route. */
   public static Builder builder() {
     return new Builder();
   }
@@ -118,10 +119,12 @@ public final class Router implements HttpHandler {
       return this;
     }
 
+    /** Adds a route for GET. */
     public Builder get(String path, HttpHandler handler) {
       return add("GET", path, handler);
     }
 
+    /** Adds a route for PUT. */
     public Builder put(String path, HttpHandler handler) {
       return add("PUT", path, handler);
     }
@@ -147,6 +150,7 @@ public final class Router implements HttpHandler {
       return this;
     }
 
+    /** A router with the routes that were added so far. */
     public Router build() {
       return new Router(routes);
     }

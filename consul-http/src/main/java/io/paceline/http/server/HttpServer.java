@@ -16,8 +16,12 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paceline.catalog.ListenException;
@@ -191,6 +195,36 @@ public final class HttpServer implements AutoCloseable {
           .setMaxInitialLineLength(HttpLimits.REQUEST_LINE_BYTES_MAX)
           .setMaxHeaderSize(HttpLimits.HEADER_BYTES_MAX)
           .setHeadersFactory(BoundedHeaders.FACTORY);
+    }
+  }
+
+  /**
+   * Headers of a request, at most {@link HttpLimits#HEADERS_MAX}: the codec bounds their bytes
+   * only, and 3,000 headers of five bytes take half a megabyte.
+   */
+  private static final class BoundedHeaders extends DefaultHttpHeaders {
+    static final HttpHeadersFactory FACTORY =
+        new HttpHeadersFactory() {
+          @Override
+          public HttpHeaders newHeaders() {
+            return new BoundedHeaders();
+          }
+
+          @Override
+          public HttpHeaders newEmptyHeaders() {
+            return new BoundedHeaders();
+          }
+        };
+
+    private BoundedHeaders() {}
+
+    /** The codec calls this for each header. */
+    @Override
+    public HttpHeaders add(CharSequence name, Object value) {
+      if (size() >= HttpLimits.HEADERS_MAX) {
+        throw new TooLongHttpHeaderException("more than " + HttpLimits.HEADERS_MAX + " headers");
+      }
+      return super.add(name, value);
     }
   }
 }

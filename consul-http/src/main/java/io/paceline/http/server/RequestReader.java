@@ -2,6 +2,7 @@ package io.paceline.http.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
@@ -15,6 +16,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,7 @@ final class RequestReader {
    */
   record Received(HttpCall call, Optional<Rejection> rejection, boolean keepAlive) {}
 
+  private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?#]*)");
   private static final HttpCall UNREADABLE = new HttpCall("", "", "", Map.of(), Bytes.EMPTY);
 
   private final AccessGuard guard;
@@ -71,7 +75,7 @@ final class RequestReader {
 
   private Optional<Rejection> begin(HttpRequest head) {
     try {
-      RequestTarget.normalize(head);
+      normalize(head);
       QueryStringDecoder uri =
           new QueryStringDecoder(
               head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX);
@@ -150,5 +154,25 @@ final class RequestReader {
   /** The connection is closed. */
   void close() {
     release(taken);
+  }
+
+  /**
+   * Brings the target into origin form (RFC 9112 section 3.2).
+   *
+   * <p>The authority of an absolute target replaces the {@code Host} header, as section 3.2.2
+   * requires. Repeated slashes at the start, from a base URL that ends with one, count as one.
+   */
+  private static void normalize(HttpRequest request) {
+    String target = request.uri();
+    Matcher absolute = ABSOLUTE.matcher(target);
+    if (absolute.lookingAt()) {
+      request.headers().set(HttpHeaderNames.HOST, absolute.group(1));
+      target = "/" + target.substring(absolute.end());
+    }
+    int start = 0;
+    while (target.startsWith("//", start)) {
+      start++;
+    }
+    request.setUri(target.substring(start));
   }
 }

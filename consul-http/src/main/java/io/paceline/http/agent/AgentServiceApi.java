@@ -4,12 +4,16 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.annotations.SerializedName;
+import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.json.AgentServiceJson;
 import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.NullIfEmpty;
 import io.paceline.consul.json.RawJson;
+import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.blocking.ContentHash;
 import io.paceline.http.health.ShownChecks;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
@@ -21,12 +25,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
- * {@code /v1/agent/health/service/}: the health of local services. The status code reports it too,
- * for load balancers: 200 passing, 429 warning, 503 critical or maintenance, 404 unknown.
+ * Single local services: {@code /v1/agent/service/ID}, a blocking query on a hash, and their health
+ * below {@code /v1/agent/health/service/}. The status code reports the health too, for load
+ * balancers: 200 passing, 429 warning, 503 critical or maintenance, 404 unknown.
  */
-public final class AgentHealthApi {
+public final class AgentServiceApi {
   private static final Health UNKNOWN = new Health("critical", RawJson.NULL, RawJson.NULL);
 
   /** On this endpoint Consul writes a check definition with all fields empty. */
@@ -67,13 +73,16 @@ public final class AgentHealthApi {
   }
 
   private final LocalAgent agent;
+  private final BlockingQueries blocking;
 
-  public AgentHealthApi(LocalAgent agent) {
+  public AgentServiceApi(LocalAgent agent, BlockingQueries blocking) {
     this.agent = agent;
+    this.blocking = blocking;
   }
 
   public void addTo(Router.Builder routes) {
     routes
+        .get("/v1/agent/service/", this::watchService)
         .get("/v1/agent/health/service/id/", c -> CompletableFuture.completedStage(byId(c)))
         .get("/v1/agent/health/service/name/", c -> CompletableFuture.completedStage(byName(c)));
   }
@@ -168,5 +177,26 @@ public final class AgentHealthApi {
           0,
           0);
     }
+  }
+
+  private CompletionStage<HttpReply> watchService(HttpCall call) {
+    String seen = call.parameter("hash").orElse("");
+    return blocking.holdWhile(
+        ContentHash.HEADER, seen, call, this::service, now -> registered(call.rest()));
+  }
+
+  private Optional<ServiceInstance> registered(String id) {
+    return agent.registrations().stream().filter(service -> service.id().equals(id)).findFirst();
+  }
+
+  private HttpReply service(HttpCall call) {
+    ServiceInstance instance =
+        registered(call.rest())
+            .orElseThrow(() -> new HttpProblem(404, "unknown service ID: " + call.rest()));
+    String datacenter = agent.datacenter();
+    String hash =
+        ContentHash.of(Bytes.utf8(ConsulJson.write(AgentServiceJson.of(instance, datacenter))));
+    return HttpReply.json(call, AgentServiceJson.of(instance, datacenter, hash))
+        .withHeader(ContentHash.HEADER, hash);
   }
 }

@@ -1,0 +1,105 @@
+package io.paceline.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.LocalRegistry;
+import io.paceline.catalog.local.RegistryOwner;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.http.routing.HttpReply;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The API of a catalog and a registry that no gossip node is behind. */
+@Timeout(60)
+class HttpApiTest {
+  @AutoClose
+  private final LocalRegistry registry =
+      LocalRegistry.of(
+          ConsulFixture.SELF, new Unpublished(), (probe, timeout) -> new CompletableFuture<>());
+
+  private final TestCatalog catalog = ConsulFixture.catalog();
+  private final HttpApi api = HttpApi.builder(catalog, registry, ConsulFixture.SELF).build();
+
+  @Test
+  void reads_show_the_catalog() {
+    assertThat(get("catalog/services"))
+        .isEqualTo("{\"consul\":[],\"web\":[\"blue\",\"v1\",\"v2\"]}");
+    assertThat(get("health/service/web?passing&near=_agent"))
+        .contains("webA", "webB")
+        .doesNotContain("webC", "serfHealth");
+  }
+
+  @Test
+  void a_blocking_query_ends_with_a_change_of_the_catalog() {
+    String path = "health/service/db?passing";
+    String index = send("GET", path, "").join().headers().get("X-Consul-Index");
+    CompletableFuture<HttpReply> held = send("GET", path + "&index=" + index, "");
+    assertThat(held).isNotDone();
+
+    catalog.with(ServiceInstance.builder("db").node("n1").build());
+
+    assertThat(held.join().body().utf8()).contains("\"Service\":\"db\"");
+  }
+
+  @Test
+  void services_and_checks_go_to_the_registry() {
+    send("PUT", "agent/service/register", "{'Name':'db','Check':{'TTL':'1h'}}").join();
+    send("PUT", "agent/check/pass/service:db", "").join();
+
+    assertThat(registry.registrations()).extracting(ServiceInstance::id).containsExactly("db");
+    assertThat(get("agent/health/service/id/db?format=text")).isEqualTo("passing");
+  }
+
+  @Test
+  void endpoints_of_gossip_and_of_consuls_servers_are_absent() {
+    assertThat(send("GET", "agent/members", "").join().status()).isEqualTo(404);
+    assertThat(send("GET", "kv/a", "").join().status()).isEqualTo(501);
+  }
+
+  @Test
+  void an_added_route_may_not_replace_one_of_the_api() {
+    HttpApi.Builder builder =
+        HttpApi.builder(catalog, registry, ConsulFixture.SELF)
+            .routes(routes -> routes.get("/v1/catalog/nodes", api));
+    assertThatIllegalArgumentException().isThrownBy(builder::build);
+  }
+
+  private String get(String path) {
+    return send("GET", path, "").join().body().utf8();
+  }
+
+  private CompletableFuture<HttpReply> send(String method, String path, String body) {
+    return api.handle(TestAgent.call(method, "/v1/" + path, body)).toCompletableFuture();
+  }
+
+  /** Accepts every change, and publishes it nowhere. */
+  private final class Unpublished implements RegistryOwner {
+    @Override
+    public ServiceCatalog catalog() {
+      return catalog;
+    }
+
+    @Override
+    public CompletableFuture<Reservation> reserve(
+        List<ServiceInstance> registered, List<String> deregistered) {
+      return CompletableFuture.completedFuture(this::publishStored);
+    }
+
+    @Override
+    public CompletableFuture<Void> store(Map<String, RegisteredService> services) {
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> publishStored(List<ServiceInstance> services) {
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+}
