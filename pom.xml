@@ -758,7 +758,7 @@
             <configuration>
               <configLocation>${maven.multiModuleProjectDirectory}/.ci/public-api.xml</configLocation>
               <!-- The public packages. -->
-              <includes>io/paceline/catalog/**,io/paceline/gossip/*,io/paceline/dns/**,io/paceline/consul/**,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**</includes>
+              <includes>io/paceline/catalog/**,io/paceline/gossip/*,io/paceline/dns/**,io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,io/paceline/consul/gossip/*,io/paceline/consul/ecwid/*,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**</includes>
               <violationSeverity>error</violationSeverity>
               <consoleOutput>true</consoleOutput>
             </configuration>

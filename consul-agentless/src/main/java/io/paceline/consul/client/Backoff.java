@@ -35,8 +35,4 @@ public final class Backoff {
   public void reset() {
     failures = 0;
   }
-
-  int failures() {
-    return failures;
-  }
 }
