@@ -41,14 +41,23 @@ public final class PacelineCommand implements Runnable {
 
   /** Runs a command line to its end and returns the exit status. */
   public static int run(List<String> words) {
-    // The models of all commands would delay the agent's first answer (ADR 67).
-    boolean agent = !words.isEmpty() && words.get(0).equals("agent");
-    CommandLine commandLine = agent ? commandLine(List.of(new AgentCommand())) : commandLine();
-    return commandLine.execute(words.toArray(String[]::new));
+    if (words.isEmpty() || !words.get(0).equals("agent")) {
+      return commandLine().execute(words.toArray(String[]::new));
+    }
+    // The models of the other commands would delay the agent's first answer (ADR 67).
+    AgentCommand agent = new AgentCommand();
+    agent.beginPreloading();
+    try {
+      CommandLine alone = new CommandLine(agent).setCommandName("paceline agent");
+      return withHandlers(alone).execute(words.subList(1, words.size()).toArray(String[]::new));
+    } finally {
+      agent.awaitPreloading(); // an exit would leave a native library in the temporary directory
+    }
   }
 
   static CommandLine commandLine() {
-    return commandLine(
+    CommandLine commandLine = new CommandLine(new PacelineCommand());
+    for (Object command :
         List.of(
             new AgentCommand(),
             new ValidateCommand(),
@@ -72,12 +81,13 @@ public final class PacelineCommand implements Runnable {
             new LeaveCommand(),
             new VersionCommand(),
             new GenerateCompletion(),
-            new HelpCommand()));
+            new HelpCommand())) {
+      commandLine.addSubcommand(command);
+    }
+    return withHandlers(commandLine);
   }
 
-  private static CommandLine commandLine(List<Object> commands) {
-    CommandLine commandLine = new CommandLine(new PacelineCommand());
-    commands.forEach(commandLine::addSubcommand);
+  private static CommandLine withHandlers(CommandLine commandLine) {
     return commandLine
         .setExpandAtFiles(false)
         .setParameterExceptionHandler(PacelineCommand::onMisuse)
