@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpCaller {
   private static final String BEARER = "Bearer ";
-  private static final Function<String, @Nullable String> NO_HEADERS = name -> null;
 
   private Function<String, @Nullable String> headers;
   private final Predicate<String> isServerToken;
@@ -30,7 +29,7 @@ public final class HttpCaller {
   }
 
   static HttpCaller anonymous() {
-    return new HttpCaller(NO_HEADERS, token -> false);
+    return new HttpCaller(name -> null, token -> false);
   }
 
   /** The first value of a request header. Call it before the handler returns. */
@@ -70,7 +69,7 @@ public final class HttpCaller {
 
   /** Forgets the headers. Thousands of blocking queries would keep theirs for minutes. */
   public void releaseHeaders() {
-    headers = NO_HEADERS;
+    headers = name -> null;
   }
 
   /** Tells the handler that the client has disconnected. */
