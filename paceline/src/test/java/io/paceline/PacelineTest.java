@@ -16,7 +16,6 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -127,7 +126,7 @@ class PacelineTest {
   }
 
   private static Paceline.Builder member(GossipConfig.Builder gossip) {
-    DnsConfig dns = DnsConfig.builder().bind(new InetSocketAddress("127.0.0.1", 0)).build();
+    DnsConfig dns = DnsConfig.builder().bind("127.0.0.1", 0).build();
     return Paceline.builder().gossip(gossip.build()).dns(dns);
   }
 

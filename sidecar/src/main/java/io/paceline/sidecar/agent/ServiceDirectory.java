@@ -3,7 +3,6 @@ package io.paceline.sidecar.agent;
 import io.paceline.files.FileProblem;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.registration.Registration;
-import io.paceline.sidecar.api.DefinitionFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

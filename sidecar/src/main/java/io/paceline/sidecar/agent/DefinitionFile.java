@@ -1,4 +1,4 @@
-package io.paceline.sidecar.api;
+package io.paceline.sidecar.agent;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -39,7 +39,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  * list of {@code services}. The fields are those of an HTTP registration. The YAML parser also
  * reads JSON (a subset of YAML, except for tabs), so every error has a line and a column.
  */
-public final class DefinitionFile {
+final class DefinitionFile {
   private static final int BYTES_MAX = 1 << 20;
   private static final int NESTING_MAX = 16;
   private static final int ALIASES_MAX = 50;
@@ -58,7 +58,7 @@ public final class DefinitionFile {
    * @param targets addresses that checks may connect to
    * @throws IllegalArgumentException naming the file, line and column of an error
    */
-  public static List<Registration> read(Path file, CheckTargets targets) {
+  static List<Registration> read(Path file, CheckTargets targets) {
     try {
       if (Files.size(file) > BYTES_MAX) {
         throw new IllegalArgumentException(file + " exceeds " + BYTES_MAX + " bytes");
