@@ -38,7 +38,6 @@
     <module>consul-http</module>
     <module>paceline</module>
     <module>sidecar</module>
-    <module>tools/simulator</module>
     <module>adapters/paceline-bom</module>
     <module>adapters/consul-api</module>
     <module>adapters/grpc-resolver</module>
@@ -51,7 +50,9 @@
     <module>examples</module>
     <module>examples/grpc-example</module>
     <module>examples/spring-cloud-example</module>
+    <module>tools/simulator</module>
     <module>tools/benchmarks</module>
+    <module>tools/architecture</module>
   </modules>
 
   <properties>
@@ -68,7 +69,6 @@
     <!-- The last release that runs on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
     <auto-value.version>1.11.1</auto-value.version>
-    <jmh.version>1.37</jmh.version>
     <netty.version>4.2.22.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- Of the same line as Spring Boot's. -->
@@ -102,72 +102,15 @@
     <surefire.version>3.6.1</surefire.version>
   </properties>
 
+  <!-- The versions of what several modules use. A dependency of a single module has its version there. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>catalog</artifactId>
+        <artifactId>paceline-bom</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>probes</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>tls</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>gossip-core</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>dnssd-bridge</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>consul-json</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>consul-agentless</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>paceline</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>consul-http</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>sidecar</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>grpc-resolver</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>jdk-resolver</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>spring-cloud-discovery</artifactId>
-        <version>${project.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
@@ -179,11 +122,6 @@
         <artifactId>testkit-fakes</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
-        <artifactId>simulator</artifactId>
-        <version>${project.version}</version>
-      </dependency>
 
       <dependency>
         <groupId>io.netty</groupId>
@@ -193,35 +131,28 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-bom</artifactId>
+        <version>${slf4j.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>com.google.auto.value</groupId>
         <artifactId>auto-value-annotations</artifactId>
         <version>${auto-value.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-simple</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>1.0.1</version>
-      </dependency>
-      <dependency>
-        <groupId>org.yaml</groupId>
-        <artifactId>snakeyaml</artifactId>
-        <version>2.7</version>
-      </dependency>
-      <!-- Regular expressions in queries are untrusted. RE2 matches in linear time and has the same syntax as in Serf. -->
-      <dependency>
-        <groupId>com.google.re2j</groupId>
-        <artifactId>re2j</artifactId>
-        <version>1.9</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
@@ -234,11 +165,6 @@
             <artifactId>error_prone_annotations</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.jmdns</groupId>
-        <artifactId>jmdns</artifactId>
-        <version>3.6.5</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>
@@ -261,11 +187,6 @@
         <version>4.7.7</version>
       </dependency>
 
-      <dependency>
-        <groupId>org.apache.httpcomponents.client5</groupId>
-        <artifactId>httpclient5</artifactId>
-        <version>5.6.5</version>
-      </dependency>
       <dependency>
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5</artifactId>
@@ -309,32 +230,6 @@
         <version>1.4.0</version>
       </dependency>
 
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-services</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.reactivestreams</groupId>
-        <artifactId>reactive-streams-tck-flow</artifactId>
-        <version>1.0.4</version>
-      </dependency>
-
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-api</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-netty-shaded</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-stub</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
       <!-- gRPC, Guava and Gson depend on different versions. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
@@ -368,39 +263,6 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit6</artifactId>
         <version>1.5.1</version>
-      </dependency>
-      <dependency>
-        <groupId>org.seleniumhq.selenium</groupId>
-        <artifactId>selenium-chrome-driver</artifactId>
-        <version>4.53.0</version>
-      </dependency>
-      <!-- For axe.min.js, which checks the page's accessibility. -->
-      <dependency>
-        <groupId>com.deque.html.axe-core</groupId>
-        <artifactId>selenium</artifactId>
-        <version>4.11.1</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <!-- The fuzzer; only on the class path of .ci/fuzz. -->
-      <dependency>
-        <groupId>com.code-intelligence</groupId>
-        <artifactId>jazzer</artifactId>
-        <version>0.30.0</version>
-      </dependency>
-      <dependency>
-        <groupId>org.ow2.asm</groupId>
-        <artifactId>asm-tree</artifactId>
-        <version>9.11.1</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -551,43 +413,6 @@
           <configuration>
             <skip>${shade.skip}</skip>
             <createDependencyReducedPom>false</createDependencyReducedPom>
-            <filters>
-              <filter>
-                <!-- Their licences are in our NOTICE. -->
-                <artifact>*:*</artifact>
-                <excludes>
-                  <exclude>META-INF/DEPENDENCIES</exclude>
-                  <exclude>META-INF/LICENSE*</exclude>
-                  <exclude>META-INF/NOTICE*</exclude>
-                </excludes>
-              </filter>
-              <filter>
-                <artifact>*:*</artifact>
-                <excludes>
-                  <!-- The libraries' signatures are invalid for the shaded jar. -->
-                  <exclude>META-INF/*.SF</exclude>
-                  <exclude>META-INF/*.DSA</exclude>
-                  <exclude>META-INF/*.RSA</exclude>
-                  <exclude>META-INF/MANIFEST.MF</exclude>
-                  <exclude>META-INF/INDEX.LIST</exclude>
-                  <exclude>META-INF/io.netty.versions.properties</exclude>
-                  <exclude>META-INF/maven/**</exclude>
-                  <exclude>module-info.class</exclude>
-                  <!-- Phonetic rules and the public suffix list. -->
-                  <exclude>org/publicsuffix/**</exclude>
-                  <!-- JNA's native libraries for platforms on which it is not used. -->
-                  <exclude>%regex[com/sun/jna/(?!linux-x86-64/|linux-aarch64/).*jnidispatch.*]</exclude>
-                  <!-- Unused classes for newer JVMs, and metadata for other tools. -->
-                  <exclude>META-INF/versions/**</exclude>
-                  <exclude>META-INF/native-image/**</exclude>
-                  <exclude>META-INF/proguard/**</exclude>
-                  <!-- Do not register dnsjava as the JVM's resolver, or the BlockHound integration. -->
-                  <exclude>META-INF/services/*Resolver*</exclude>
-                  <exclude>META-INF/services/sun.net.*</exclude>
-                  <exclude>META-INF/services/reactor.*</exclude>
-                </excludes>
-              </filter>
-            </filters>
           </configuration>
         </plugin>
         <plugin>
@@ -757,8 +582,17 @@
             <version>3.6.0</version>
             <configuration>
               <configLocation>${maven.multiModuleProjectDirectory}/.ci/public-api.xml</configLocation>
-              <!-- The public packages. -->
-              <includes>io/paceline/catalog/**,io/paceline/gossip/*,io/paceline/dns/**,io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/status/*,io/paceline/consul/gossip/*,io/paceline/consul/ecwid/*,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**</includes>
+              <sourceDirectories>${project.build.sourceDirectory}</sourceDirectories>
+              <!-- The exported packages, and the adapters. ArchitectureTest compares this list with the module descriptors. -->
+              <includes>
+                io/paceline/*,
+                io/paceline/catalog/*,io/paceline/catalog/registry/*,io/paceline/catalog/selection/*,
+                io/paceline/gossip/*,io/paceline/gossip/cluster/*,io/paceline/gossip/host/*,io/paceline/gossip/wan/*,
+                io/paceline/dns/*,io/paceline/dns/config/*,
+                io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/gossip/*,io/paceline/consul/status/*,
+                io/paceline/http/*,io/paceline/http/checks/*,io/paceline/http/proxy/*,io/paceline/http/routing/*,
+                io/paceline/consul/ecwid/*,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**
+              </includes>
               <violationSeverity>error</violationSeverity>
               <consoleOutput>true</consoleOutput>
             </configuration>
@@ -814,21 +648,29 @@
               </oldVersion>
               <parameter>
                 <includeModules>
-                  <includeModule>gossip-core|dnssd-bridge|consul-agentless</includeModule>
+                  <includeModule>catalog|gossip-core|dnssd-bridge|consul-agentless|consul-http|paceline</includeModule>
                 </includeModules>
-                <!-- Without their subpackages. StableApiIT compares this list with the module descriptors. -->
+                <!-- Without their subpackages. ArchitectureTest compares this list with the module descriptors. -->
                 <includeExclusively>true</includeExclusively>
                 <includes>
-                  <include>io.paceline.gossip</include>
+                  <include>io.paceline</include>
                   <include>io.paceline.catalog</include>
                   <include>io.paceline.catalog.registry</include>
                   <include>io.paceline.catalog.selection</include>
+                  <include>io.paceline.gossip</include>
+                  <include>io.paceline.gossip.cluster</include>
+                  <include>io.paceline.gossip.host</include>
+                  <include>io.paceline.gossip.wan</include>
                   <include>io.paceline.dns</include>
-                  <include>io.paceline.dns.mdns</include>
+                  <include>io.paceline.dns.config</include>
                   <include>io.paceline.consul</include>
                   <include>io.paceline.consul.config</include>
                   <include>io.paceline.consul.gossip</include>
                   <include>io.paceline.consul.status</include>
+                  <include>io.paceline.http</include>
+                  <include>io.paceline.http.checks</include>
+                  <include>io.paceline.http.proxy</include>
+                  <include>io.paceline.http.routing</include>
                 </includes>
                 <onlyModified>true</onlyModified>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>

@@ -38,6 +38,7 @@
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>
       <artifactId>httpclient5</artifactId>
+      <version>5.6.5</version>
     </dependency>
     <dependency>
       <groupId>org.apache.httpcomponents.core5</groupId>

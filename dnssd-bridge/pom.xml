@@ -59,6 +59,7 @@
     <dependency>
       <groupId>org.jmdns</groupId>
       <artifactId>jmdns</artifactId>
+      <version>3.6.5</version>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

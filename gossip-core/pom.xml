@@ -64,8 +64,10 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- Regular expressions in queries are untrusted. RE2 matches in linear time and has the same syntax as in Serf. -->
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
+      <version>1.9</version>
     </dependency>
     <dependency>
       <!-- Only GossipMeters needs it. -->
@@ -108,8 +110,10 @@
       <id>fuzz</id>
       <dependencies>
         <dependency>
+          <!-- The fuzzer; only on the class path of .ci/fuzz. -->
           <groupId>com.code-intelligence</groupId>
           <artifactId>jazzer</artifactId>
+          <version>0.30.0</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -64,6 +64,7 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
+      <version>2.7</version>
     </dependency>
     <dependency>
       <!-- javac needs the annotations that gson's class files refer to; they are not needed at run time. -->
@@ -106,12 +107,21 @@
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
+      <version>4.53.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- For axe.min.js, which checks the page's accessibility. -->
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
+      <version>4.11.1</version>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- An unmodified Consul client, for EcwidClientIT. -->
@@ -146,6 +156,43 @@
             <configuration>
               <!-- A separate file, so that dependent modules get the thin jar. -->
               <outputFile>${project.build.directory}/paceline.jar</outputFile>
+              <filters>
+                <filter>
+                  <!-- Their licences are in our NOTICE. -->
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/DEPENDENCIES</exclude>
+                    <exclude>META-INF/LICENSE*</exclude>
+                    <exclude>META-INF/NOTICE*</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <!-- The libraries' signatures are invalid for the shaded jar. -->
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.DSA</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/INDEX.LIST</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>module-info.class</exclude>
+                    <!-- The public suffix list. -->
+                    <exclude>org/publicsuffix/**</exclude>
+                    <!-- JNA's native libraries for platforms on which it is not used. -->
+                    <exclude>%regex[com/sun/jna/(?!linux-x86-64/|linux-aarch64/).*jnidispatch.*]</exclude>
+                    <!-- Unused classes for newer JVMs, and metadata for other tools. -->
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/proguard/**</exclude>
+                    <!-- Do not register dnsjava as the JVM's resolver, or the BlockHound integration. -->
+                    <exclude>META-INF/services/*Resolver*</exclude>
+                    <exclude>META-INF/services/sun.net.*</exclude>
+                    <exclude>META-INF/services/reactor.*</exclude>
+                  </excludes>
+                </filter>
+              </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.paceline.sidecar.Main</mainClass>

@@ -90,11 +90,6 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
-        <artifactId>simulator</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.paceline</groupId>
         <artifactId>consul-api</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -116,6 +111,11 @@
       <dependency>
         <groupId>io.paceline</groupId>
         <artifactId>spring-cloud-consul</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
+        <artifactId>simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

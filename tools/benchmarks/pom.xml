@@ -15,6 +15,7 @@
 
   <properties>
     <module.name>io.paceline.benchmarks</module.name>
+    <jmh.version>1.37</jmh.version>
     <!-- No module depends on this one. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -50,6 +51,7 @@
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
+      <version>${jmh.version}</version>
     </dependency>
     <dependency>
       <!-- javac needs the annotations that gson's class files refer to. -->

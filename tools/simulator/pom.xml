@@ -57,6 +57,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-tree</artifactId>
+      <version>9.11.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -80,6 +81,13 @@
             <configuration>
               <!-- A separate file, so that dependent modules get the thin jar. -->
               <outputFile>${project.build.directory}/simulator.jar</outputFile>
+              <filters>
+                <filter>
+                  <!-- Every library has these files. Their licences are in our NOTICE. -->
+                  <artifact>*:*</artifact>
+                  <excludes>META-INF/*.*,META-INF/LICENSE,META-INF/NOTICE,META-INF/maven/**,META-INF/versions/**,module-info.class</excludes>
+                </filter>
+              </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.paceline.simulator.cli.SimulatorMain</mainClass>

@@ -1,0 +1,235 @@
+package io.paceline.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleDescriptor.Exports;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Compares docs/ARCHITECTURE.md and docs/api.md with the compiled classes of all modules. */
+class ArchitectureTest {
+  private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
+  private static List<Path> modules;
+  private static JavaClasses classes;
+
+  /** One top-level folder uses another. */
+  private record Arrow(String from, String to) {}
+
+  @BeforeAll
+  static void importClasses() throws IOException {
+    modules =
+        find("<module>(.*)</module>", "pom.xml")
+            .map(module -> ROOT.resolve(module.group(1)))
+            .toList();
+    List<Path> outputs =
+        modules.stream()
+            .filter(module -> Files.exists(module.resolve("src/main/java")))
+            .map(module -> module.resolve("target/classes"))
+            .toList();
+    assertThat(outputs).as("build the whole project first").allMatch(Files::exists);
+    ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
+    classes = new ClassFileImporter().importPaths(outputs);
+  }
+
+  @Test
+  void every_arrow_of_the_diagram_is_a_dependency() throws IOException {
+    assertThat(dependencies()).containsAll(diagram());
+  }
+
+  @Test
+  void every_dependency_follows_arrows_of_the_diagram() throws IOException {
+    Set<Arrow> diagram = diagram();
+
+    assertThat(dependencies()).allMatch(arrow -> hasPath(diagram, arrow.from, arrow.to));
+  }
+
+  @Test
+  void packages_have_no_cycle() {
+    slices().assignedFrom(new EachPackage()).should().beFreeOfCycles().check(classes);
+  }
+
+  @Test
+  void packages_are_named_after_what_they_do() {
+    noClasses()
+        .should()
+        .resideInAnyPackage("..internal..", "..impl..", "..util..", "..common..")
+        .check(classes);
+  }
+
+  @Test
+  void no_class_name_occurs_twice() throws IOException {
+    List<Path> sources = new ArrayList<>();
+    for (Path module : modules) {
+      if (Files.exists(module.resolve("src"))) {
+        try (Stream<Path> files = Files.walk(module.resolve("src"))) {
+          files
+              .filter(file -> file.getFileName().toString().matches("\\w+\\.java"))
+              .forEach(sources::add);
+        }
+      }
+    }
+
+    assertThat(sources.stream().collect(groupingBy(Path::getFileName)).values())
+        .isNotEmpty()
+        .filteredOn(namesakes -> namesakes.size() > 1)
+        .isEmpty();
+  }
+
+  @Test
+  void the_catalog_has_no_network_code() {
+    noClasses()
+        .that(
+            DescribedPredicate.describe(
+                "are in catalog/", (JavaClass type) -> folderOf(type).equals("catalog")))
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "io\\.netty\\..*|java\\.net\\.http\\..*|.*Socket(Channel)?|.*DatagramChannel")
+        .check(classes);
+  }
+
+  @Test
+  void the_documented_api_is_what_the_modules_export() throws IOException {
+    assertThat(
+            find("(?m)^\\|.*\\| `(io\\.paceline[\\w.]*)` \\|[^|]*\\|$", "docs/api.md")
+                .map(row -> row.group(1)))
+        .containsExactlyInAnyOrderElementsOf(exportedPackages());
+  }
+
+  @Test
+  void the_build_checks_the_javadoc_and_the_compatibility_of_every_exported_package()
+      throws IOException {
+    assertThat(
+            find("<include>(io\\.paceline.*)</include>", "pom.xml")
+                .map(include -> include.group(1)))
+        .containsExactlyInAnyOrderElementsOf(exportedPackages());
+    assertThat(
+            find("(io/paceline[\\w/]*)/\\*[,<]", "pom.xml")
+                .map(include -> include.group(1).replace('/', '.')))
+        .containsAll(exportedPackages());
+  }
+
+  /** A new component changes a record's constructor, and so breaks its callers. */
+  @Test
+  void no_exported_type_is_a_record() throws IOException {
+    Set<String> exported = exportedPackages();
+
+    assertThat(classes)
+        .filteredOn(type -> exported.contains(type.getPackageName()) && isAccessible(type))
+        .isNotEmpty()
+        .noneMatch(JavaClass::isRecord);
+  }
+
+  /** On fewer than three cores, the default executor starts a thread for each task. */
+  @Test
+  void futures_do_not_use_the_default_executor() {
+    noClasses()
+        .that(
+            DescribedPredicate.describe(
+                "are shipped",
+                (JavaClass type) -> !folderOf(type).matches("tools|testkit|examples")))
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "a future gets no executor", ArchitectureTest::usesDefaultExecutor))
+        .check(classes);
+  }
+
+  private static boolean usesDefaultExecutor(JavaCall<?> call) {
+    return call.getTargetOwner().getSimpleName().matches("CompletableFuture|CompletionStage")
+        && call.getName().matches(".*(Async|Executor)")
+        && call.getTarget().getRawParameterTypes().stream()
+            .noneMatch(type -> type.isEquivalentTo(Executor.class));
+  }
+
+  private static Set<Arrow> diagram() throws IOException {
+    return find("(?m)^ +([\\w-]+) -\\.?-> ([\\w-]+)$", "docs/ARCHITECTURE.md")
+        .map(line -> new Arrow(line.group(1), line.group(2)))
+        .collect(toSet());
+  }
+
+  /** Examples, tools and the test kit may use every module, so the diagram leaves them out. */
+  private static Set<Arrow> dependencies() {
+    return classes.stream()
+        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+        .filter(use -> classes.contain(use.getTargetClass().getName()))
+        .map(use -> new Arrow(folderOf(use.getOriginClass()), folderOf(use.getTargetClass())))
+        .filter(
+            arrow -> !arrow.from.equals(arrow.to) && !arrow.from.matches("tools|testkit|examples"))
+        .collect(toSet());
+  }
+
+  private static boolean hasPath(Set<Arrow> arrows, String from, String to) {
+    return from.equals(to)
+        || arrows.stream()
+            .anyMatch(arrow -> arrow.from.equals(from) && hasPath(arrows, arrow.to, to));
+  }
+
+  private static String folderOf(JavaClass type) {
+    return ROOT.relativize(Path.of(type.getSource().orElseThrow().getUri())).getName(0).toString();
+  }
+
+  private static Set<String> exportedPackages() throws IOException {
+    Set<String> packages = new TreeSet<>();
+    for (Path module : modules) {
+      Path descriptor = module.resolve("target/classes/module-info.class");
+      if (Files.exists(descriptor)) {
+        ModuleDescriptor.read(ByteBuffer.wrap(Files.readAllBytes(descriptor))).exports().stream()
+            .filter(exports -> !exports.isQualified())
+            .map(Exports::source)
+            .forEach(packages::add);
+      }
+    }
+    return packages;
+  }
+
+  /** A member type of a package-private interface is public, but inaccessible. */
+  private static boolean isAccessible(JavaClass type) {
+    return type.getModifiers().contains(JavaModifier.PUBLIC)
+        && type.getEnclosingClass().map(ArchitectureTest::isAccessible).orElse(true);
+  }
+
+  private static Stream<MatchResult> find(String pattern, String file) throws IOException {
+    return Pattern.compile(pattern).matcher(Files.readString(ROOT.resolve(file))).results();
+  }
+
+  /** A package and its sub-package are two slices. */
+  private static final class EachPackage implements SliceAssignment {
+    @Override
+    public SliceIdentifier getIdentifierOf(JavaClass type) {
+      return SliceIdentifier.of(type.getPackageName());
+    }
+
+    @Override
+    public String getDescription() {
+      return "packages";
+    }
+  }
+}
