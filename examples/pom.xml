@@ -75,12 +75,6 @@
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- StableApiIT loads every exported class, and GossipMeters needs it. -->
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -47,7 +47,7 @@ class BomTest {
     assertThat(names)
         .hasSameSizeAs(published)
         .doesNotHaveDuplicates()
-        .allMatch(name -> name.matches("io\\.paceline\\.[a-z]+"));
+        .allMatch(name -> name.matches("io\\.paceline(\\.[a-z]+)*"));
     assertThat(values(pom("."), "//manifestEntries/Automatic-Module-Name"))
         .containsExactly("${module.name}");
   }

@@ -46,7 +46,7 @@ class ReleaseIT {
       try {
         shell.run("gpg --batch --passphrase '' --quick-generate-key test ed25519");
         shell.run(
-            "deploy/central/release 1.2.3 https://example.org/p $OUT -pl .,adapters/paceline-bom,gossip-core");
+            "deploy/central/release 1.2.3 https://example.org/p $OUT -pl .,adapters/paceline-bom,catalog -am");
         assertBundle(shell);
         assertDamageIsFound(shell);
       } finally {
@@ -57,16 +57,15 @@ class ReleaseIT {
 
   private void assertBundle(Shell shell) throws IOException {
     assertThat(shell.run("jar tf $OUT/paceline-1.2.3-bundle.zip"))
-        .contains(
-            "io/paceline/gossip-core/1.2.3/gossip-core-1.2.3.jar.asc", "paceline-bom-1.2.3.pom.asc")
-        .doesNotContain("maven-metadata", "-tests.jar");
+        .contains("io/paceline/catalog/1.2.3/catalog-1.2.3.jar.asc", "paceline-bom-1.2.3.pom.asc")
+        .doesNotContain("maven-metadata", "testkit");
     assertThat(file("paceline-parent", ".pom"))
         .content()
         .contains(">https://example.org/p<", "<name>The Paceline authors</name>");
   }
 
   private void assertDamageIsFound(Shell shell) throws IOException {
-    Files.delete(file("gossip-core", "-javadoc.jar"));
+    Files.delete(file("catalog", "-javadoc.jar"));
     Path bom = file("paceline-bom", ".pom");
     Files.writeString(bom, Files.readString(bom).replace("developers>", "contributors>"));
     assertThat(shell.start("deploy/central/verify $OUT/repository").awaitExit(1))
