@@ -40,6 +40,14 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>paceline</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>consul-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>jdk-resolver</artifactId>
     </dependency>
     <dependency>
