@@ -25,6 +25,10 @@
   <dependencies>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>gossip-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>grpc-resolver</artifactId>
     </dependency>
     <dependency>
