@@ -88,7 +88,7 @@ public final class TestAgent implements AutoCloseable {
   public static HttpCall call(String method, String uri, String body) {
     QueryStringDecoder parsed = new QueryStringDecoder(uri);
     Bytes json = Bytes.utf8(body.replace('\'', '"'));
-    return new HttpCall(method, parsed.path(), "", parsed.parameters(), json);
+    return HttpCall.of(method, parsed.path(), "", parsed.parameters(), json);
   }
 
   public CompletableFuture<HttpReply> send(String method, String uri, String body) {

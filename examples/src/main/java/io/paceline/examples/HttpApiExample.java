@@ -28,7 +28,7 @@ public final class HttpApiExample {
     // region api
     HttpApi api = HttpApi.builder(catalog, registry, "node-1").datacenter("dc1").build();
 
-    HttpCall call = new HttpCall("GET", "/v1/health/service/web", "", Map.of(), Bytes.EMPTY);
+    HttpCall call = HttpCall.of("GET", "/v1/health/service/web", "", Map.of(), Bytes.EMPTY);
     HttpReply reply = api.handle(call).toCompletableFuture().join();
     System.out.println(reply.body().utf8());
     // endregion

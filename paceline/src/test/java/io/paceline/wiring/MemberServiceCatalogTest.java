@@ -121,7 +121,7 @@ class MemberServiceCatalogTest {
 
   private CompletableFuture<HttpReply> send(String uri) {
     QueryStringDecoder parsed = new QueryStringDecoder(uri);
-    return api.handle(new HttpCall("GET", parsed.path(), "", parsed.parameters(), Bytes.EMPTY))
+    return api.handle(HttpCall.of("GET", parsed.path(), "", parsed.parameters(), Bytes.EMPTY))
         .toCompletableFuture();
   }
 

@@ -10,20 +10,27 @@ import java.util.stream.Collectors;
 /**
  * The addresses that checks registered over HTTP may connect to. Without this limit, a client could
  * use check results to scan the agent's networks.
- *
- * @param blocks the allowed CIDR blocks; if empty, all addresses of this host, because applications
- *     also register checks on their non-loopback addresses
  */
-public record CheckTargets(List<Cidr> blocks) {
+public final class CheckTargets {
   /** All addresses of this host. */
-  public static final CheckTargets THIS_HOST = new CheckTargets(List.of());
+  public static final CheckTargets THIS_HOST = of(List.of());
 
   /** For an application that registers its own checks: it can connect to any address itself. */
   public static final CheckTargets ANYWHERE =
-      new CheckTargets(List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")));
+      of(List.of(Cidr.parse("0.0.0.0/0"), Cidr.parse("::/0")));
 
-  public CheckTargets {
-    blocks = List.copyOf(blocks);
+  private final List<Cidr> blocks;
+
+  private CheckTargets(List<Cidr> blocks) {
+    this.blocks = List.copyOf(blocks);
+  }
+
+  /**
+   * The addresses in these blocks. An empty list means all addresses of this host, because
+   * applications also register checks on their non-loopback addresses.
+   */
+  public static CheckTargets of(List<Cidr> blocks) {
+    return new CheckTargets(blocks);
   }
 
   /** Whether a check may connect to this address. */

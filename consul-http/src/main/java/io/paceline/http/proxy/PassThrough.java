@@ -77,8 +77,7 @@ public final class PassThrough implements AutoCloseable {
   public void warmUp() {
     for (String index : List.of("0", "1")) {
       HttpCall leader =
-          new HttpCall(
-              "GET", "/v1/status/leader", "", Map.of("index", List.of(index)), Bytes.EMPTY);
+          HttpCall.of("GET", "/v1/status/leader", "", Map.of("index", List.of(index)), Bytes.EMPTY);
       RequestPool.EXECUTOR.execute(() -> forward(leader));
     }
   }
@@ -96,7 +95,7 @@ public final class PassThrough implements AutoCloseable {
 
   private CompletionStage<HttpReply> sessionsOf(String node, HttpCall call) {
     return forward(
-        new HttpCall(
+        HttpCall.of(
             call.method(),
             SESSIONS_OF_NODE + node,
             node,
@@ -141,7 +140,7 @@ public final class PassThrough implements AutoCloseable {
           if (body.read() >= 0) {
             throw new IOException("response exceeds bodyBytesMax (" + bodyBytesMax + ")");
           }
-          return new HttpReply(status, headers, Bytes.wrap(bytes));
+          return HttpReply.of(status, headers, Bytes.wrap(bytes));
         });
   }
 

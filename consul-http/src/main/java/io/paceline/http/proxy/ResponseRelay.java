@@ -42,10 +42,10 @@ final class ResponseRelay implements ResponseReader<HttpReply> {
       throws IOException {
     Bytes first = nextPart(body);
     if (first.size() < PART_BYTES) {
-      return new HttpReply(status, headers, first);
+      return HttpReply.of(status, headers, first);
     }
     HttpStream stream = new HttpStream(closed -> {});
-    HttpReply streamed = new HttpReply(status, headers, Bytes.EMPTY, Optional.of(stream));
+    HttpReply streamed = HttpReply.of(status, headers, Bytes.EMPTY, Optional.of(stream));
     put(stream, first);
     reply.complete(streamed);
     try {

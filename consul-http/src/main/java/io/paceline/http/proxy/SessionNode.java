@@ -69,7 +69,7 @@ public final class SessionNode {
     }
     JsonArray sessions = JsonParser.parseString(json).getAsJsonArray();
     sessions.asList().removeIf(session -> isOwn(session.getAsJsonObject()));
-    return new HttpReply(list.status(), list.headers(), Bytes.utf8(sessions.toString()));
+    return HttpReply.of(list.status(), list.headers(), Bytes.utf8(sessions.toString()));
   }
 
   private boolean isOwn(JsonObject session) {

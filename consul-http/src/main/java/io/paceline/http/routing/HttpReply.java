@@ -1,5 +1,6 @@
 package io.paceline.http.routing;
 
+import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.json.ConsulJson;
 import java.util.Collections;
@@ -8,44 +9,53 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A complete or streaming response.
- *
- * @param status the HTTP status code
- * @param headers all headers except the connection headers and the content length
- * @param body the content
- * @param stream replaces the body in a streaming response
- */
-public record HttpReply(
-    int status, Map<String, String> headers, Bytes body, Optional<HttpStream> stream) {
+/** A complete or streaming response. */
+@AutoValue
+public abstract class HttpReply {
   private static final String CONTENT_TYPE = "Content-Type";
 
-  public HttpReply {
-    headers = Collections.unmodifiableMap(new LinkedHashMap<>(headers));
+  HttpReply() {}
+
+  /** A response whose content is the stream if there is one, and otherwise the body. */
+  public static HttpReply of(
+      int status, Map<String, String> headers, Bytes body, Optional<HttpStream> stream) {
+    return new AutoValue_HttpReply(
+        status, Collections.unmodifiableMap(new LinkedHashMap<>(headers)), body, stream);
   }
 
   /** A complete response. */
-  public HttpReply(int status, Map<String, String> headers, Bytes body) {
-    this(status, headers, body, Optional.empty());
+  public static HttpReply of(int status, Map<String, String> headers, Bytes body) {
+    return of(status, headers, body, Optional.empty());
   }
+
+  /** The HTTP status code. */
+  public abstract int status();
+
+  /** All headers except the connection headers and the content length. */
+  public abstract Map<String, String> headers();
+
+  /** The content of a complete response. */
+  public abstract Bytes body();
+
+  /** The content of a streaming response. */
+  public abstract Optional<HttpStream> stream();
 
   /** An uncacheable response that streams until the client disconnects. */
   public static HttpReply following(String contentType, HttpStream stream) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(CONTENT_TYPE, contentType);
     headers.put("Cache-Control", "no-store");
-    return new HttpReply(200, headers, Bytes.EMPTY, Optional.of(stream));
+    return of(200, headers, Bytes.EMPTY, Optional.of(stream));
   }
 
   /** A plain-text response. */
   public static HttpReply text(int status, String sentence) {
-    return new HttpReply(
-        status, Map.of(CONTENT_TYPE, "text/plain; charset=utf-8"), Bytes.utf8(sentence));
+    return of(status, Map.of(CONTENT_TYPE, "text/plain; charset=utf-8"), Bytes.utf8(sentence));
   }
 
   /** JSON with status 200. */
   public static HttpReply json(Bytes json) {
-    return new HttpReply(200, Map.of(CONTENT_TYPE, "application/json"), json);
+    return of(200, Map.of(CONTENT_TYPE, "application/json"), json);
   }
 
   /**
@@ -61,12 +71,12 @@ public record HttpReply(
 
   /** An empty success response. As in Consul, its content type is still JSON. */
   public static HttpReply empty() {
-    return new HttpReply(200, Map.of(CONTENT_TYPE, "application/json; charset=utf-8"), Bytes.EMPTY);
+    return of(200, Map.of(CONTENT_TYPE, "application/json; charset=utf-8"), Bytes.EMPTY);
   }
 
   /** The same with another status. */
   public HttpReply withStatus(int value) {
-    return new HttpReply(value, headers, body, stream);
+    return of(value, headers(), body(), stream());
   }
 
   /** The same with a header added or replaced. */
@@ -76,8 +86,8 @@ public record HttpReply(
 
   /** The same with headers added or replaced. */
   public HttpReply withHeaders(Map<String, String> added) {
-    Map<String, String> more = new LinkedHashMap<>(headers);
+    Map<String, String> more = new LinkedHashMap<>(headers());
     more.putAll(added);
-    return new HttpReply(status, more, body, stream);
+    return of(status(), more, body(), stream());
   }
 }

@@ -36,7 +36,7 @@ final class RequestReader {
   record Received(HttpCall call, Optional<Rejection> rejection, boolean keepAlive) {}
 
   private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?#]*)");
-  private static final HttpCall UNREADABLE = new HttpCall("", "", "", Map.of(), Bytes.EMPTY);
+  private static final HttpCall UNREADABLE = HttpCall.of("", "", "", Map.of(), Bytes.EMPTY);
 
   private final AccessGuard guard;
   private final MemoryBudget bodies;
@@ -80,8 +80,7 @@ final class RequestReader {
           new QueryStringDecoder(
               head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX);
       String method = head.method().name();
-      call =
-          new HttpCall(method, uri.path(), "", uri.parameters(), Bytes.EMPTY, guard.caller(head));
+      call = HttpCall.of(method, uri.path(), "", uri.parameters(), Bytes.EMPTY, guard.caller(head));
     } catch (IllegalArgumentException e) {
       return Optional.of(Rejection.MALFORMED_URL);
     }

@@ -36,7 +36,7 @@ class CatalogReadTest {
   void near_sorts_nodes_and_puts_the_named_node_first() {
     agent.roundTrips = member -> node -> node.equals("n3") ? 0.02 : Double.NaN;
     var near = Map.of("near", List.of("_agent"));
-    HttpCall call = new HttpCall("GET", "/v1/catalog/nodes", "", near, Bytes.EMPTY);
+    HttpCall call = HttpCall.of("GET", "/v1/catalog/nodes", "", near, Bytes.EMPTY);
 
     assertThat(new CatalogRead(call, agent.local).nodes())
         .extracting(NodeEntry::name)
@@ -44,7 +44,7 @@ class CatalogReadTest {
   }
 
   private List<String> web(Map<String, List<String>> parameters) {
-    HttpCall call = new HttpCall("GET", "/v1/health/service/web", "web", parameters, Bytes.EMPTY);
+    HttpCall call = HttpCall.of("GET", "/v1/health/service/web", "web", parameters, Bytes.EMPTY);
     return new CatalogRead(call, agent.local)
         .service("web").stream().map(entry -> entry.instance().id()).toList();
   }

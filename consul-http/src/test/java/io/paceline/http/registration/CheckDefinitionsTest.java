@@ -144,7 +144,7 @@ class CheckDefinitionsTest {
 
   @Test
   void the_operator_configures_the_allowed_targets() {
-    CheckTargets targets = new CheckTargets(List.of(Cidr.parse("10.0.0.0/8")));
+    CheckTargets targets = CheckTargets.of(List.of(Cidr.parse("10.0.0.0/8")));
     String json = "{'Name':'a','TCP':'10.0.0.1:22','Interval':'1s'}".replace('\'', '"');
     assertThat(
             CheckDefinitions.alone(

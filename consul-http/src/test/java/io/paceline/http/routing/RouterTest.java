@@ -90,7 +90,7 @@ class RouterTest {
 
   private HttpReply reply(String method, String path) {
     return router
-        .handle(new HttpCall(method, path, "", Map.of(), Bytes.EMPTY))
+        .handle(HttpCall.of(method, path, "", Map.of(), Bytes.EMPTY))
         .toCompletableFuture()
         .join();
   }
@@ -112,8 +112,8 @@ class RouterTest {
             .write("/write", call -> echo("write", call))
             .put("/put", call -> echo("put", call))
             .build();
-    var write = routes.handle(new HttpCall("PUT", "/write", "", Map.of(), Bytes.EMPTY));
-    assertThat(routes.handle(new HttpCall("PUT", "/put", "", Map.of(), Bytes.EMPTY))).isCompleted();
+    var write = routes.handle(HttpCall.of("PUT", "/write", "", Map.of(), Bytes.EMPTY));
+    assertThat(routes.handle(HttpCall.of("PUT", "/put", "", Map.of(), Bytes.EMPTY))).isCompleted();
     assertThat(write).isNotDone();
     visible.complete(null);
     assertThat(write).isCompleted();

@@ -112,7 +112,7 @@ public final class DiagnosticsApi {
         try {
           recording.dump(file);
           Map<String, String> type = Map.of("Content-Type", "application/octet-stream");
-          return new HttpReply(200, type, Bytes.wrap(Files.readAllBytes(file)));
+          return HttpReply.of(200, type, Bytes.wrap(Files.readAllBytes(file)));
         } finally {
           Files.delete(file);
         }

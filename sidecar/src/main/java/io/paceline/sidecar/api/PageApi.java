@@ -64,7 +64,7 @@ public final class PageApi {
     if (!known.matches()) {
       throw new HttpProblem(404, "the page has no such file");
     }
-    return new HttpReply(200, Map.of("Content-Type", TYPES.get(known.group(1))), contents(name))
+    return HttpReply.of(200, Map.of("Content-Type", TYPES.get(known.group(1))), contents(name))
         .withHeader("Cache-Control", "no-cache") // the next version may look different
         .withHeader("Content-Security-Policy", POLICY)
         .withHeader("Cross-Origin-Opener-Policy", "same-origin")

@@ -50,7 +50,7 @@ final class PrometheusScrape {
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory", e); // unreachable
     }
-    return new HttpReply(
+    return HttpReply.of(
         200, Map.of("Content-Type", writer.getContentType()), Bytes.wrap(text.toByteArray()));
   }
 

@@ -1,6 +1,5 @@
 package io.paceline.sidecar.options;
 
-
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.http.checks.CheckTargets;
@@ -69,7 +68,7 @@ public final class SecurityOptions {
   private boolean allowUnencrypted;
 
   public CheckTargets checkTargets() {
-    return new CheckTargets(checkAllow);
+    return CheckTargets.of(checkAllow);
   }
 
   /** Configures a member that gossips on this address. */

@@ -25,7 +25,7 @@ class PageApiTest {
   }
 
   private HttpReply get(String path) {
-    HttpCall call = new HttpCall("GET", path, "", Map.of(), Bytes.EMPTY);
+    HttpCall call = HttpCall.of("GET", path, "", Map.of(), Bytes.EMPTY);
     return router.handle(call).toCompletableFuture().join();
   }
 

@@ -44,7 +44,7 @@ class ReadinessTest {
   private static int readiness(GossipNode node) {
     Router.Builder routes = Router.builder();
     new MetricsApi(node, List::of).addTo(routes);
-    HttpCall call = new HttpCall("GET", "/readyz", "", Map.of(), Bytes.EMPTY);
+    HttpCall call = HttpCall.of("GET", "/readyz", "", Map.of(), Bytes.EMPTY);
     return routes.build().handle(call).toCompletableFuture().join().status();
   }
 }

@@ -78,7 +78,7 @@ final class InProcessAgent implements AutoCloseable {
     }
     Map<String, List<String>> query = new LinkedHashMap<>(call.query());
     query.put("stale", List.of(""));
-    return new HttpCall(call.method(), call.path(), "", query, call.body());
+    return HttpCall.of(call.method(), call.path(), "", query, call.body());
   }
 
   /** A server's datacenter and version, with the name and address of this process's node. */

@@ -74,7 +74,7 @@ final class InProcessHttpClient extends CloseableHttpClient {
         request instanceof HttpEntityEnclosingRequest put && put.getEntity() != null
             ? Bytes.wrap(EntityUtils.toByteArray(put.getEntity()))
             : Bytes.EMPTY;
-    return new HttpCall(request.getRequestLine().getMethod(), uri.getPath(), "", query, body);
+    return HttpCall.of(request.getRequestLine().getMethod(), uri.getPath(), "", query, body);
   }
 
   @Override

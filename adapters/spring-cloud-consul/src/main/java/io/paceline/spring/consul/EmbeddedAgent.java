@@ -50,7 +50,7 @@ final class EmbeddedAgent implements ClientHttpRequestInterceptor {
     // Spring Cloud Consul 5.1 fires events with POST, which Consul's API does not accept.
     HttpMethod method =
         request.getMethod().equals(HttpMethod.POST) ? HttpMethod.PUT : request.getMethod();
-    HttpCall call = new HttpCall(method.name(), uri.path(), "", uri.parameters(), Bytes.wrap(body));
+    HttpCall call = HttpCall.of(method.name(), uri.path(), "", uri.parameters(), Bytes.wrap(body));
     try {
       return Response.of(api.handle(call).toCompletableFuture().get());
     } catch (InterruptedException e) {
