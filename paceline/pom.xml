@@ -9,7 +9,7 @@
   </parent>
 
   <artifactId>paceline</artifactId>
-  <name>Paceline</name>
+  <name>Paceline paceline</name>
   <description>Gossip, DNS and agentless Consul together, started and closed in the right order</description>
 
   <properties>

@@ -29,14 +29,14 @@ module io.paceline.catalog {
       io.paceline.consul.json,
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.http;
+      io.paceline.http,
+      io.paceline.sidecar,
+      io.paceline.simulator;
   exports io.paceline.catalog.watch to
       io.paceline,
       io.paceline.consul,
-      io.paceline.dns,
       io.paceline.gossip;
   exports io.paceline.collect to
-      io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http;
@@ -46,12 +46,12 @@ module io.paceline.catalog {
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http,
-      io.paceline.probes;
+      io.paceline.probes,
+      io.paceline.sidecar;
   exports io.paceline.files to
       io.paceline,
-      io.paceline.consul,
-      io.paceline.dns,
       io.paceline.gossip,
+      io.paceline.sidecar,
       io.paceline.tls;
   exports io.paceline.hash to
       io.paceline.consul,
@@ -65,5 +65,6 @@ module io.paceline.catalog {
   exports io.paceline.validation to
       io.paceline.consul,
       io.paceline.dns,
-      io.paceline.gossip;
+      io.paceline.gossip,
+      io.paceline.sidecar;
 }

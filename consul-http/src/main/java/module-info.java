@@ -1,10 +1,10 @@
-/**
- * Consul's HTTP API for any catalog and registry. Start with {@link io.paceline.http.HttpApi}.
- */
-// The agent is compiled later. AutoValue has no module descriptor. Gson reads the records of responses.
+/** Consul's HTTP API for any catalog and registry. Start with {@link io.paceline.http.HttpApi}. */
+// The agent is compiled later. AutoValue has no module descriptor. Gson reads the records of
+// responses.
 @SuppressWarnings({"module", "requires-automatic"})
 open module io.paceline.http {
   requires static auto.value.annotations;
+  requires static java.compiler; // for @Generated
   requires static transitive io.paceline.consul;
   requires transitive io.paceline.gossip;
   requires com.github.benmanes.caffeine;

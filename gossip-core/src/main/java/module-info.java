@@ -27,29 +27,20 @@ module io.paceline.gossip {
 
   // Not API.
   exports io.paceline.gossip.engine to
-      io.paceline.benchmarks,
       io.paceline.simulator;
   exports io.paceline.gossip.message to
-      io.paceline.benchmarks,
       io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator;
-  exports io.paceline.gossip.node to
-      io.paceline.sidecar;
   exports io.paceline.gossip.regex to
       io.paceline.http;
   exports io.paceline.gossip.replication to
-      io.paceline,
-      io.paceline.benchmarks,
-      io.paceline.http,
-      io.paceline.sidecar;
+      io.paceline;
   exports io.paceline.gossip.serf to
       io.paceline,
       io.paceline.http,
-      io.paceline.sidecar,
       io.paceline.simulator;
   exports io.paceline.gossip.swim to
-      io.paceline.benchmarks,
       io.paceline.simulator;
   exports io.paceline.gossip.transport to
       io.paceline.http,
@@ -59,7 +50,6 @@ module io.paceline.gossip {
   exports io.paceline.gossip.wan.limits to
       io.paceline.simulator;
   exports io.paceline.gossip.wire to
-      io.paceline.benchmarks,
       io.paceline.sidecar,
       io.paceline.simulator;
 }

@@ -8,5 +8,6 @@ module io.paceline.tls {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
-      io.paceline.http;
+      io.paceline.http,
+      io.paceline.sidecar;
 }

@@ -1,6 +1,5 @@
 package io.paceline.catalog.local;
 
-
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;

@@ -1,6 +1,5 @@
 package io.paceline.sidecar.options;
 
-
 import ch.qos.logback.classic.Level;
 import io.paceline.sidecar.log.AgentLog;
 import io.paceline.sidecar.log.LogFormat;
