@@ -79,7 +79,8 @@ final class LargeCatalogInteropTest {
       throws Exception {
     consul.put("[" + operation + "]", "txn");
     long written = System.nanoTime();
-    List<ServiceEntry> expected = HealthAnswer.parse(consul.get("health", "service", service));
+    List<ServiceEntry> expected =
+        HealthAnswer.parse(consul.get("health", "service", service).toString());
     await()
         .atMost(Duration.ofSeconds(40))
         .pollInterval(Duration.ofMillis(10))

@@ -1,6 +1,8 @@
 package io.paceline.consul.mapping;
 
-import com.google.gson.JsonElement;
+import com.google.gson.JsonParseException;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
@@ -9,6 +11,8 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.HealthEntryJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import java.io.IOException;
+import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -27,18 +31,32 @@ public final class HealthAnswer {
 
   private HealthAnswer() {}
 
-  public static List<ServiceEntry> parse(JsonElement answer) throws ConsulException {
-    if (!answer.isJsonArray() || answer.getAsJsonArray().size() > INSTANCES_MAX) {
-      throw new ConsulException(Kind.BAD_RESPONSE, "not a list of service entries");
+  public static List<ServiceEntry> parse(String answer) throws ConsulException {
+    try {
+      return read(new JsonReader(new StringReader(answer)));
+    } catch (IOException | IllegalStateException | JsonParseException e) {
+      throw new ConsulException(Kind.BAD_RESPONSE, "not a list of service entries", e);
     }
+  }
+
+  private static List<ServiceEntry> read(JsonReader in) throws IOException {
     List<ServiceEntry> entries = new ArrayList<>();
-    for (JsonElement element : answer.getAsJsonArray()) {
+    in.beginArray();
+    for (int count = 0; in.hasNext(); count++) {
+      if (count == INSTANCES_MAX) {
+        throw new IOException("more than " + INSTANCES_MAX + " instances");
+      }
+      HealthEntryJson json = ConsulJson.readResponse(in, HealthEntryJson.class);
       try {
-        entries.add(entry(ConsulJson.readResponse(element, HealthEntryJson.class)));
+        entries.add(entry(json));
       } catch (IllegalArgumentException e) {
         // Consul validates little. One invalid instance must not hide the others.
         log.debug("ignoring an instance in Consul's catalog: {}", e.getMessage());
       }
+    }
+    in.endArray();
+    if (in.peek() != JsonToken.END_DOCUMENT) {
+      throw new IOException("data after the list of instances");
     }
     return entries;
   }

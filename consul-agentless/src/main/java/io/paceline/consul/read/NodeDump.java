@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decodes one response of {@code /v1/internal/ui/nodes}: every node with its services and checks.
- * Only one service or check at a time is held as JSON. Not thread-safe.
+ * The response is never held as a whole. Not thread-safe.
  */
 final class NodeDump {
   private static final Logger log = LoggerFactory.getLogger(NodeDump.class);
@@ -90,7 +90,7 @@ final class NodeDump {
     }
     in.beginArray();
     while (in.hasNext()) {
-      action.accept(ConsulJson.readResponse(JSON.read(in), type));
+      action.accept(ConsulJson.readResponse(in, type));
     }
     in.endArray();
   }

@@ -21,7 +21,7 @@ public record OneService(String name, ServerGroup servers, SnapshotPublisher pub
   public Result read(ConsulAddress server, ConsulRequest request, Cancellation cancellation)
       throws ConsulException {
     ConsulResponse response = servers.at(server, request, cancellation);
-    return new Result(response.headers(), HealthAnswer.parse(response.json()));
+    return new Result(response.headers(), HealthAnswer.parse(response.body()));
   }
 
   @Override

@@ -9,7 +9,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.Weights;
-import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What becomes of Consul's JSON. */
 final class HealthAnswerTest {
   private static List<ServiceEntry> parse(String json) throws ConsulException {
-    return HealthAnswer.parse(new ConsulResponse(200, json, ConsulResponse.Headers.NONE).json());
+    return HealthAnswer.parse(json);
   }
 
   @Test
@@ -91,7 +90,8 @@ final class HealthAnswerTest {
 
   @Test
   void what_is_not_a_list_is_an_error_and_not_an_empty_service() {
-    for (String json : List.of("{}", "null", "", "[{", "<html>", "\"x\"", "[".repeat(100_000))) {
+    for (String json :
+        List.of("{}", "null", "", "[{", "[][]", "<html>", "\"x\"", "[".repeat(100_000))) {
       assertThatThrownBy(() -> parse(json))
           .as(json.substring(0, Math.min(9, json.length())))
           .isInstanceOf(ConsulException.class);

@@ -9,6 +9,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.Ignored;
+import io.paceline.consul.json.SessionJson;
 import io.paceline.http.routing.HttpReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +74,7 @@ public final class SessionNode {
   }
 
   private boolean isOwn(JsonObject session) {
-    Fields fields = ConsulJson.readResponse(session, Fields.class);
+    SessionJson fields = ConsulJson.readResponse(session, SessionJson.class);
     return fields.node().equals(config.node()) && fields.name().equals(config.sessionName());
   }
 
@@ -102,5 +103,5 @@ public final class SessionNode {
 
   /** What is read of a session. Its other fields are passed on as they are. */
   @Ignored(unknownFields = true)
-  private record Fields(String node, String name, List<String> nodeChecks, List<String> checks) {}
+  private record Fields(String node, List<String> nodeChecks, List<String> checks) {}
 }

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Binds JSON to records with Gson. A component {@code serviceName} is the field {@code
  * ServiceName}. A null component is left out. Thread-safe.
  *
- * <p>Reading follows Go's decoder: names match in any letter case, also in snake case. An absent or
- * null field gives null only if its component is {@link Nullable}, and otherwise the zero value:
- * "", 0, false, an empty collection, or a record of those.
+ * <p>Reading follows Go's decoder: in a request, names match in any letter case, also in snake
+ * case. An absent or null field gives null only if its component is {@link Nullable}, and otherwise
+ * the zero value: "", 0, false, an empty collection, or a record of those.
  */
 public final class ConsulJson {
   private static final int NESTING_MAX = 32;
@@ -41,6 +41,8 @@ public final class ConsulJson {
           .create();
   private static final Gson PRETTY =
       COMPACT.newBuilder().setFormattingStyle(FormattingStyle.PRETTY.withIndent("    ")).create();
+  private static final Gson LENIENT =
+      COMPACT.newBuilder().registerTypeAdapterFactory(new LenientAdapters()).create();
 
   private ConsulJson() {}
 
@@ -59,7 +61,13 @@ public final class ConsulJson {
    * the wrong type, the whole response included, counts as absent.
    */
   public static <T extends Record> T readResponse(JsonElement json, Class<T> type) {
-    return COMPACT.fromJson(Normalizer.LENIENT.record(json, type), type);
+    return LENIENT.fromJson(json.isJsonObject() ? json : new JsonObject(), type);
+  }
+
+  /** The same for the next value of a stream, which costs half as much as by way of a tree. */
+  public static <T extends Record> T readResponse(JsonReader in, Class<T> type) throws IOException {
+    T read = LENIENT.getAdapter(type).read(in);
+    return read != null ? read : readResponse(new JsonObject(), type);
   }
 
   /** The same for a list, which is empty unless the response is an array. */
@@ -81,7 +89,7 @@ public final class ConsulJson {
 
   /** The same for a request that is parsed already. */
   public static <T extends Record> T readRequest(JsonObject json, Class<T> type) {
-    return COMPACT.fromJson(Normalizer.STRICT.record(json, type), type);
+    return COMPACT.fromJson(Normalizer.record(json, type), type);
   }
 
   /**

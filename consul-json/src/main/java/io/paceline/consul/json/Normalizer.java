@@ -25,15 +25,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites JSON into the one form that Gson binds to a record: exact names, exact types, and no
- * missing value. Gson alone matches names exactly, drops unknown fields, and converts "80" to 80.
+ * Rewrites a request into the one form that Gson binds to a record: exact names, exact types, and
+ * no missing value. Gson alone matches names exactly, drops unknown fields, and converts "80" to
+ * 80. A wrong type and an unknown field are rejected, under the name that the client used.
  */
-enum Normalizer {
-  /** Rejects a wrong type and an unknown field, under the name that the client used. */
-  STRICT,
-  /** Treats a wrong type as absent, and drops an unknown field. */
-  LENIENT;
-
+final class Normalizer {
   private static final ClassValue<Schema> SCHEMAS =
       new ClassValue<>() {
         @Override
@@ -42,7 +38,9 @@ enum Normalizer {
         }
       };
 
-  JsonObject record(JsonElement json, Class<?> type) {
+  private Normalizer() {}
+
+  static JsonObject record(JsonElement json, Class<?> type) {
     Schema schema = SCHEMAS.get(type);
     JsonObject normal = new JsonObject();
     if (json instanceof JsonObject object) {
@@ -56,30 +54,22 @@ enum Normalizer {
     return normal;
   }
 
-  private void addField(Schema schema, String name, JsonElement value, JsonObject normal) {
-    if (value.isJsonNull() || (this == STRICT && schema.skips(name, value))) {
+  private static void addField(Schema schema, String name, JsonElement value, JsonObject normal) {
+    if (value.isJsonNull() || schema.skips(name, value)) {
       return;
     }
     Field field = schema.field(name);
     if (field != null) {
       normal.add(field.name, value(name, value, field.shape));
-    } else if (this == STRICT && !schema.ignoresUnknown) {
+    } else if (!schema.ignoresUnknown) {
       throw invalid("json: unknown field \"" + name + '"');
     }
   }
 
-  private JsonElement value(String name, JsonElement value, Shape shape) {
-    try {
-      return value.isJsonNull() && shape.nullable ? value : checked(name, value, shape);
-    } catch (IllegalArgumentException e) {
-      if (this == STRICT) {
-        throw e;
-      }
-      return shape.nullable ? JsonNull.INSTANCE : zero(shape.type);
+  private static JsonElement value(String name, JsonElement value, Shape shape) {
+    if (value.isJsonNull() && shape.nullable) {
+      return value;
     }
-  }
-
-  private JsonElement checked(String name, JsonElement value, Shape shape) {
     Class<?> type = shape.type;
     if (type == String.class) {
       string(name, value);
@@ -112,7 +102,7 @@ enum Normalizer {
     return value;
   }
 
-  private JsonElement zero(Class<?> type) {
+  static JsonElement zero(Class<?> type) {
     if (type == String.class) {
       return new JsonPrimitive("");
     } else if (type == boolean.class) {
@@ -160,13 +150,10 @@ enum Normalizer {
             .orElseThrow(() -> invalid("time: invalid duration \"" + text + '"'));
   }
 
-  private long integer(String name, JsonElement value, int bits) {
+  private static long integer(String name, JsonElement value, int bits) {
     require(isNumber(value), name, "a number");
     String expected = bits == Integer.SIZE ? "a 32-bit integer" : "a 64-bit integer";
     long number = exact(name, value, expected);
-    if (this == LENIENT && bits == Integer.SIZE) { // Go's int has 64 bits; too large is not absent
-      return Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number));
-    }
     require(bits == Long.SIZE || number == (int) number, name, expected);
     return number;
   }
@@ -195,7 +182,7 @@ enum Normalizer {
   }
 
   /** A declared type. The argument is that of a list's elements or of a map's values. */
-  private record Shape(Class<?> type, boolean nullable, @Nullable Shape argument) {
+  record Shape(Class<?> type, boolean nullable, @Nullable Shape argument) {
     static Shape of(AnnotatedType declared) {
       Shape argument = null;
       if (declared instanceof AnnotatedParameterizedType generic) {

@@ -1,6 +1,7 @@
 package io.paceline.consul.json;
 
-import com.google.gson.JsonParser;
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
 import com.google.gson.TypeAdapter;
 import com.google.gson.annotations.JsonAdapter;
 import com.google.gson.stream.JsonReader;
@@ -17,14 +18,17 @@ public record RawJson(String text) {
   public static final RawJson EMPTY_OBJECT = new RawJson("{}");
 
   static final class Adapter extends TypeAdapter<RawJson> {
+    /** Unlike {@code JsonParser}, it passes a failure of the stream on as it is. */
+    private static final TypeAdapter<JsonElement> TREE = new Gson().getAdapter(JsonElement.class);
+
     @Override
     public void write(JsonWriter out, RawJson value) throws IOException {
       out.jsonValue(value.text);
     }
 
     @Override
-    public RawJson read(JsonReader in) {
-      return new RawJson(JsonParser.parseReader(in).toString());
+    public RawJson read(JsonReader in) throws IOException {
+      return new RawJson(TREE.read(in).toString());
     }
   }
 }

@@ -4,7 +4,7 @@ import com.google.gson.annotations.SerializedName;
 import java.util.List;
 
 /** A session in a response below {@code /v1/session/}, as far as Paceline reads it. */
-public record SessionJson(@SerializedName("ID") String id, String name) {
+public record SessionJson(@SerializedName("ID") String id, String name, String node) {
   /**
    * The body of {@code PUT /v1/session/create}.
    *

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonParser;
+import com.google.gson.stream.JsonReader;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
@@ -12,6 +13,9 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.Weights;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -87,6 +91,31 @@ class ConsulJsonTest {
   }
 
   @Test
+  void in_a_stream_only_what_is_nullable_stays_null() throws IOException {
+    String json =
+        "{'Node':{'Meta':{'k':null},'ModifyIndex':1.5,'CreateIndex':null},'Checks':[7],"
+            + "'Service':{'Tags':['a',[]],'Zone':7,'Attributes':{'secure':null},"
+            + "'TaggedAddresses':{'lan':{'Port':'x'},'wan':null}}}";
+
+    HealthEntryJson read = ConsulJson.readResponse(reader(json), HealthEntryJson.class);
+
+    assertThat(read.node())
+        .isEqualTo(new NodeJson("", "", "", "", Map.of(), Map.of("k", ""), 0, 0));
+    assertThat(read.checks()).extracting(CheckJson::status).containsExactly("");
+    assertThat(read.service().tags()).containsExactly("a", "");
+    assertThat(read.service().zone()).isNull();
+    assertThat(read.service().attributes()).containsOnlyKeys("secure").doesNotContainValue("");
+    ServiceAddressJson zero = new ServiceAddressJson("", 0);
+    assertThat(read.service().taggedAddresses()).isEqualTo(Map.of("lan", zero, "wan", zero));
+  }
+
+  @Test
+  void a_stream_that_is_cut_off_fails_as_a_stream() {
+    assertThatThrownBy(() -> ConsulJson.readResponse(reader("{'Definition':{"), CheckJson.class))
+        .isInstanceOf(EOFException.class);
+  }
+
+  @Test
   void a_rejected_request_names_the_field_as_the_client_spelled_it() {
     assertThatThrownBy(() -> request("{'service':{'enable_tag_override':1}}"))
         .hasMessage("Request decode failed: enable_tag_override must be true or false");
@@ -97,6 +126,10 @@ class ConsulJsonTest {
 
   private static RegisterJson request(String json) {
     return ConsulJson.readRequest(Bytes.utf8(quoted(json)), RegisterJson.class);
+  }
+
+  private static JsonReader reader(String json) {
+    return new JsonReader(new StringReader(quoted(json)));
   }
 
   private static String quoted(String json) {
