@@ -216,7 +216,8 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     writing = true;
     resultsUnstored = false;
     Futures.attempt(() -> reserve(batch))
-        .thenCompose(reservation -> store(batch, reservation))
+        // on the timer's thread, so that a late reservation stores nothing after close()
+        .thenComposeAsync(reservation -> store(batch, reservation), timer::execute)
         .whenComplete(
             (reservation, failure) ->
                 timer.execute(

@@ -22,6 +22,7 @@ final class FakeRegistryOwner implements RegistryOwner {
   boolean reserved;
   int writes;
   final WatchedCatalog catalog = new WatchedCatalog();
+  CompletableFuture<Void> granted = CompletableFuture.completedFuture(null);
   CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
   @Override
@@ -40,20 +41,21 @@ final class FakeRegistryOwner implements RegistryOwner {
       return CompletableFuture.failedFuture(new IllegalArgumentException("no room"));
     }
     reserved = true;
-    return CompletableFuture.completedFuture(
-        new Reservation() {
-          @Override
-          public CompletableFuture<Void> publish(List<ServiceInstance> latest) {
-            reserved = false;
-            shown.keySet().removeAll(deregistered);
-            return publishStored(latest);
-          }
+    return granted.thenApply(
+        ok ->
+            new Reservation() {
+              @Override
+              public CompletableFuture<Void> publish(List<ServiceInstance> latest) {
+                reserved = false;
+                shown.keySet().removeAll(deregistered);
+                return publishStored(latest);
+              }
 
-          @Override
-          public void release() {
-            reserved = false;
-          }
-        });
+              @Override
+              public void release() {
+                reserved = false;
+              }
+            });
   }
 
   @Override

@@ -238,6 +238,17 @@ class LocalRegistryTest {
   }
 
   @Test
+  void a_change_whose_room_is_granted_after_a_close_is_not_on_the_disk() {
+    owner.granted = new CompletableFuture<>();
+    CompletableFuture<Void> reserving = registry.register(ServiceInstance.builder("web").build());
+    timer.pass(Duration.ZERO);
+    registry.close();
+    owner.granted.complete(null);
+    assertThatThrownBy(reserving::join).hasMessageContaining("closed");
+    assertThat(owner.disk).isEmpty();
+  }
+
+  @Test
   void a_change_that_fails_half_way_changes_nothing() {
     register("web");
     CompletableFuture<Boolean> change =
