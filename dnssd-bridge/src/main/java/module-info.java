@@ -7,7 +7,6 @@ module io.paceline.dns {
   requires static auto.value.annotations;
   requires transitive io.paceline.catalog;
   requires io.paceline.tls;
-  requires com.github.benmanes.caffeine;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.common;

@@ -1,8 +1,8 @@
 package io.paceline.dns.resolve;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
@@ -12,23 +12,31 @@ import org.xbill.DNS.Name;
  * stay until they are evicted, in case no resolver responds. Owned by one event loop.
  */
 public final class HostCache {
-  private static final int ENTRIES_MAX = 4_096;
+  static final int ENTRIES_MAX = 4_096;
 
-  /** Null before the first entry: most servers resolve no host name, and never load Caffeine. */
-  private @Nullable Cache<HostQuery, HostRecords> entries;
+  /**
+   * Strictly LRU, because a waiting query finds the results of its lookups here. A full Caffeine
+   * cache rejects new entries in favor of once popular ones: it kept 41 of 100 new host names.
+   */
+  private final Map<HostQuery, HostRecords> entries =
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<HostQuery, HostRecords> eldest) {
+          return size() > ENTRIES_MAX;
+        }
+      };
 
   /** Null if the entry is missing or has expired. */
   @Nullable HostRecords find(HostQuery query, long nowEpochMillis) {
-    HostRecords known = entries == null ? null : entries.getIfPresent(query);
+    HostRecords known = entries.get(query);
     return known == null || nowEpochMillis >= known.validUntilEpochMillis() ? null : known;
   }
 
   /** Replaces the entry. If no resolver responded, the previous records are served stale. */
   void put(HostQuery query, HostRecords found, long nowEpochMillis) {
-    if (entries == null) {
-      entries = Caffeine.newBuilder().maximumSize(ENTRIES_MAX).executor(Runnable::run).build();
-    }
-    HostRecords known = entries.getIfPresent(query);
+    HostRecords known = entries.get(query);
     if (found.isFailure() && known != null && !known.isFailure()) {
       entries.put(query, known.stale(nowEpochMillis));
     } else {

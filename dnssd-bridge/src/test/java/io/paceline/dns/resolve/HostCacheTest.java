@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.paceline.dns.query.WireExchange;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.CNAMERecord;
@@ -66,6 +67,28 @@ class HostCacheTest {
     cache.put(QUESTION, HostRecords.of(QUESTION, null, NOW + 60_000), NOW + 60_000);
     assertThat(find(NOW + 60_000).records()).hasSize(1);
     assertThat(cache.find(QUESTION, NOW + 90_000)).as("expired").isNull();
+  }
+
+  @Test
+  void full_cache_keeps_all_new_hosts_of_a_query_however_popular_the_old_ones_were() {
+    HostRecords records = HostRecords.of(QUESTION, response(20, 20), NOW);
+    List<HostQuery> old = hosts("old", HostCache.ENTRIES_MAX);
+    old.forEach(host -> cache.put(host, records, NOW));
+    for (int i = 0; i < 8; i++) {
+      old.forEach(host -> cache.find(host, NOW));
+    }
+
+    List<HostQuery> wanted = hosts("new", 100);
+    wanted.forEach(host -> cache.put(host, records, NOW));
+
+    assertThat(wanted).allMatch(host -> cache.find(host, NOW) != null);
+    assertThat(cache.find(old.get(0), NOW)).isNull();
+  }
+
+  private static List<HostQuery> hosts(String prefix, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> new HostQuery(WireExchange.name(prefix + i + ".example"), Type.A))
+        .toList();
   }
 
   @Test
