@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,8 @@ record RegistryState(Map<String, LocalService> services, Map<String, RegisteredC
         changes.entrySet().stream()
             .allMatch(
                 e ->
-                    checksOf(services.get(e.getKey())).equals(checksOf(e.getValue().orElse(null))));
+                    areSame(
+                        checksOf(services.get(e.getKey())), checksOf(e.getValue().orElse(null))));
     if (sameChecks) {
       return new RegistryState(Collections.unmodifiableMap(now), checks);
     }
@@ -50,6 +52,12 @@ record RegistryState(Map<String, LocalService> services, Map<String, RegisteredC
         (id, service) ->
             service.checks().forEach(c -> all.putIfAbsent(c.id(), RegisteredCheck.of(id, c))));
     return new RegistryState(Collections.unmodifiableMap(now), Collections.unmodifiableMap(all));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // an equal but new TTL check replaces the running one
+  private static boolean areSame(List<HealthCheck> before, List<HealthCheck> now) {
+    return before.size() == now.size()
+        && IntStream.range(0, now.size()).allMatch(i -> before.get(i) == now.get(i));
   }
 
   private static List<HealthCheck> checksOf(@Nullable LocalService service) {
