@@ -23,7 +23,10 @@ public abstract class MirrorConfig {
   /** A builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** Consul's datacenter, as in the members' tag {@link io.paceline.consul.status.ClusterMember#ACCESS_TAG}. */
+  /**
+   * Consul's datacenter, as in the members' tag {@link
+   * io.paceline.consul.status.ClusterMember#ACCESS_TAG}.
+   */
   public abstract String datacenter();
 
   /** See {@link Builder#cluster}. */

@@ -1,9 +1,10 @@
 package io.paceline.http.blocking;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Gives each read its own {@code X-Consul-Index}, which grows when the content of the response
@@ -17,12 +18,14 @@ public final class QueryIndexes {
 
   private record Indexed(String contentHash, long index) {}
 
-  private final Cache<QueryKey, Indexed> known =
-      Caffeine.newBuilder()
-          .executor(Runnable::run)
-          .maximumWeight(BYTES_MAX)
-          .weigher((QueryKey key, Indexed indexed) -> key.bytes())
-          .build();
+  /**
+   * Strictly LRU. A full Caffeine cache may reject a new read in favor of once popular ones, and
+   * every change of the catalog would then end its blocking query (ADR 64). Guarded by this.
+   */
+  private final Map<QueryKey, Indexed> known =
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+
+  private long bytes; // guarded by this
 
   // Starts at the time, so that an index from before a restart does not match other content.
   private long last = System.currentTimeMillis(); // guarded by this
@@ -34,11 +37,22 @@ public final class QueryIndexes {
 
   private synchronized long index(HttpCall call, String contentHash) {
     QueryKey key = QueryKey.of(call);
-    Indexed indexed = known.getIfPresent(key);
+    Indexed indexed = known.get(key);
     if (indexed == null || !indexed.contentHash().equals(contentHash)) {
       indexed = new Indexed(contentHash, ++last);
-      known.put(key, indexed);
+      remember(key, indexed);
     }
     return indexed.index();
+  }
+
+  private void remember(QueryKey key, Indexed indexed) {
+    if (known.put(key, indexed) == null) {
+      bytes += key.bytes();
+    }
+    for (Iterator<QueryKey> eldest = known.keySet().iterator();
+        bytes > BYTES_MAX;
+        eldest.remove()) {
+      bytes -= eldest.next().bytes();
+    }
   }
 }
