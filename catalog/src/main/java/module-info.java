@@ -6,6 +6,7 @@
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.catalog {
   requires static auto.value.annotations;
+  requires static java.compiler; // for @Generated
   requires transitive org.jspecify;
   requires org.slf4j;
 

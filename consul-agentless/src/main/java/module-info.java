@@ -6,6 +6,7 @@
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.consul {
   requires static auto.value.annotations;
+  requires static java.compiler; // for @Generated
   requires static io.paceline.gossip; // for io.paceline.consul.gossip only
   requires transitive io.paceline.catalog;
   requires io.paceline.tls;

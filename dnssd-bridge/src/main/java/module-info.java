@@ -5,6 +5,7 @@
 @SuppressWarnings("requires-automatic") // JmDNS and JNA have no module descriptor.
 module io.paceline.dns {
   requires static auto.value.annotations;
+  requires static java.compiler; // for @Generated
   requires transitive io.paceline.catalog;
   requires io.paceline.tls;
   requires io.netty.buffer;

@@ -6,6 +6,7 @@
 @SuppressWarnings({"module", "requires-automatic"})
 module io.paceline.gossip {
   requires static auto.value.annotations;
+  requires static java.compiler; // for @Generated
   requires static micrometer.core;
   requires transitive io.paceline.catalog;
   requires io.paceline.probes;
