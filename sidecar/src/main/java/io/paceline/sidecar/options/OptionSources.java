@@ -50,6 +50,7 @@ public final class OptionSources {
       }
     }
     given.forEach(one -> addWords(one, words));
+    command.parser().allowOptionsAsOptionParameters(true); // each word has its value after "="
     command.commandLine().parseArgs(words.toArray(String[]::new));
     return new OptionSources(given);
   }

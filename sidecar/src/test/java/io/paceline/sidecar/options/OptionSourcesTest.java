@@ -67,6 +67,14 @@ class OptionSourcesTest {
   }
 
   @Test
+  void a_value_in_the_environment_or_the_file_may_look_like_an_option() throws IOException {
+    Path file = file("node: --dns\n");
+    GossipConfig gossip = gossip(Map.of("PACELINE_CLUSTER", "-http"), "--config", file.toString());
+    assertThat(gossip.name()).isEqualTo("--dns");
+    assertThat(gossip.label()).contains("-http");
+  }
+
+  @Test
   void list_of_one_source_replaces_that_of_another() throws IOException {
     String file = file("join: [a, b]\ncluster: \"\"\ntag: []\n").toString();
     Map<String, String> variable = Map.of("PACELINE_JOIN", "c,d");
