@@ -145,6 +145,14 @@ class ProbesTest {
   }
 
   @Test
+  void a_redirect_with_unescaped_characters_is_followed() throws Exception {
+    int port = server(302, Map.of("Location", url(server(200, Map.of()), "/up?a=b|c")));
+    HealthCheck check = HealthCheck.http(url(port, "/")).followRedirects(true).build();
+    assertThat(execute(check, LONG).status()).isEqualTo(HealthStatus.PASSING);
+    assertThat(requests).containsExactly("GET /", "GET /up?a=b%7Cc");
+  }
+
+  @Test
   void a_loop_of_redirects_ends() throws Exception {
     HealthCheck check =
         HealthCheck.http(url(server(301, Map.of("Location", "again")), ""))
