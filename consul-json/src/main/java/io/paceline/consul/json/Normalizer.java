@@ -72,7 +72,7 @@ final class Normalizer {
     }
     Class<?> type = shape.type;
     if (type == String.class) {
-      string(name, value);
+      return value.isJsonNull() ? zero(type) : new JsonPrimitive(string(name, value));
     } else if (type == boolean.class || type == Boolean.class) {
       require(value instanceof JsonPrimitive flag && flag.isBoolean(), name, "true or false");
     } else if (type == int.class || type == Integer.class) {

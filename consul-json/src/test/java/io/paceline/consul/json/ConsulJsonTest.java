@@ -116,6 +116,12 @@ class ConsulJsonTest {
   }
 
   @Test
+  void in_a_request_a_null_among_strings_is_empty_as_in_go() {
+    assertThat(request("{'NodeMeta':{'rack':null}}"))
+        .isEqualTo(request("{'NodeMeta':{'rack':''}}"));
+  }
+
+  @Test
   void a_rejected_request_names_the_field_as_the_client_spelled_it() {
     assertThatThrownBy(() -> request("{'service':{'enable_tag_override':1}}"))
         .hasMessage("Request decode failed: enable_tag_override must be true or false");
