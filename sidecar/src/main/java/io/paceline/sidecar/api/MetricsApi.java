@@ -48,7 +48,9 @@ public final class MetricsApi {
   }
 
   private CompletionStage<HttpReply> consulMetrics(HttpCall call) {
-    return call.parameters("format").contains("prometheus")
+    boolean fromPrometheus =
+        call.caller().header("Accept").orElse("").contains("application/openmetrics-text");
+    return fromPrometheus || call.parameters("format").contains("prometheus")
         ? all().thenApply(this::text)
         : all().thenApply(all -> HttpReply.json(call, summary(all)));
   }

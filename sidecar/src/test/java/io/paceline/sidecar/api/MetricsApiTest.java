@@ -7,6 +7,8 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpCaller;
+import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class ReadinessTest {
+class MetricsApiTest {
   @Test
   void an_agent_whose_seed_lists_only_itself_is_ready() throws IOException {
     int port;
@@ -33,6 +35,15 @@ class ReadinessTest {
     }
   }
 
+  @Test
+  void consuls_path_has_json_unless_prometheus_asks() throws IOException {
+    try (GossipNode node = GossipNode.start(config(0).build())) {
+      String prometheus = "application/openmetrics-text;version=1.0.0,text/plain;q=0.5";
+      assertThat(get(node, "/v1/agent/metrics", "*/*").body().utf8()).startsWith("{");
+      assertThat(get(node, "/v1/agent/metrics", prometheus).body().utf8()).startsWith("# HELP");
+    }
+  }
+
   private static GossipConfig.Builder config(int port) {
     return GossipConfig.lan("a").bind("127.0.0.1", port);
   }
@@ -42,9 +53,14 @@ class ReadinessTest {
   }
 
   private static int readiness(GossipNode node) {
+    return get(node, "/readyz", "*/*").status();
+  }
+
+  private static HttpReply get(GossipNode node, String path, String accept) {
     Router.Builder routes = Router.builder();
     new MetricsApi(node, List::of).addTo(routes);
-    HttpCall call = HttpCall.of("GET", "/readyz", "", Map.of(), Bytes.EMPTY);
-    return routes.build().handle(call).toCompletableFuture().join().status();
+    HttpCaller caller = new HttpCaller(Map.of("Accept", accept)::get, token -> false);
+    HttpCall call = HttpCall.of("GET", path, "", Map.of(), Bytes.EMPTY, caller);
+    return routes.build().handle(call).toCompletableFuture().join();
   }
 }
