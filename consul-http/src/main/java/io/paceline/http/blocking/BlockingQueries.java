@@ -44,13 +44,13 @@ public final class BlockingQueries {
   private final ServiceCatalog catalog;
   private final Executor executor;
   private final UnaryOperator<HttpReply> addHeaders;
+  private final QueryIndexes indexes = new QueryIndexes();
 
   private final Map<Awaited, Group> held = new ConcurrentHashMap<>(); // at most one per connection
 
   // Guarded by this. Created by the first read, so that an agent does not load Caffeine at its
   // start.
   private @Nullable HttpResponseCache cache;
-  private @Nullable QueryIndexes indexes;
 
   /**
    * Holds no query yet.
@@ -74,7 +74,7 @@ public final class BlockingQueries {
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
     // With all its headers, so that a cached response is not copied for each client.
     Function<HttpCall, HttpReply> indexed =
-        asked -> addHeaders.apply(indexes().indexed(asked, read.apply(asked)));
+        asked -> addHeaders.apply(indexes.indexed(asked, read.apply(asked)));
     long index = index(call);
     String seen =
         index == NEXT_CHANGE
@@ -128,13 +128,6 @@ public final class BlockingQueries {
       cache = new HttpResponseCache(catalog);
     }
     return cache;
-  }
-
-  private synchronized QueryIndexes indexes() {
-    if (indexes == null) {
-      indexes = new QueryIndexes();
-    }
-    return indexes;
   }
 
   /** A read, and the header value of the response that its clients already have. */
