@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 /** Compares docs/ARCHITECTURE.md and docs/api.md with the compiled classes of all modules. */
 class ArchitectureTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+  private static final String NOT_SHIPPED = "tools|testkit|examples";
 
   private static List<Path> modules;
   private static JavaClasses classes;
@@ -153,8 +154,7 @@ class ArchitectureTest {
     noClasses()
         .that(
             DescribedPredicate.describe(
-                "are shipped",
-                (JavaClass type) -> !folderOf(type).matches("tools|testkit|examples")))
+                "are shipped", (JavaClass type) -> !folderOf(type).matches(NOT_SHIPPED)))
         .should()
         .callMethodWhere(
             DescribedPredicate.describe(
@@ -181,8 +181,7 @@ class ArchitectureTest {
         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
         .filter(use -> classes.contain(use.getTargetClass().getName()))
         .map(use -> new Arrow(folderOf(use.getOriginClass()), folderOf(use.getTargetClass())))
-        .filter(
-            arrow -> !arrow.from.equals(arrow.to) && !arrow.from.matches("tools|testkit|examples"))
+        .filter(arrow -> !arrow.from.equals(arrow.to) && !arrow.from.matches(NOT_SHIPPED))
         .collect(toSet());
   }
 
