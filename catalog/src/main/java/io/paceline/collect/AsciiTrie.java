@@ -54,9 +54,8 @@ public final class AsciiTrie<V> {
     this.values = sorted.values();
   }
 
-  @SuppressWarnings("unchecked")
-  public // it holds no value of any type
-  static <V> AsciiTrie<V> empty() {
+  @SuppressWarnings("unchecked") // it holds no value of any type
+  public static <V> AsciiTrie<V> empty() {
     return (AsciiTrie<V>) EMPTY;
   }
 

@@ -12,9 +12,8 @@ import java.util.List;
  * changes, so comparing references suffices.
  */
 @FunctionalInterface
-@SuppressWarnings("ReferenceEquality")
-public // equality would be right, too, and far slower
-interface CacheDependency {
+@SuppressWarnings("ReferenceEquality") // equality would be right, too, and far slower
+public interface CacheDependency {
   boolean isIn(CatalogSnapshot catalog);
 
   /** When a drain or a warm-up changes the response without a catalog change. */

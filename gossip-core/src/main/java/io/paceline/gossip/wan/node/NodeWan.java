@@ -40,9 +40,8 @@ import org.jspecify.annotations.Nullable;
  * Feeds a node's members, catalog and imports to its WAN engine, and publishes the results. The
  * engine starts when the pool has a candidate for gateway.
  */
-@SuppressWarnings("ReferenceEquality")
-public // engines return the same object if nothing changed
-final class NodeWan implements Wan, EngineOwner, AutoCloseable {
+@SuppressWarnings("ReferenceEquality") // engines return the same object if nothing changed
+public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   private final WanConfig config;
   private final boolean addressMayChange;
   private final NettyDriver node;
