@@ -9,11 +9,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event of a watched service. A subscription starts with the full state ({@link Current}); each
- * later event replaces the previous state of one instance.
+ * later event replaces the previous state of one instance. If the view's {@link Freshness} changes,
+ * the full state is delivered again.
  */
 public sealed interface CatalogEvent {
   /** The service's name, as passed to the watch. */
   String service();
+
+  /**
+   * The events that lead from one view of a service to another, for implementations of a catalog.
+   *
+   * @param before null at the start of a subscription
+   */
+  static List<? extends CatalogEvent> between(
+      String service, @Nullable ServiceView before, ServiceView after) {
+    return before == null || !before.freshness().equals(after.freshness())
+        ? List.of(Current.of(service, after))
+        : between(service, before.entries(), after.entries());
+  }
 
   /**
    * The changes that lead from one state of a service to another, for implementations of a catalog.
@@ -42,7 +55,7 @@ public sealed interface CatalogEvent {
       return new AutoValue_CatalogEvent_Current(service, view);
     }
 
-    /** All instances of the service. */
+    /** All instances of the service, and their freshness. */
     public abstract ServiceView view();
   }
 

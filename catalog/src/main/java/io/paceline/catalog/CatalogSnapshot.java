@@ -15,7 +15,25 @@ public interface CatalogSnapshot {
   /** Increases with every change of the catalog; 0 is the initial, empty catalog. */
   long version();
 
-  /** The view of one service; a view without entries if it has no visible instance. */
+  /**
+   * Whether {@link #services} and {@link #nodes} are current. If they are not, a name that they
+   * lack may still exist.
+   */
+  Freshness freshness();
+
+  /**
+   * The freshness of all sources that could have a service, including the linked datacenters. Only
+   * if it is current may a reader say that the service has no instance anywhere.
+   */
+  default Freshness freshness(String service) {
+    Freshness all = service(service).freshness();
+    for (RemoteDatacenter remote : remotes()) {
+      all = all.and(remote.catalog().service(service).freshness());
+    }
+    return all;
+  }
+
+  /** The view of one service; a view without entries if it is absent or unknown. */
   ServiceView service(String name);
 
   /** All services with at least one visible instance, ordered by name. */
@@ -40,13 +58,19 @@ public interface CatalogSnapshot {
   /**
    * The view of a service in the datacenter that should get its traffic: the local one while an
    * instance is passing there, else the nearest one with such an instance. Failing that, instances
-   * with a warning count, then stale ones, then draining ones.
+   * with a warning count, then stale ones, then draining ones. If no datacenter has a usable
+   * instance, it is the local view with {@linkplain #freshness(String) the freshness of all}.
    *
    * @param filter the instances that count; the view contains the others too
    */
   default ServiceView preferred(String name, Predicate<? super ServiceEntry> filter) {
     ServiceView local = service(name);
     RemoteDatacenter target = Failover.target(local.entries(), remotes(), name, filter);
-    return target == null ? local : target.catalog().service(name);
+    if (target != null) {
+      return target.catalog().service(name);
+    }
+    return Failover.hasUsable(local.entries(), filter)
+        ? local
+        : local.withFreshness(freshness(name));
   }
 }

@@ -71,6 +71,11 @@ public final class Failover {
     return best(local, ANY) == Grade.PASSING;
   }
 
+  /** Whether an instance that passes the filter is not critical. */
+  static boolean hasUsable(List<ServiceEntry> entries, Predicate<? super ServiceEntry> filter) {
+    return best(entries, filter) != Grade.UNUSABLE;
+  }
+
   /** All that the linked datacenters contribute to a response about a service, for caches. */
   public static List<?> inputs(CatalogSnapshot snapshot, String service) {
     record Input(String datacenter, boolean stale, ServiceView view) {}

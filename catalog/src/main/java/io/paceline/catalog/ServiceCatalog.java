@@ -37,13 +37,36 @@ public interface ServiceCatalog {
   }
 
   /**
-   * Starts to import a service from the linked datacenters, as a lookup does. Wait for the result
-   * if the first lookup must already fail over.
-   *
-   * @return completes when this catalog shows the responses, after a second at most; at once if the
-   *     service is imported already or no datacenter is linked. Never fails
+   * Completes when the first complete catalog has arrived, that is, when {@link
+   * CatalogSnapshot#freshness()} is no longer unknown. It does not complete while no source is
+   * reachable, so wait for it with a time limit. Cancelling it ends the wait and nothing else.
    */
-  default CompletableFuture<Void> importService(String service) {
+  default CompletableFuture<Void> ready() {
+    CompletableFuture<Void> ready = new CompletableFuture<>();
+    if (!snapshot().freshness().isUnknown()) {
+      ready.complete(null);
+      return ready;
+    }
+    Subscription watch =
+        watchAll(
+            snapshot -> {
+              if (!snapshot.freshness().isUnknown()) {
+                ready.complete(null);
+              }
+            });
+    ready.whenComplete((done, cancelled) -> watch.close());
+    return ready;
+  }
+
+  /**
+   * Asks the sources for a service, as a lookup does, and waits briefly for an answer that is about
+   * to arrive: the first catalog after a start, or the response of a linked datacenter. The service
+   * may still be unknown afterwards.
+   *
+   * @return completes when this catalog shows the answer, after a second at most; at once if no
+   *     answer is expected. Never fails
+   */
+  default CompletableFuture<Void> load(String service) {
     return Futures.DONE;
   }
 
@@ -52,7 +75,7 @@ public interface ServiceCatalog {
    * datacenter: see {@link CatalogSnapshot#preferred}.
    */
   default ServiceView lookup(String service) {
-    importService(service);
+    load(service);
     return snapshot().preferred(service, Failover.ANY);
   }
 
@@ -66,9 +89,9 @@ public interface ServiceCatalog {
 
   /**
    * Watches the result of {@link #lookup(String)}. The listener first receives {@link
-   * CatalogEvent.Current}, then every change in order, on the executor and one call at a time.
-   * Changes are coalesced for a slow listener. Exceptions are logged; the listener keeps receiving
-   * events.
+   * CatalogEvent.Current}, then every change in order, on the executor and one call at a time. A
+   * change of the view's freshness is delivered as another {@code Current}. Changes are coalesced
+   * for a slow listener. Exceptions are logged; the listener keeps receiving events.
    */
   Subscription watch(String service, ServiceListener listener, Executor executor);
 

@@ -23,6 +23,11 @@ public final class WatchedCatalog implements ServiceCatalog {
     watches.publish(builder.snapshot());
   }
 
+  public synchronized void freshness(Freshness value) {
+    builder.freshness(value);
+    watches.publish(builder.snapshot());
+  }
+
   @Override
   public CatalogSnapshot snapshot() {
     return watches.snapshot();

@@ -22,7 +22,7 @@ import io.paceline.consul.read.OwnInstances;
 import io.paceline.consul.read.QueryFollower;
 import io.paceline.consul.read.ReconnectJitter;
 import io.paceline.consul.read.SnapshotPublisher;
-import io.paceline.consul.status.Freshness;
+import io.paceline.consul.status.ReadStatus;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -145,7 +145,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   /** The freshness of a service's view; unknown if the service is not followed. */
-  public Freshness freshness(String service) {
+  public ReadStatus freshness(String service) {
     Pinned entry = pinned.get(key(service));
     QueryFollower follower = entry != null ? entry.follower() : lookedUp.asMap().get(key(service));
     if (follower == null && followingAll.get()) {
@@ -153,7 +153,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
     }
     return follower != null
         ? follower.freshness()
-        : Freshness.of(false, Duration.ZERO, true, Optional.of("not followed"));
+        : ReadStatus.of(false, Duration.ZERO, true, Optional.of("not followed"));
   }
 
   /** The staleness of the followed service that is furthest behind. */
@@ -161,8 +161,8 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   public Duration staleness() {
     return Stream.concat(singles(), followingAll.get() ? Stream.of(all) : Stream.empty())
         .map(QueryFollower::freshness)
-        .filter(Freshness::stale)
-        .map(Freshness::age)
+        .filter(ReadStatus::stale)
+        .map(ReadStatus::age)
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
   }

@@ -2,6 +2,7 @@ package io.paceline.dns;
 
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
@@ -30,8 +31,13 @@ public final class FixedCatalog implements ServiceCatalog {
       long version, Map<String, ServiceView> views, Map<String, NodeEntry> byName)
       implements CatalogSnapshot {
     @Override
+    public Freshness freshness() {
+      return Freshness.CURRENT;
+    }
+
+    @Override
     public ServiceView service(String name) {
-      return views.getOrDefault(name, ServiceView.of(name, List.of()));
+      return views.getOrDefault(name, ServiceView.of(name, List.of(), Freshness.CURRENT));
     }
 
     @Override
@@ -116,7 +122,7 @@ public final class FixedCatalog implements ServiceCatalog {
     if (entries.isEmpty()) {
       views.remove(old.service());
     } else {
-      views.put(old.service(), ServiceView.of(old.service(), entries));
+      views.put(old.service(), ServiceView.of(old.service(), entries, Freshness.CURRENT));
     }
     snapshot = new Snapshot(snapshot.version() + 1, views, snapshot.byName());
     return this;

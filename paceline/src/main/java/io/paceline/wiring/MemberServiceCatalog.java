@@ -1,6 +1,7 @@
 package io.paceline.wiring;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
@@ -57,8 +58,8 @@ public final class MemberServiceCatalog implements ServiceCatalog {
   }
 
   @Override
-  public CompletableFuture<Void> importService(String service) {
-    return node.catalog().importService(service);
+  public CompletableFuture<Void> load(String service) {
+    return node.catalog().load(service);
   }
 
   private synchronized CatalogSnapshot refresh() {
@@ -99,6 +100,16 @@ public final class MemberServiceCatalog implements ServiceCatalog {
     @Override
     public long version() {
       return version;
+    }
+
+    @Override
+    public Freshness freshness() {
+      return registered.freshness();
+    }
+
+    @Override
+    public Freshness freshness(String service) {
+      return registered.freshness(service);
     }
 
     @Override
@@ -164,6 +175,7 @@ public final class MemberServiceCatalog implements ServiceCatalog {
       lastNodes = catalog.nodes();
       lastRegistered = catalog.service(SERVICE).entries();
       lastRegistered.forEach(builder::put); // a registration replaces a derived instance
+      builder.freshness(catalog.freshness());
       return builder.snapshot().service(SERVICE);
     }
   }

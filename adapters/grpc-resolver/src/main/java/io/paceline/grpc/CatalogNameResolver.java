@@ -100,7 +100,7 @@ final class CatalogNameResolver extends NameResolver {
   /** Calls may be concurrent. Their results must reach the listener in the order of their reads. */
   private void resolve() {
     synchronized (lookLock) {
-      CompletableFuture<Void> imported = catalog.importService(service);
+      CompletableFuture<Void> imported = catalog.load(service);
       boolean importing = !imported.isDone();
       Selection selection = chooser.selection();
       if (importing && selection.isEmpty()) {

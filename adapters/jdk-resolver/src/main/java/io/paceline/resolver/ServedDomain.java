@@ -49,8 +49,8 @@ final class ServedDomain {
     String relative = relative(host);
     Selection selection = Selector.select(entries(relative), policy, now());
     if (selection.isEmpty()) { // the JVM would cache the failure of a first lookup
-      catalog.importService(relative).join();
-      catalog.importService(relative.substring(relative.indexOf('.') + 1)).join();
+      catalog.load(relative).join();
+      catalog.load(relative.substring(relative.indexOf('.') + 1)).join();
       selection = Selector.select(entries(relative), policy, now());
     }
     return selection.shuffled(Integer.MAX_VALUE, random);

@@ -40,7 +40,7 @@ final class CatalogReader {
 
   /** Complete at once, unless the first lookup of a service needs a linked datacenter. */
   CompletableFuture<List<ServiceInstance>> instances(String service) {
-    CompletableFuture<Void> imported = catalog.importService(service);
+    CompletableFuture<Void> imported = catalog.load(service);
     boolean importing = !imported.isDone();
     List<ServiceInstance> known = select(service);
     return importing && known.isEmpty()

@@ -167,7 +167,8 @@ public final class LastKnownGood {
       expires = true;
     }
     entries.sort(ServiceView.ORDER);
-    ServiceView view = expires ? ServiceView.of(actual.service(), entries) : actual;
+    ServiceView view =
+        expires ? ServiceView.of(actual.service(), entries, actual.freshness()) : actual;
     return new Shown(actual, view, expires, oldest + policy.hold().toNanos(), oldest);
   }
 }

@@ -1,6 +1,7 @@
 package io.paceline.catalog.failover;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.RemoteDatacenter;
@@ -9,7 +10,6 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
-import io.paceline.concurrent.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -86,11 +86,13 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Void> importService(String service) {
+  public CompletableFuture<Void> load(String service) {
+    CompletableFuture<Void> here = local.load(service);
     if (remotes.datacenters().isEmpty()) {
-      return Futures.DONE;
+      return here;
     }
-    return remotes.importService(service);
+    CompletableFuture<Void> there = remotes.importService(service);
+    return here.isDone() ? there : CompletableFuture.allOf(here, there);
   }
 
   @Override
@@ -141,6 +143,11 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
     @Override
     public long version() {
       return local.version() + remoteChanges;
+    }
+
+    @Override
+    public Freshness freshness() {
+      return local.freshness();
     }
 
     @Override

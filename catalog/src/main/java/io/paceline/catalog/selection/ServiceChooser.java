@@ -69,7 +69,7 @@ public final class ServiceChooser {
     LastKnownGood.Policy keep = settings.keep;
     this.lastKnownGood =
         keep == null ? null : new LastKnownGood(service, keep, settings.left, settings.nanoTime);
-    catalog.importService(service);
+    catalog.load(service);
   }
 
   /** A builder that defaults to the least-loaded strategy and the default policy. */
@@ -119,7 +119,7 @@ public final class ServiceChooser {
   private @Nullable ServiceView remoteView(CatalogSnapshot snapshot) {
     Routed last = routed;
     if (last == null || last.snapshot != snapshot) {
-      catalog.importService(service);
+      catalog.load(service);
       Predicate<ServiceEntry> wanted =
           ServiceFilter.atLeast(settings.policy.worstHealth()).and(settings.filter);
       RemoteDatacenter target =

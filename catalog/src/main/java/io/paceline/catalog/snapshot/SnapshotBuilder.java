@@ -1,6 +1,9 @@
 package io.paceline.catalog.snapshot;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
@@ -17,6 +20,8 @@ import java.util.function.Function;
  * Builds a sequence of snapshots from individual changes. Each snapshot shares unchanged data with
  * its predecessor: an unchanged service keeps the same {@link ServiceView} object. A change costs
  * O(log n), and so does finding it with {@link Difference}.
+ *
+ * <p>The snapshots are current until their source says otherwise with {@link #freshness}.
  *
  * <p>Not safe for use by many threads; the snapshots are.
  */
@@ -48,6 +53,27 @@ public final class SnapshotBuilder {
   private final Map<String, Pending> pending = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private PersistentSnapshot last = PersistentSnapshot.EMPTY;
   private AsciiTrie<NodeEntry> nodes = AsciiTrie.empty();
+  private Freshness freshness = Freshness.CURRENT;
+  private AsciiTrie<Freshness> exceptions = AsciiTrie.empty();
+
+  /** Sets the freshness of the catalog and of its services. A change replaces every view: O(n). */
+  public void freshness(Freshness value) {
+    freshness = value;
+  }
+
+  /** Gives one service a freshness of its own, for a source that follows services one by one. */
+  public void freshness(String service, Freshness value) {
+    if (!value.equals(exceptions.get(service))) {
+      exceptions = exceptions.with(service, value);
+      pending(service);
+    }
+  }
+
+  /** Gives a service the freshness of the catalog again. */
+  public void resetFreshness(String service) {
+    exceptions = exceptions.without(service);
+    pending(service);
+  }
 
   /** Adds or updates a node. The caller must update the entries that refer to it. */
   public void putNode(NodeEntry node) {
@@ -88,12 +114,19 @@ public final class SnapshotBuilder {
   /** The state after all changes so far; the same object if nothing changed. */
   public CatalogSnapshot snapshot() {
     AsciiTrie<ServiceView> services = last.services;
+    boolean freshnessChanged = !freshness.equals(last.freshness);
+    if (freshnessChanged) {
+      services.values().forEach(view -> pending(view.service()));
+    }
     for (Pending change : pending.values()) {
       services = apply(services, change);
     }
     pending.clear();
-    if (services != last.services || nodes != last.nodes) {
-      last = new PersistentSnapshot(last.version() + 1, services, nodes);
+    if (freshnessChanged
+        || services != last.services
+        || nodes != last.nodes
+        || exceptions != last.exceptions) {
+      last = new PersistentSnapshot(last.version() + 1, services, nodes, freshness, exceptions);
     }
     return last;
   }
@@ -117,7 +150,7 @@ public final class SnapshotBuilder {
     return pending.computeIfAbsent(service, Pending::new);
   }
 
-  private static AsciiTrie<ServiceView> apply(AsciiTrie<ServiceView> services, Pending change) {
+  private AsciiTrie<ServiceView> apply(AsciiTrie<ServiceView> services, Pending change) {
     ServiceView before = services.get(change.service);
     List<ServiceEntry> old = before == null ? List.of() : before.entries();
     if (change.replaced) {
@@ -125,14 +158,17 @@ public final class SnapshotBuilder {
     }
     SortedTree<EntryKey, ServiceEntry> unchanged = SortedTree.of(old, EntryKey::of);
     SortedTree<EntryKey, ServiceEntry> entries = changed(unchanged, change);
+    Freshness now = requireNonNullElse(exceptions.get(change.service), freshness);
     if (entries == unchanged) {
-      return services;
+      return before == null || before.freshness().equals(now)
+          ? services
+          : services.with(before.service(), before.withFreshness(now));
     }
     if (entries.size() == 0) {
       return services.without(change.service);
     }
     String service = entries.values().get(0).instance().service();
-    return services.with(service, ServiceView.of(service, entries.values()));
+    return services.with(service, ServiceView.of(service, entries.values(), now));
   }
 
   /** An equal entry keeps its old object, so that readers can compare by reference. */
@@ -153,16 +189,31 @@ public final class SnapshotBuilder {
   /** A snapshot that shares what did not change with its predecessor. */
   private static final class PersistentSnapshot implements CatalogSnapshot {
     static final PersistentSnapshot EMPTY =
-        new PersistentSnapshot(0, AsciiTrie.empty(), AsciiTrie.empty());
+        new PersistentSnapshot(
+            0, AsciiTrie.empty(), AsciiTrie.empty(), Freshness.CURRENT, AsciiTrie.empty());
 
     private final long version;
     private final AsciiTrie<ServiceView> services;
     private final AsciiTrie<NodeEntry> nodes;
+    private final Freshness freshness;
+    private final AsciiTrie<Freshness> exceptions;
 
-    PersistentSnapshot(long version, AsciiTrie<ServiceView> services, AsciiTrie<NodeEntry> nodes) {
+    PersistentSnapshot(
+        long version,
+        AsciiTrie<ServiceView> services,
+        AsciiTrie<NodeEntry> nodes,
+        Freshness freshness,
+        AsciiTrie<Freshness> exceptions) {
       this.version = version;
       this.services = services;
       this.nodes = nodes;
+      this.freshness = freshness;
+      this.exceptions = exceptions;
+    }
+
+    @Override
+    public Freshness freshness() {
+      return freshness;
     }
 
     @Override
@@ -173,7 +224,9 @@ public final class SnapshotBuilder {
     @Override
     public ServiceView service(String name) {
       ServiceView view = services.get(name);
-      return view == null ? ServiceView.of(name, List.of()) : view;
+      return view != null
+          ? view
+          : ServiceView.of(name, List.of(), requireNonNullElse(exceptions.get(name), freshness));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.paceline.catalog.watch;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogEvent;
-import io.paceline.catalog.CatalogEvent.Current;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
 import io.paceline.catalog.ServiceCatalog;
@@ -124,10 +123,8 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
       ServiceView view = current.preferred(service, Failover.ANY);
       ServiceView before = delivered;
       delivered = view;
-      if (before == null) {
-        emit(Current.of(service, view));
-      } else if (differs(before, view)) {
-        CatalogEvent.between(service, before.entries(), view.entries()).forEach(this::emit);
+      if (before == null || differs(before, view)) {
+        CatalogEvent.between(service, before, view).forEach(this::emit);
       }
     }
 
@@ -135,10 +132,11 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
       task.call(() -> listener.onEvent(event));
     }
 
-    /** Each lookup of a missing service returns a new empty view. */
+    /** Each lookup of a service without usable instances may return a new view. */
     @SuppressWarnings("ReferenceEquality") // a view is replaced only when something changed
     private static boolean differs(ServiceView a, ServiceView b) {
-      return a != b && !(a.isEmpty() && b.isEmpty());
+      boolean sameEntries = a.entries() == b.entries() || (a.isEmpty() && b.isEmpty());
+      return !sameEntries || !a.freshness().equals(b.freshness());
     }
 
     @Override

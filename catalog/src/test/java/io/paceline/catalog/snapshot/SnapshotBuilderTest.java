@@ -3,6 +3,7 @@ package io.paceline.catalog.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
@@ -38,6 +39,22 @@ public class SnapshotBuilderTest {
     assertThat(after.service("db").entries()).hasSize(2);
     assertThat(before.service("db").entries()).hasSize(1);
     assertThat(after.version()).isEqualTo(before.version() + 1);
+  }
+
+  @Test
+  void a_service_may_have_another_freshness_than_its_catalog() {
+    builder.freshness(Freshness.unknown("not followed"));
+    builder.put(entry("web", "n1", "w1", 80));
+    builder.freshness("web", Freshness.CURRENT);
+    builder.freshness("db", Freshness.CURRENT);
+    assertThat(builder.snapshot().service("WEB").freshness().isCurrent()).isTrue();
+    assertThat(builder.snapshot().service("db").isAbsent()).isTrue();
+    assertThat(builder.snapshot().service("cache").isUnknown()).isTrue();
+
+    builder.resetFreshness("web");
+    builder.resetFreshness("db");
+    assertThat(builder.snapshot().service("web").freshness().isUnknown()).isTrue();
+    assertThat(builder.snapshot().service("db").isUnknown()).isTrue();
   }
 
   @Test

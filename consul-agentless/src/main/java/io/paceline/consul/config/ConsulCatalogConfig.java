@@ -1,7 +1,7 @@
 package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.consul.status.Freshness;
+import io.paceline.consul.status.ReadStatus;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +54,7 @@ public abstract class ConsulCatalogConfig {
     public abstract Builder consistency(ReadConsistency value);
 
     /**
-     * The age at which a view counts as stale. It is still served; see {@link Freshness}. Default:
+     * The age at which a view counts as stale. It is still served; see {@link ReadStatus}. Default:
      * 30 s.
      */
     public abstract Builder maxStale(Duration value);

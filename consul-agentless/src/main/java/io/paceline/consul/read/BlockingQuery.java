@@ -9,7 +9,7 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.consul.status.Freshness;
+import io.paceline.consul.status.ReadStatus;
 import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.List;
@@ -195,14 +195,14 @@ final class BlockingQuery {
     return !leaderKnown || lastContactNanos > maxStale.toNanos();
   }
 
-  synchronized Freshness freshness(long nowNanos) {
+  synchronized ReadStatus freshness(long nowNanos) {
     long silent = nowNanos - answeredAt;
     long age = silent + lastContactNanos;
     long tolerated = maxStale.toNanos();
     boolean lost = problem != null && age > tolerated;
     boolean silentTooLong = silent > deadline().toNanos() + tolerated;
     boolean stale = shouldMove() || lost || silentTooLong;
-    return Freshness.of(
+    return ReadStatus.of(
         entries != null, Duration.ofNanos(age), stale, Optional.ofNullable(problem));
   }
 

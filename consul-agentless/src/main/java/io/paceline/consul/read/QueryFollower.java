@@ -9,7 +9,7 @@ import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.consul.status.Freshness;
+import io.paceline.consul.status.ReadStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ public final class QueryFollower implements Runnable {
     return first;
   }
 
-  public Freshness freshness() {
+  public ReadStatus freshness() {
     return state.freshness(servers.nanoTime());
   }
 

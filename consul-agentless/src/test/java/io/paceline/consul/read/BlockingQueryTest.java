@@ -15,7 +15,7 @@ import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.read.BlockingQuery.ConsulIndex;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.consul.status.Freshness;
+import io.paceline.consul.status.ReadStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -252,12 +252,12 @@ final class BlockingQueryTest {
     web.onFailure(0, broken());
     clock.advance(Duration.ofSeconds(20));
     assertThat(web.freshness(clock.getAsLong()))
-        .isEqualTo(Freshness.of(true, Duration.ofSeconds(20), false, Optional.of("EOF")));
+        .isEqualTo(ReadStatus.of(true, Duration.ofSeconds(20), false, Optional.of("EOF")));
     clock.advance(Duration.ofSeconds(20));
     assertThat(web.freshness(clock.getAsLong()).stale()).isTrue();
     answer(index(2), ONE);
     assertThat(web.freshness(clock.getAsLong()))
-        .isEqualTo(Freshness.of(true, Duration.ZERO, false, Optional.empty()));
+        .isEqualTo(ReadStatus.of(true, Duration.ZERO, false, Optional.empty()));
   }
 
   @Test

@@ -48,7 +48,7 @@ public final class ImportingReads {
   }
 
   private CompletionStage<HttpReply> importing(String service, HttpCall call, HttpHandler read) {
-    CompletableFuture<Void> imported = agent.services().importService(service);
+    CompletableFuture<Void> imported = agent.services().load(service);
     CompletionStage<HttpReply> reply =
         imported.isDone() || staysLocal(service, call)
             ? read.handle(call)

@@ -24,7 +24,7 @@ public final class ServiceImports {
    * @param needed whether the response depends on it; otherwise it prepares a failover
    */
   void start(String service, boolean needed) {
-    CompletableFuture<Void> imported = catalog.importService(service);
+    CompletableFuture<Void> imported = catalog.load(service);
     if (needed && mayWait && !imported.isDone()) {
       awaited = imported;
     }

@@ -72,8 +72,8 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Void> importService(String service) {
-    return linked.importService(service);
+  public CompletableFuture<Void> load(String service) {
+    return linked.load(service);
   }
 
   @Override

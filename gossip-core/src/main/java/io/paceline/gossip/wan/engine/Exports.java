@@ -2,6 +2,7 @@ package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
@@ -22,7 +23,7 @@ final class Exports {
   /** What a topic was last filled from. A catalog keeps the objects that did not change. */
   private record Source(ServiceView view, IdentityHashMap<ServiceEntry, Bytes> encoded) {
     static Source none() {
-      return new Source(ServiceView.of("", List.of()), new IdentityHashMap<>());
+      return new Source(ServiceView.of("", List.of(), Freshness.CURRENT), new IdentityHashMap<>());
     }
   }
 

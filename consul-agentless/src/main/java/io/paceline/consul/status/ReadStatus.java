@@ -6,12 +6,13 @@ import java.util.Optional;
 
 /** How stale the view of a service may be. */
 @AutoValue
-public abstract class Freshness {
-  Freshness() {}
+public abstract class ReadStatus {
+  ReadStatus() {}
 
   /** A value from its parts. */
-  public static Freshness of(boolean known, Duration age, boolean stale, Optional<String> problem) {
-    return new AutoValue_Freshness(known, age, stale, problem);
+  public static ReadStatus of(
+      boolean known, Duration age, boolean stale, Optional<String> problem) {
+    return new AutoValue_ReadStatus(known, age, stale, problem);
   }
 
   /** Whether any response has arrived; until then the view is empty. */

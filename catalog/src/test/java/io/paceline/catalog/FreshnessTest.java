@@ -1,0 +1,82 @@
+package io.paceline.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class FreshnessTest {
+  private static final Freshness STARTING = Freshness.unknown("starting");
+  private static final Freshness CUT_OFF = Freshness.stale(System.nanoTime(), "cut off");
+
+  private final WatchedCatalog catalog = new WatchedCatalog();
+
+  @Test
+  void a_service_is_absent_only_in_a_current_catalog() {
+    assertThat(catalog.lookup("web").isAbsent()).isTrue();
+    for (Freshness notCurrent : List.of(STARTING, CUT_OFF)) {
+      catalog.freshness(notCurrent);
+      assertThat(catalog.lookup("web").isAbsent()).isFalse();
+      assertThat(catalog.lookup("web").isUnknown()).isTrue();
+    }
+  }
+
+  @Test
+  void known_instances_are_shown_with_the_freshness_of_their_catalog() {
+    catalog.put("w1", 80);
+    catalog.freshness(CUT_OFF);
+    ServiceView view = catalog.lookup("web");
+    assertThat(view.entries()).hasSize(1);
+    assertThat(view.freshness()).isEqualTo(CUT_OFF);
+    assertThat(view.isUnknown()).isFalse();
+  }
+
+  @Test
+  void two_sources_are_as_fresh_as_the_worse_one() {
+    assertThat(Freshness.CURRENT.and(CUT_OFF)).isEqualTo(CUT_OFF);
+    assertThat(CUT_OFF.and(Freshness.CURRENT)).isEqualTo(CUT_OFF);
+    assertThat(CUT_OFF.and(STARTING)).isEqualTo(STARTING);
+    assertThat(STARTING.and(CUT_OFF)).isEqualTo(STARTING);
+  }
+
+  @Test
+  void of_two_stale_sources_the_older_one_counts_also_when_the_clock_wraps() {
+    Freshness older = Freshness.stale(Long.MAX_VALUE, "older");
+    Freshness newer = Freshness.stale(Long.MIN_VALUE, "newer");
+    assertThat(older.and(newer)).isEqualTo(older);
+    assertThat(newer.and(older)).isEqualTo(older);
+  }
+
+  @Test
+  void only_stale_data_has_an_age() {
+    Duration hour = Duration.ofHours(1);
+    assertThat(Freshness.stale(System.nanoTime() - hour.toNanos(), "cut off").age())
+        .isGreaterThanOrEqualTo(hour);
+    assertThat(STARTING.age()).isZero();
+    assertThat(Freshness.CURRENT.age()).isZero();
+  }
+
+  @Test
+  void a_watch_gets_the_full_state_again_when_unknown_becomes_absent() {
+    catalog.freshness(STARTING);
+    List<CatalogEvent> events = new ArrayList<>();
+    catalog.watch("web", events::add, Runnable::run);
+    catalog.freshness(Freshness.CURRENT);
+    assertThat(events)
+        .extracting(event -> ((CatalogEvent.Current) event).view().freshness())
+        .containsExactly(STARTING, Freshness.CURRENT);
+  }
+
+  @Test
+  void a_catalog_is_ready_when_it_is_no_longer_unknown() {
+    catalog.freshness(STARTING);
+    CompletableFuture<Void> ready = catalog.ready();
+    catalog.put("w1", 80);
+    assertThat(ready).isNotDone();
+    catalog.freshness(Freshness.CURRENT);
+    assertThat(ready).succeedsWithin(Duration.ofSeconds(30));
+  }
+}
