@@ -1,6 +1,7 @@
 package io.paceline;
 
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.CatalogMirror;
 import io.paceline.consul.ConsulCatalog;
@@ -117,7 +118,7 @@ public final class ConsulIntegration {
     consul
         .fetch("consul")
         .thenCompose(loaded -> shown.caughtUp())
-        .thenRun(() -> node.wan().exportFrom(shown));
+        .thenRun(LoggedTask.of(() -> node.wan().exportFrom(shown)));
   }
 
   /** Starts all writes to Consul, unless they are turned off or the member has left already. */

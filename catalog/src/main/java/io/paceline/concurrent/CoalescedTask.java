@@ -32,11 +32,11 @@ public final class CoalescedTask {
    * A task that waits for its first wake-up.
    *
    * @param listener its name in the log, such as "a membership listener"
-   * @param task must not throw; see {@link #call}
+   * @param task calls the listener through {@link #call}
    */
   public CoalescedTask(String listener, Runnable task, Executor executor) {
     this.listener = listener;
-    this.task = task;
+    this.task = LoggedTask.of(task);
     this.executor = Objects.requireNonNull(executor, "executor");
   }
 

@@ -1,7 +1,10 @@
 package io.paceline.concurrent;
 
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /** What {@link CompletableFuture} lacks. */
@@ -14,6 +17,22 @@ public final class Futures {
   /** Starts an operation. If that throws, even an {@link Error}, the returned future fails. */
   public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> operation) {
     return CompletableFuture.completedFuture(operation).thenCompose(Supplier::get);
+  }
+
+  /**
+   * Ends a chain that has no reader and is not expected to fail. A failure is logged, unless it
+   * only shows that the operation was cancelled or its executor closed.
+   */
+  public static void logFailure(CompletionStage<?> stage) {
+    stage.whenComplete(
+        (result, failure) -> {
+          Throwable cause = failure == null ? null : unwrap(failure);
+          if (cause != null
+              && !(cause instanceof CancellationException)
+              && !(cause instanceof RejectedExecutionException)) {
+            LoggedTask.log(Thread.currentThread(), cause);
+          }
+        });
   }
 
   /** The failure without the {@link CompletionException} that a dependent stage wraps it in. */

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The daemon threads of one owner. A terminated executor may still have an exiting thread; this
- * class waits until it has exited.
+ * class waits until it has exited. What a thread throws is logged.
  */
 public final class OwnedThreads implements ThreadFactory {
   private final ThreadFactory factory;
@@ -33,6 +33,7 @@ public final class OwnedThreads implements ThreadFactory {
   public synchronized Thread newThread(Runnable work) {
     Thread thread = factory.newThread(work);
     thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(LoggedTask::log);
     threads.removeIf(old -> old.getState() == Thread.State.TERMINATED);
     threads.add(thread);
     return thread;

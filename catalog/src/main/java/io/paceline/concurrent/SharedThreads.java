@@ -42,6 +42,7 @@ public final class SharedThreads {
     Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
     thread.setContextClassLoader(SharedThreads.class.getClassLoader());
     thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(LoggedTask::log);
     return thread;
   }
 }

@@ -259,7 +259,9 @@ public final class AgentlessRegistration implements AutoCloseable {
     }
     long end = servers.nanoTime() + LEAVE_MAX.toNanos();
     CompletableFuture<Boolean> left = new CompletableFuture<>();
-    OwnedThreads.daemon("paceline-consul-leave", () -> left.complete(tryLeave())).start();
+    OwnedThreads.daemon(
+            "paceline-consul-leave", () -> left.completeAsync(this::tryLeave, Runnable::run))
+        .start();
     boolean out = left.completeOnTimeout(false, LEAVE_MAX.toMillis(), MILLISECONDS).join();
     new Pause().forNanos(Math.min(drain.toNanos(), end - servers.nanoTime()));
     return out;

@@ -11,6 +11,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceCatalog.ServiceListener;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.WireRequest;
 import io.paceline.consul.config.ConsulCatalogConfig;
@@ -280,7 +281,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
 
   private void followAll() {
     if (!followingAll.getAndSet(true)) {
-      all.start().first().thenRun(this::endSingles);
+      all.start().first().thenRun(LoggedTask.of(this::endSingles));
     }
   }
 

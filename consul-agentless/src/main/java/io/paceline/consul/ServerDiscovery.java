@@ -58,6 +58,8 @@ public final class ServerDiscovery implements AutoCloseable {
       } catch (ConsulException e) {
         log.debug(
             "could not discover Consul servers; keeping the current list: {}", e.getMessage());
+      } catch (RuntimeException | Error e) {
+        log.error("could not discover Consul servers; keeping the current list", e);
       }
       wait = INTERVAL_NANOS * 4 / 5 + servers.random().nextLong(INTERVAL_NANOS * 2 / 5);
     }

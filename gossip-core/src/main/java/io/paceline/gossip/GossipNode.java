@@ -29,6 +29,7 @@ import io.paceline.gossip.node.NodeMetrics;
 import io.paceline.gossip.node.NodeQueries;
 import io.paceline.gossip.node.OffLoopExecutor;
 import io.paceline.gossip.serf.KeyManager;
+import io.paceline.gossip.serf.Members;
 import io.paceline.gossip.serf.RequestRules;
 import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.storage.StoredKeys;
@@ -238,7 +239,7 @@ public final class GossipNode implements AutoCloseable {
   /** A member by its name. */
   public Optional<Member> member(String name) {
     requireNonNull(name, "name");
-    return members().stream().filter(member -> member.name().equals(name)).findFirst();
+    return Members.find(members(), name);
   }
 
   /** The shared service catalog. */

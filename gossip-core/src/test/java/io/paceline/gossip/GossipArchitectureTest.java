@@ -22,9 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** The protocol engines are deterministic, and only the transports know sockets. */
@@ -133,24 +130,6 @@ final class GossipArchitectureTest {
           .resideInAnyPackage(ENGINE)
           .should()
           .haveModifier(JavaModifier.SYNCHRONIZED);
-
-  /** On fewer than three cores, the default executor starts a thread for each task. */
-  @ArchTest
-  static final ArchRule futuresDoNotUseTheDefaultExecutor =
-      noClasses()
-          .should()
-          .callMethodWhere(
-              call(CompletableFuture.class, ".*(Async|Executor)")
-                  .or(call(CompletionStage.class, ".*Async"))
-                  .and(withoutExecutor()));
-
-  private static DescribedPredicate<JavaCall<?>> withoutExecutor() {
-    return DescribedPredicate.describe(
-        "without an executor",
-        call ->
-            call.getTarget().getRawParameterTypes().stream()
-                .noneMatch(type -> type.isEquivalentTo(Executor.class)));
-  }
 
   private static DescribedPredicate<JavaClass> concurrency() {
     return resideInAnyPackage("java.util.concurrent..")

@@ -7,6 +7,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.registry.CheckResult;
+import io.paceline.concurrent.LoggedTask;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
@@ -31,7 +32,9 @@ final class UdpProbe extends SimpleChannelInboundHandler<Object> {
         .thenCompose(addresses -> send(run.open(NioDatagramChannel::new), addresses.get(0)))
         .thenCompose(
             channel -> {
-              channel.eventLoop().schedule(this::onSilence, waitMillis, TimeUnit.MILLISECONDS);
+              channel
+                  .eventLoop()
+                  .schedule(LoggedTask.of(this::onSilence), waitMillis, TimeUnit.MILLISECONDS);
               return result;
             });
   }

@@ -176,7 +176,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     requireNonNull(executor, "executor");
     // from a shared thread, so that a direct executor blocks neither the registry nor its owner
     Runnable notify =
-        () -> published.thenRunAsync(() -> executor.execute(listener), SharedThreads.EXECUTOR);
+        () ->
+            Futures.logFailure(
+                published.thenRunAsync(() -> executor.execute(listener), SharedThreads.EXECUTOR));
     nodeWatchers.add(notify);
     return () -> nodeWatchers.remove(notify);
   }

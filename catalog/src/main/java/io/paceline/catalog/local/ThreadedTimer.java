@@ -1,36 +1,32 @@
 package io.paceline.catalog.local;
 
+import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One timer thread and up to {@value #WORKERS_MAX} workers for callbacks; all are daemons and end
  * when they are idle for a while. Safe for use by many threads.
  */
 final class ThreadedTimer implements CheckTimer {
-  private static final Logger LOG = LoggerFactory.getLogger(ThreadedTimer.class);
-
   static final int WORKERS_MAX = 32;
 
   private static final long IDLE_SECONDS = 30;
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final OwnedThreads threads;
-  private final ScheduledThreadPoolExecutor timer;
+  private final LoggingScheduler timer;
   private final ThreadPoolExecutor workers;
 
   ThreadedTimer(String threadName) {
     threads = new OwnedThreads(threadName);
-    timer = new ScheduledThreadPoolExecutor(1, threads);
+    timer = new LoggingScheduler(threads);
     timer.setRemoveOnCancelPolicy(true);
     timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
@@ -48,18 +44,7 @@ final class ThreadedTimer implements CheckTimer {
 
   @Override
   public boolean execute(Runnable task) {
-    return offer(timer, logged(task));
-  }
-
-  /** A scheduled executor keeps what a task throws in a future that is never read. */
-  private static Runnable logged(Runnable task) {
-    return () -> {
-      try {
-        task.run();
-      } catch (RuntimeException | Error e) {
-        LOG.error("internal error in the registry", e);
-      }
-    };
+    return offer(timer, task);
   }
 
   private static boolean offer(Executor executor, Runnable task) {
@@ -73,7 +58,7 @@ final class ThreadedTimer implements CheckTimer {
 
   @Override
   public Pending schedule(long delayNanos, Runnable task) {
-    Future<?> future = timer.schedule(logged(task), delayNanos, TimeUnit.NANOSECONDS);
+    Future<?> future = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     return () -> future.cancel(false);
   }
 

@@ -1,5 +1,6 @@
 package io.paceline.consul.client;
 
+import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.consul.client.BoundedInput.BodyTooLargeException;
 import io.paceline.consul.client.WireRequest.Pool;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.zip.GZIPInputStream;
@@ -92,8 +92,8 @@ public final class HttpTransport implements ConsulTransport {
 
   private final ConsulConfig config;
   private final Map<Pool, CloseableHttpClient> clients = new EnumMap<>(Pool.class);
-  private final ScheduledThreadPoolExecutor deadlines =
-      new ScheduledThreadPoolExecutor(1, new OwnedThreads("paceline-consul-deadlines"));
+  private final LoggingScheduler deadlines =
+      new LoggingScheduler(new OwnedThreads("paceline-consul-deadlines"));
   private volatile boolean closed;
 
   public HttpTransport(ConsulConfig config) {

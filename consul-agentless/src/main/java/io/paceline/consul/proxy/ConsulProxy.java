@@ -113,7 +113,7 @@ public final class ConsulProxy implements AutoCloseable {
       result.whenComplete((value, failure) -> cancellation.cancel());
       try {
         result.complete(failOver(cancellation));
-      } catch (ConsulException | RuntimeException e) {
+      } catch (ConsulException | RuntimeException | Error e) {
         result.completeExceptionally(e);
       }
     }

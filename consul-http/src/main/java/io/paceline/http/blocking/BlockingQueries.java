@@ -184,7 +184,7 @@ public final class BlockingQueries {
         } else if (held.remove(key, this)) {
           queries.forEach(query -> query.changed.complete(Optional.of(response.reply())));
         }
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         if (held.remove(key, this)) {
           queries.forEach(query -> query.changed.completeExceptionally(e));
         }

@@ -1,5 +1,6 @@
 package io.paceline.http.blocking;
 
+import io.paceline.concurrent.LoggedTask;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 
@@ -11,7 +12,8 @@ public final class RequestPool {
   /**
    * Not the pool itself: on two cores CompletableFuture replaces it with a thread for each task.
    */
-  public static final Executor EXECUTOR = task -> ForkJoinPool.commonPool().execute(task);
+  public static final Executor EXECUTOR =
+      task -> ForkJoinPool.commonPool().execute(LoggedTask.of(task));
 
   private RequestPool() {}
 }

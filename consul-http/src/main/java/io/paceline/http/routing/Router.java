@@ -44,7 +44,7 @@ public final class Router implements HttpHandler {
     CompletionStage<HttpReply> reply;
     try {
       reply = dispatch(call);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       reply = CompletableFuture.failedStage(e);
     }
     // not the call: thousands of blocking queries would keep theirs for minutes

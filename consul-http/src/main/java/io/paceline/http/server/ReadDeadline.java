@@ -3,6 +3,7 @@ package io.paceline.http.server;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.gossip.transport.Faults;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,9 @@ final class ReadDeadline extends ChannelInboundHandlerAdapter {
 
   private void arm(ChannelHandlerContext ctx, Duration after) {
     disarm();
-    deadline = ctx.executor().schedule(() -> close(ctx), after.toMillis(), TimeUnit.MILLISECONDS);
+    deadline =
+        ctx.executor()
+            .schedule(LoggedTask.of(() -> close(ctx)), after.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void close(ChannelHandlerContext ctx) {

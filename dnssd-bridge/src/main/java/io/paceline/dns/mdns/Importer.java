@@ -4,14 +4,13 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.dns.config.MdnsConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,9 +36,8 @@ public final class Importer implements AutoCloseable {
   }
 
   /** Discards the events that JmDNS reports while it is being closed. */
-  private final ScheduledExecutorService loop =
-      new ScheduledThreadPoolExecutor(
-          1, new OwnedThreads("paceline-mdns-importer"), new ThreadPoolExecutor.DiscardPolicy());
+  private final LoggingScheduler loop =
+      new LoggingScheduler(new OwnedThreads("paceline-mdns-importer"));
 
   private final ServiceCatalog catalog;
   private final ServiceRegistry registry;
@@ -57,6 +55,7 @@ public final class Importer implements AutoCloseable {
       ServiceCatalog catalog,
       ServiceRegistry registry,
       Supplier<Optional<String>> ownHost) {
+    loop.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     this.catalog = catalog;
     this.registry = registry;
     this.ownHost = ownHost;

@@ -126,7 +126,7 @@ public final class Publisher implements AutoCloseable {
           selector.select(
               key -> ((Runnable) key.attachment()).run(), Math.max(1, deadline - now()));
           deadline = runTimers();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
           deadline = now() + POLL_MILLIS;
           if (failureLogs.tryTake(System.nanoTime())) {
             log.error("the mDNS responder failed; continuing", e);

@@ -1,6 +1,7 @@
 package io.paceline.dns.resolve;
 
 import io.netty.channel.EventLoop;
+import io.paceline.concurrent.LoggedTask;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -99,7 +100,8 @@ public final class HostResolver {
 
   private void begin(HostQuery query, Runnable done) {
     Future<?> timer =
-        loop.schedule(() -> onResponse(query, null), LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        loop.schedule(
+            LoggedTask.of(() -> onResponse(query, null)), LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS);
     lookups.put(query, new Lookup(new ArrayList<>(List.of(done)), timer));
     HostRecords local =
         recursor.usesSystem() ? inHostsFile(query, System.currentTimeMillis()) : null;

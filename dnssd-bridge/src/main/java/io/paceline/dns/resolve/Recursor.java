@@ -17,6 +17,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.dns.config.RecursorConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -138,7 +139,9 @@ public final class Recursor {
       ChannelFuture connecting = bootstrap(server).connect(server);
       Channel opened = connecting.channel();
       channel = opened;
-      timer = loop.schedule(this::tryNext, settings.timeout().toNanos(), TimeUnit.NANOSECONDS);
+      timer =
+          loop.schedule(
+              LoggedTask.of(this::tryNext), settings.timeout().toNanos(), TimeUnit.NANOSECONDS);
       connecting.addListener(connected -> send(opened, connected.isSuccess()));
     }
 

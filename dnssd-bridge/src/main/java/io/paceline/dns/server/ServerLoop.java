@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNull;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.QueryOutcome;
 import io.paceline.dns.query.QueryOutcome.Answered;
@@ -108,7 +110,9 @@ public final class ServerLoop {
     if (outcome instanceof Answered answered) {
       reply.accept(answered.response());
     } else if (outcome instanceof AwaitsImport waiting) {
-      waiting.imported().thenRunAsync(() -> resume(waiting, rounds, reply), executor);
+      waiting
+          .imported()
+          .thenRunAsync(LoggedTask.of(() -> resume(waiting, rounds, reply)), executor);
     } else if (outcome instanceof AwaitsHosts waiting) {
       hosts.resolve(waiting.missing(), () -> resume(waiting, rounds, reply));
     } else if (outcome instanceof Forwarded forwarded) {
@@ -132,9 +136,10 @@ public final class ServerLoop {
   private void verify(Signed signed, Consumer<WireBuffer> reply) {
     DnsQuery query = signed.query();
     byte[] unsigned = query.isUpdate() ? null : unsignedResponse(signed);
-    requireNonNull(updates)
-        .respond(query.toByteArray(), unsigned, query.client, query.overTcp)
-        .thenAcceptAsync(response -> reply.accept(framed(response, query)), executor);
+    Futures.logFailure(
+        requireNonNull(updates)
+            .respond(query.toByteArray(), unsigned, query.client, query.overTcp)
+            .thenAcceptAsync(response -> reply.accept(framed(response, query)), executor));
   }
 
   /** Without upstream lookups; null for a name that only a recursor could answer. */

@@ -13,11 +13,13 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.Future;
 import io.paceline.collect.Multiset;
+import io.paceline.concurrent.Futures;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.DnsCounters;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,6 +117,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
         done -> {
           if (!done.isSuccess()) {
             channel.unsafe().closeForcibly();
+            Futures.logFailure(CompletableFuture.failedStage(done.cause()));
           }
         });
   }

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.ReferenceCountUtil;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.DnsCounters;
 import io.paceline.dns.query.QueryOutcome;
@@ -181,7 +182,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void watchIdleness(ChannelHandlerContext ctx, long nanos) {
-    idleness = ctx.executor().schedule(() -> checkIdleness(ctx), nanos, TimeUnit.NANOSECONDS);
+    idleness =
+        ctx.executor()
+            .schedule(LoggedTask.of(() -> checkIdleness(ctx)), nanos, TimeUnit.NANOSECONDS);
   }
 
   private void checkIdleness(ChannelHandlerContext ctx) {

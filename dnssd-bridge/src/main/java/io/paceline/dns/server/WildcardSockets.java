@@ -5,6 +5,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DatagramPacket;
+import io.paceline.concurrent.LoggedTask;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -72,7 +73,10 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     begun.forEach(ChannelFuture::awaitUninterruptibly);
     loop.executor()
         .scheduleWithFixedDelay(
-            this::bindListed, LIST_EVERY_SECONDS, LIST_EVERY_SECONDS, TimeUnit.SECONDS);
+            LoggedTask.of(this::bindListed),
+            LIST_EVERY_SECONDS,
+            LIST_EVERY_SECONDS,
+            TimeUnit.SECONDS);
   }
 
   /** A query to an address that has no socket of its own. */

@@ -1,5 +1,6 @@
 package io.paceline.gossip.node;
 
+import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.host.LocalAddress;
@@ -11,7 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -36,7 +36,7 @@ public final class AddressMonitor implements AutoCloseable {
   private final NettyDriver driver;
   private final NodeEvents events;
   private final OwnedThreads thread;
-  private final ScheduledThreadPoolExecutor executor;
+  private final LoggingScheduler executor;
 
   private boolean onDefaultRoute; // confined to the monitor's thread once it runs
   private boolean warned;
@@ -59,7 +59,7 @@ public final class AddressMonitor implements AutoCloseable {
     this.driver = driver;
     this.events = events;
     this.thread = new OwnedThreads("paceline-" + nodeName + "-addresses");
-    this.executor = new ScheduledThreadPoolExecutor(1, thread);
+    this.executor = new LoggingScheduler(thread);
   }
 
   /**

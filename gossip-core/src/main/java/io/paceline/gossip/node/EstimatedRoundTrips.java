@@ -1,6 +1,7 @@
 package io.paceline.gossip.node;
 
 import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.concurrent.Futures;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.serf.Vivaldi;
 import java.util.Map;
@@ -58,7 +59,7 @@ final class EstimatedRoundTrips {
     Coordinates known = last;
     boolean fresh = known != null && nanoTime.getAsLong() - known.readNanos < FRESH_NANOS;
     if (!fresh && reading.compareAndSet(false, true)) {
-      source.get().whenComplete(this::onAnswer);
+      Futures.attempt(source).whenComplete(this::onAnswer);
     }
   }
 

@@ -133,7 +133,7 @@ public final class NodeQueries {
     private void handle(Query query) {
       try {
         handler.onQuery(query);
-      } catch (RuntimeException | AssertionError e) {
+      } catch (RuntimeException | Error e) {
         LOG.error("handler of query {} failed; it keeps receiving queries", name, e);
       } finally {
         room.release();

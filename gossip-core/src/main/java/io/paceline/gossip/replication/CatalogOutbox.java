@@ -25,9 +25,6 @@ public interface CatalogOutbox {
   /** A peer sends fragments: its streams do not reach the local member. */
   default void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {}
 
-  /**
-   * The local log has started this epoch. A node with a data directory persists the number before
-   * it sends any later message.
-   */
+  /** The local log has started this epoch. A node with a data directory stores the number. */
   void epochChosen(long epoch);
 }

@@ -2,6 +2,7 @@ package io.paceline.gossip.storage;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
@@ -15,18 +16,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads and stores the state that survives a restart, if there is a data directory. Deferred writes
  * use a dedicated thread, which ends when idle.
  */
 public final class NodeStore implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeStore.class);
   private static final long PEERS_DELAY_MILLIS = 200;
   private static final long PEERS_DELAY_MILLIS_PER_MEMBER = 5;
   private static final long IDLE_SECONDS = 5;
@@ -34,9 +31,11 @@ public final class NodeStore implements AutoCloseable {
   private final String nodeName;
   private final @Nullable DataDirectory directory;
   private final OwnedThreads writerThread;
-  private final ScheduledThreadPoolExecutor writer;
+  private final LoggingScheduler writer;
   private final LatestWriter peersWriter;
+  private final LatestWriter epochWriter;
 
+  private volatile long epoch;
   private volatile List<Member> members = List.of();
   private volatile int membersWritten;
   private volatile boolean left;
@@ -46,11 +45,12 @@ public final class NodeStore implements AutoCloseable {
     this.nodeName = nodeName;
     this.directory = directory;
     this.writerThread = new OwnedThreads("paceline-" + nodeName + "-files");
-    this.writer = new ScheduledThreadPoolExecutor(1, writerThread);
+    this.writer = new LoggingScheduler(writerThread);
     writer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     writer.allowCoreThreadTimeOut(true);
     writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // close() flushes instead
     this.peersWriter = new LatestWriter(writer, "peers", this::peersDelayMillis, this::writePeers);
+    this.epochWriter = new LatestWriter(writer, "the epoch", () -> 0, this::writeEpoch);
   }
 
   public static NodeStore open(String nodeName, Optional<Path> directory) throws IOException {
@@ -90,14 +90,20 @@ public final class NodeStore implements AutoCloseable {
     return StoredKeys.open(configured, directory);
   }
 
-  /** Writes synchronously: an epoch must be durable before anything is published under it. */
-  public void keepEpoch(long epoch) {
+  /**
+   * Writes in the background. If a crash loses the write, the next run learns the epoch from its
+   * peers, like a node without a data directory.
+   */
+  public void keepEpoch(long latest) {
+    epoch = latest;
     if (directory != null) {
-      try {
-        directory.writeEpoch(epoch);
-      } catch (IOException e) {
-        LOG.error("could not store the epoch in the data directory", e);
-      }
+      epochWriter.touch();
+    }
+  }
+
+  private void writeEpoch() throws IOException {
+    if (directory != null) {
+      directory.writeEpoch(epoch);
     }
   }
 
@@ -168,6 +174,7 @@ public final class NodeStore implements AutoCloseable {
   public void close() {
     writer.shutdown();
     writerThread.join(Duration.ofSeconds(5));
+    epochWriter.flush();
     peersWriter.flush();
     if (directory != null) {
       directory.close();

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The one place where inputs reach the engine. An exception is a bug: it is counted and logged, and
  * the next input is handled. At the end of each batch the loop publishes changed state, notifies
- * the owner, flushes datagrams and sets the timer. The owner is notified before the flush, because
- * some events must be persisted before peers learn of them.
+ * the owner, flushes datagrams and sets the timer. A step that fails does not skip the others.
  *
  * <p>Confined to the engine's event loop, except {@link #submit} and {@link #state}. Before {@link
  * #start} and after {@link #stop} inputs are dropped.
@@ -101,7 +100,7 @@ final class EngineLoop {
     }
     try {
       input.apply(owned, System.nanoTime());
-    } catch (RuntimeException | AssertionError e) {
+    } catch (RuntimeException | Error e) {
       faults.bug("engine", e);
     }
   }
@@ -167,13 +166,21 @@ final class EngineLoop {
   void endBatch() {
     GossipEngine owned = engine;
     if (owned != null) {
-      publish(owned);
+      step(() -> publish(owned));
       while (!afterPublish.isEmpty()) {
-        afterPublish.remove().run();
+        step(afterPublish.remove());
       }
       dispatchEvents();
-      flush.run();
+      step(flush);
       timer.arm();
+    }
+  }
+
+  private void step(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException | Error e) {
+      faults.bug("engine's output", e);
     }
   }
 
@@ -212,7 +219,7 @@ final class EngineLoop {
     if (!events.isEmpty()) {
       List<EngineEvent> batch = events;
       events = new ArrayList<>();
-      batch.forEach(owner::onEvent);
+      batch.forEach(event -> step(() -> owner.onEvent(event)));
     }
   }
 

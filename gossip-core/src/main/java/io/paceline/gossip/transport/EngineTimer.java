@@ -2,6 +2,7 @@ package io.paceline.gossip.transport;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.paceline.concurrent.LoggedTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ public final class EngineTimer {
     }
     armedAtNanos = deadline;
     long delayNanos = Math.max(0, deadline - System.nanoTime());
-    armed = loop.schedule(this::onFired, delayNanos, TimeUnit.NANOSECONDS);
+    armed = loop.schedule(LoggedTask.of(this::onFired), delayNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Data was read from a socket in this pass of the loop. */
@@ -72,7 +73,7 @@ public final class EngineTimer {
   }
 
   private void drain(int rounds) {
-    loop.schedule(() -> onDrained(rounds - 1), 1, TimeUnit.NANOSECONDS);
+    loop.schedule(LoggedTask.of(() -> onDrained(rounds - 1)), 1, TimeUnit.NANOSECONDS);
   }
 
   private void onDrained(int roundsLeft) {

@@ -1,7 +1,10 @@
 package io.paceline.gossip.transport;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.netty.channel.Channel;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.engine.GossipEngine;
@@ -21,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -77,6 +81,7 @@ public final class NettyDriver implements AutoCloseable {
   private final EventLoops loops;
   private final SeedResolver resolver;
   private final EngineLoop engineLoop;
+  private volatile MemberAddresses memberAddresses = MemberAddresses.of(List.of());
   private final PacketCodec packetCodec;
   private final SourceFilter sources;
   private final StreamLimits limits;
@@ -281,10 +286,26 @@ public final class NettyDriver implements AutoCloseable {
     return address.isLoopbackAddress() || isMember(address);
   }
 
+  @SuppressWarnings("ReferenceEquality") // the list is replaced when a member changes
   private boolean isMember(InetAddress address) {
     NodeState state = engineLoop.state();
-    return state != null
-        && state.members().stream().anyMatch(m -> m.address().getAddress().equals(address));
+    if (state == null) {
+      return false;
+    }
+    MemberAddresses known = memberAddresses;
+    if (known.members() != state.members()) {
+      known = MemberAddresses.of(state.members());
+      memberAddresses = known;
+    }
+    return known.addresses().contains(address);
+  }
+
+  /** Built at the first lookup after a change of the members, not for each connection. */
+  private record MemberAddresses(List<Member> members, Set<InetAddress> addresses) {
+    static MemberAddresses of(List<Member> members) {
+      return new MemberAddresses(
+          members, members.stream().map(member -> member.address().getAddress()).collect(toSet()));
+    }
   }
 
   /** What commands fail with once the driver is stopped, with the reason. */

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.ErrorMessage;
 import io.paceline.gossip.message.PeerAddress;
@@ -257,7 +258,9 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
 
   private void setDeadline(ChannelHandlerContext ctx, long timeoutNanos) {
     cancelDeadline();
-    deadline = ctx.executor().schedule(() -> onTimeout(ctx), timeoutNanos, TimeUnit.NANOSECONDS);
+    deadline =
+        ctx.executor()
+            .schedule(LoggedTask.of(() -> onTimeout(ctx)), timeoutNanos, TimeUnit.NANOSECONDS);
   }
 
   private void onTimeout(ChannelHandlerContext ctx) {

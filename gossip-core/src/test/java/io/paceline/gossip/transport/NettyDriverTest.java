@@ -138,6 +138,24 @@ final class NettyDriverTest {
   }
 
   @Test
+  void the_timer_is_armed_although_the_owner_throws() throws IOException {
+    RunningDriver driver = driver(EventLoops.Io.best());
+    driver.afterEvent =
+        () -> {
+          throw new NoClassDefFoundError("thrown by the test");
+        };
+
+    driver.act(
+        () -> {
+          driver.engine.deadline = System.nanoTime();
+          driver.engine.out.event(new EngineEvent.EpochChosen(1));
+        });
+
+    driver.awaitInput(RecordingEngine.Deadline.class::isInstance);
+    driver.awaitFault("bug: engine's output");
+  }
+
+  @Test
   void a_fault_that_the_engine_reports_is_counted() throws IOException {
     RunningDriver driver = driver(EventLoops.Io.best());
     driver.engine.onMessage = (from, message) -> driver.engine.out.fault("odd nack", from, "");

@@ -30,6 +30,9 @@ final class RunningDriver implements AutoCloseable {
   /** What the owner was told. */
   final List<Object> emitted = new CopyOnWriteArrayList<>();
 
+  /** Runs in the owner, after each event. */
+  volatile Runnable afterEvent = () -> {};
+
   static Stream<EventLoops.Io> kindsOfIo() {
     return Suite.cases(List.of(EventLoops.Io.NIO), List.of(EventLoops.Io.EPOLL));
   }
@@ -64,6 +67,7 @@ final class RunningDriver implements AutoCloseable {
     @Override
     public void onEvent(EngineEvent event) {
       emitted.add(event);
+      afterEvent.run();
     }
   }
 

@@ -4,6 +4,7 @@ import io.paceline.AgentlessConfig;
 import io.paceline.ConsulIntegration;
 import io.paceline.Paceline;
 import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.config.ConsulToken;
@@ -79,7 +80,7 @@ public final class Agent implements AutoCloseable {
               .map(files -> parts.add(DefinedServices.start(files, paceline.registry(), data)));
       HttpApi api = api(options, checked);
       http = parts.add(HttpServer.start(checked.httpBind, api, checked.httpSecurity, httpFaults));
-      ProcessSignal.HUP.handle(this::reload);
+      ProcessSignal.HUP.handle(() -> Futures.logFailure(reload()));
       paceline.start();
     } catch (IOException | RuntimeException e) {
       parts.close();
@@ -153,7 +154,7 @@ public final class Agent implements AutoCloseable {
   /** Catalog writes go to Consul only if this agent shows their result. */
   private PassThrough passThrough(ConsulIntegration consul, ConsulToken defaultToken) {
     Optional<SessionNode> sessionNode = consul.ownNode().map(SessionNode::new);
-    sessionNode.ifPresent(own -> consul.nodeRegistered().thenRun(own::onRegistered));
+    sessionNode.ifPresent(own -> consul.nodeRegistered().thenRun(LoggedTask.of(own::onRegistered)));
     boolean catalogWrites = consul.config().showsConsul();
     PassThrough passThrough =
         parts.add(new PassThrough(consul.servers(), defaultToken, catalogWrites, sessionNode));

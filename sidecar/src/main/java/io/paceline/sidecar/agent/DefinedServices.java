@@ -2,6 +2,7 @@ package io.paceline.sidecar.agent;
 
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.http.registration.Registration;
 import io.paceline.wiring.StoredNames;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -41,7 +41,7 @@ final class DefinedServices implements AutoCloseable {
   private final Optional<StoredNames> storedServiceIds;
   private final Optional<StoredNames> storedCheckIds;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(new OwnedThreads("paceline-service-files"));
+      new LoggingScheduler(new OwnedThreads("paceline-service-files"));
 
   // Confined to that thread once it has started.
   private final Map<String, Registration> applied = new TreeMap<>();

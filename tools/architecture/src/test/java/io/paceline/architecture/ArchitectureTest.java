@@ -162,6 +162,28 @@ class ArchitectureTest {
         .check(classes);
   }
 
+  /** The JDK's scheduled executors hide what a task throws. */
+  @Test
+  void scheduled_executors_log_failures() {
+    noClasses()
+        .that(
+            DescribedPredicate.describe(
+                "are shipped, except LoggingScheduler",
+                (JavaClass type) ->
+                    !folderOf(type).matches(NOT_SHIPPED)
+                        && !type.getSimpleName().equals("LoggingScheduler")))
+        .should()
+        .callCodeUnitWhere(
+            DescribedPredicate.describe(
+                "a scheduled executor is created", ArchitectureTest::createsScheduledExecutor))
+        .check(classes);
+  }
+
+  private static boolean createsScheduledExecutor(JavaCall<?> call) {
+    return (call.getTargetOwner().getSimpleName() + "." + call.getName())
+        .matches("ScheduledThreadPoolExecutor\\.<init>|Executors\\.new.*Scheduled.*");
+  }
+
   private static boolean usesDefaultExecutor(JavaCall<?> call) {
     return call.getTargetOwner().getSimpleName().matches("CompletableFuture|CompletionStage")
         && call.getName().matches(".*(Async|Executor)")

@@ -96,7 +96,7 @@ public final class WanDriver implements Executor, AutoCloseable {
     }
     try {
       input.accept(running, System.nanoTime());
-    } catch (RuntimeException | AssertionError e) {
+    } catch (RuntimeException | Error e) {
       faults.bug("WAN engine", e);
     }
     timer.onSocketActivity();

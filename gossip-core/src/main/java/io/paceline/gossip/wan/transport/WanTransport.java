@@ -12,6 +12,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ListenException;
 import io.paceline.catalog.Transport;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.SeedResolver;
@@ -104,11 +105,12 @@ final class WanTransport {
     Future<?> timeout =
         loop()
             .schedule(
-                () -> {
-                  if (unverified.contains(accepted)) {
-                    accepted.fail("timed out");
-                  }
-                },
+                LoggedTask.of(
+                    () -> {
+                      if (unverified.contains(accepted)) {
+                        accepted.fail("timed out");
+                      }
+                    }),
                 WanLimits.TIMEOUT_NANOS,
                 TimeUnit.NANOSECONDS);
     channel.closeFuture().addListener(closed -> timeout.cancel(false));
