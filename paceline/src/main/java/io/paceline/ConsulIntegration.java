@@ -90,13 +90,16 @@ public final class ConsulIntegration {
 
   private RegistrationConfig describeNode() {
     RegistrationConfig.Builder own =
-        RegistrationConfig.builder(node.name(), node.address().getAddress().getHostAddress())
-            .cluster(cluster);
+        RegistrationConfig.builder(node.name(), address()).cluster(cluster);
     String poolId = node.localMember().tags().get("id");
     if (inLanPool && poolId != null) {
       own.lanPoolNode(poolId);
     }
     return own.build();
+  }
+
+  private String address() {
+    return node.address().getAddress().getHostAddress();
   }
 
   private ConsulCatalog read(GossipConfig gossip) {
@@ -129,6 +132,7 @@ public final class ConsulIntegration {
     AgentlessRegistration own = AgentlessRegistration.start(servers, ownNode);
     parts.<AutoCloseable>add(own::shutdown); // only leave() deregisters
     registration = Optional.of(own);
+    parts.add(node.catalog().watchAll(changed -> own.moveTo(address()))); // it lists the node
     own.nodeRegistered().thenRun(() -> nodeRegistered.complete(null));
     mirror = Optional.of(parts.add(startMirror(own)));
     if (!inLanPool) { // in the LAN pool, the servers detect failures themselves
@@ -188,7 +192,9 @@ public final class ConsulIntegration {
 
   /** This member's node in Consul; absent if it neither registers nor is in Consul's LAN pool. */
   public Optional<RegistrationConfig> ownNode() {
-    return config.register() || inLanPool ? Optional.of(ownNode) : Optional.empty();
+    return config.register() || inLanPool
+        ? Optional.of(ownNode.toBuilder().address(address()).build())
+        : Optional.empty();
   }
 
   /** Completes when Consul has {@link #ownNode} for the first time, and never if that is absent. */

@@ -51,6 +51,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   // guarded by this
   private final Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
   private final List<Waiter> waiters = new ArrayList<>();
+  private String address;
   private boolean changed;
   private boolean closed;
   private State state = State.of(false, Optional.empty(), 0);
@@ -81,6 +82,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   private AgentlessRegistration(ServerGroup servers, RegistrationConfig config) {
     this.servers = servers;
     this.config = config;
+    this.address = config.address();
     this.loop = new RegistrationLoop(servers, config, servers.nanoTime());
     this.thread = OwnedThreads.daemon("paceline-consul-registration", this::run);
   }
@@ -156,6 +158,20 @@ public final class AgentlessRegistration implements AutoCloseable {
     notifyAll();
   }
 
+  /**
+   * Changes the address of the node, and so of the instances without an address of their own. It is
+   * written in the background. The node keeps its services and its sessions.
+   *
+   * @throws IllegalArgumentException if it is empty or a wildcard
+   */
+  public synchronized void moveTo(String newAddress) {
+    if (!newAddress.equals(address)) {
+      address = config.toBuilder().address(newAddress).build().address(); // validates it
+      changed = true;
+      notifyAll();
+    }
+  }
+
   /** The locally registered instances, including those not yet written to Consul. */
   public synchronized List<ServiceInstance> registrations() {
     return List.copyOf(wanted.values());
@@ -183,6 +199,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   private synchronized boolean takeWanted() {
     changed = false;
     loop.want(wanted);
+    loop.wantAddress(address);
     return !closed;
   }
 

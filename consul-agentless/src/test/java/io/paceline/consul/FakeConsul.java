@@ -1,5 +1,7 @@
 package io.paceline.consul;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -340,6 +342,10 @@ public final class FakeConsul implements BufferedTransport {
 
   public List<String> services(String node) {
     return List.copyOf(services.getOrDefault(node, Map.of()).keySet());
+  }
+
+  public String address(String node) {
+    return requireNonNull(nodes.get(node)).get("Address").getAsString();
   }
 
   public boolean hasNode(String node) {

@@ -9,7 +9,6 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.DnsTlsConfig;
-import io.paceline.dns.config.UpdateKey;
 import io.paceline.dns.query.DnsCounters;
 import io.paceline.dns.query.QueryProcessor;
 import io.paceline.dns.query.ResponseCache;
@@ -22,6 +21,7 @@ import io.paceline.dns.wire.EdnsWriter;
 import io.paceline.dns.wire.ServerCookies;
 import io.paceline.dns.zone.DnsResponder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -59,9 +59,9 @@ public final class DnsServer implements AutoCloseable {
   private final DnsResponder responder;
   private final ResponseCache cache = ResponseCache.ofHeap();
 
-  private final InetSocketAddress address;
+  private final Listeners listeners;
   private final @Nullable UpdateProcessor updates;
-  private final Optional<InetSocketAddress> tlsAddress;
+  private final Optional<Listeners> tlsListeners;
 
   private DnsServer(
       DnsConfig config,
@@ -82,8 +82,9 @@ public final class DnsServer implements AutoCloseable {
         new EdnsWriter(
             cookies, config.responses().udpPayloadMax(), config.clientLimits().idleTimeout());
     try {
-      address = Listeners.open(config, transport, addLoops(edns, transport.isBatched()), counters);
-      tlsAddress =
+      listeners =
+          Listeners.open(config, transport, addLoops(edns, transport.isBatched()), counters);
+      tlsListeners =
           config.tls().isEmpty() ? Optional.empty() : Optional.of(listen(config.tls().get(), edns));
     } catch (IOException e) {
       close();
@@ -92,7 +93,7 @@ public final class DnsServer implements AutoCloseable {
   }
 
   /** TLS has its own event loops, so that no UDP query waits for a handshake or a file. */
-  private InetSocketAddress listen(DnsTlsConfig tls, EdnsWriter edns) throws IOException {
+  private Listeners listen(DnsTlsConfig tls, EdnsWriter edns) throws IOException {
     return Listeners.openTls(
         tls, transport, addLoops(edns.overTls(tls.idleTimeout()), false), counters);
   }
@@ -151,34 +152,44 @@ public final class DnsServer implements AutoCloseable {
         "Serving DNS on {} for {}",
         NetUtil.toSocketAddressString(server.address()),
         config.domain());
-    server.tlsAddress.ifPresent(
-        address -> log.info("Serving DNS over TLS on {}", NetUtil.toSocketAddressString(address)));
+    server
+        .tlsAddress()
+        .ifPresent(
+            address ->
+                log.info("Serving DNS over TLS on {}", NetUtil.toSocketAddressString(address)));
     return server;
   }
 
   /** The bound UDP and TCP address, with the actual port if port 0 was configured. */
   public InetSocketAddress address() {
-    return address;
+    return listeners.address();
   }
 
   /** The bound address of DNS over TLS, if it is configured. */
   public Optional<InetSocketAddress> tlsAddress() {
-    return tlsAddress;
+    return tlsListeners.map(Listeners::address);
   }
 
   /**
-   * Replaces the keys of {@link DnsConfig#updates} for all later messages. Registrations of a
-   * removed key stay until their leases expire.
+   * Listens for UDP and TCP at another IP address, on the same port, and no longer at the old one.
+   * It is for a server whose host has got a new address; one that is bound to a wildcard needs no
+   * such call. Open connections stay.
    *
-   * @param keys may be empty, to reject all updates
-   * @throws IllegalArgumentException if two keys have the same name; the previous keys stay in use
-   * @throws IllegalStateException if the server was started without update keys
+   * @throws java.net.BindException if it cannot listen there; nothing is changed
    */
-  public void replaceUpdateKeys(List<UpdateKey> keys) {
-    if (updates == null) {
-      throw new IllegalStateException("the DNS server was started without update keys");
-    }
-    updates.replaceKeys(keys);
+  public void rebind(InetAddress ip) throws IOException {
+    listeners.rebind(ip);
+  }
+
+  /**
+   * As {@link #rebind}, for DNS over TLS.
+   *
+   * @throws IllegalStateException if that is not configured
+   */
+  public void rebindTls(InetAddress ip) throws IOException {
+    tlsListeners
+        .orElseThrow(() -> new IllegalStateException("DNS over TLS is not configured"))
+        .rebind(ip);
   }
 
   /** The counters since the start. Thread-safe, and still available after {@link #close}. */

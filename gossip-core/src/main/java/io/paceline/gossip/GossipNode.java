@@ -92,7 +92,7 @@ public final class GossipNode implements AutoCloseable {
     this.events = new NodeEvents(store, config.seeds().isEmpty(), this::onNameLost);
     Optional<StoredKeys> keys = store.keys(config.keys());
     this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
-    this.wan = new NodeWan(config.wan(), config.network().isPresent(), driver, events);
+    this.wan = new NodeWan(config.wan(), driver, events);
     this.catalog =
         new NodeCatalog(config.name(), driver, events, wan, store, config.checkTargets());
     this.rules = new RequestRules(config.serf(), config.name());
@@ -105,7 +105,8 @@ public final class GossipNode implements AutoCloseable {
             config.network(),
             config.joinPolicy()::allows,
             driver,
-            events);
+            events,
+            wan::onAddressReplaced);
 
     try {
       PeerAddress address = addresses.choose();

@@ -135,7 +135,7 @@ final class PemTlsTest {
     SSLContext client = mutual(ca.file(), second).context();
     assertThat(handshake(client.createSSLEngine("first", 1), server)).isEqualTo("CN=first");
     overwrite(ca.file(), new TestCa(directory, "other").file());
-    nowNanos += PemTls.CHECK_INTERVAL_NANOS;
+    nowNanos += 1_000_000_000;
     assertThatThrownBy(() -> handshake(client.createSSLEngine("first", 1), server))
         .isInstanceOf(SSLException.class);
   }
@@ -150,7 +150,7 @@ final class PemTlsTest {
     resuming.setEnableSessionCreation(false);
     assertThat(handshake(resuming, server)).as("resumed").isEqualTo("CN=first");
     overwrite(trusted, new TestCa(directory, "other").file());
-    nowNanos += PemTls.CHECK_INTERVAL_NANOS;
+    nowNanos += 1_000_000_000;
     assertThatThrownBy(() -> handshake(client.createSSLEngine("first", 1), server))
         .isInstanceOf(SSLException.class);
   }
@@ -181,7 +181,7 @@ final class PemTlsTest {
   }
 
   private String subjectLater(PemTls server) throws IOException {
-    nowNanos += PemTls.CHECK_INTERVAL_NANOS;
+    nowNanos += 1_000_000_000;
     return subject(server);
   }
 

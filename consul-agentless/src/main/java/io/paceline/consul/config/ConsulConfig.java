@@ -67,7 +67,10 @@ public abstract class ConsulConfig {
 
     abstract Builder servers(List<ConsulAddress> value);
 
-    /** The ACL token of this process's own requests. It is sent in a header. Default: none. */
+    /**
+     * The ACL token of this process's own requests. It is sent in a header. See {@link
+     * ConsulToken#following} for its rotation. Default: none.
+     */
     public abstract Builder token(ConsulToken value);
 
     /**

@@ -1,19 +1,23 @@
 package io.paceline.consul.config;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.function.Supplier;
+
 /**
  * An ACL token. It is sent only in the {@code X-Consul-Token} header. It never appears in messages
  * or in URLs, which proxies and servers log.
  */
 public final class ConsulToken {
   /** Consul's anonymous token. Without any token, a server would apply its own default token. */
-  public static final ConsulToken ANONYMOUS = new ConsulToken("anonymous");
+  public static final ConsulToken ANONYMOUS = new ConsulToken(() -> "anonymous");
 
   /** No token. */
-  public static final ConsulToken NONE = new ConsulToken("");
+  public static final ConsulToken NONE = new ConsulToken(() -> "");
 
-  private final String secret;
+  private final Supplier<String> secret;
 
-  private ConsulToken(String secret) {
+  private ConsulToken(Supplier<String> secret) {
     this.secret = secret;
   }
 
@@ -27,17 +31,27 @@ public final class ConsulToken {
     if (secret.isEmpty() || secret.chars().anyMatch(c -> c <= ' ' || c > '~')) {
       throw new IllegalArgumentException("an ACL token must be printable ASCII without spaces");
     }
-    return new ConsulToken(secret);
+    return new ConsulToken(() -> secret);
+  }
+
+  /**
+   * A token that can be rotated: each request uses the supplier's current one.
+   *
+   * @param current is called by many threads; it must be fast and must not throw
+   */
+  public static ConsulToken following(Supplier<ConsulToken> current) {
+    requireNonNull(current, "current");
+    return new ConsulToken(() -> current.get().secret());
   }
 
   /** Whether this is a token, unlike {@link #NONE}. */
   public boolean isPresent() {
-    return !secret.isEmpty();
+    return !secret().isEmpty();
   }
 
   /** The secret ID, for the header only; empty for {@link #NONE}. */
   public String secret() {
-    return secret;
+    return secret.get();
   }
 
   @Override

@@ -93,7 +93,8 @@ public abstract class RegistrationConfig {
 
     abstract Builder member(String value);
 
-    abstract Builder address(String value);
+    /** The first address of the node; see {@code AgentlessRegistration.moveTo}. */
+    public abstract Builder address(String value);
 
     /**
      * The prefix of the node's name, the same for all members of a cluster. Default: {@code

@@ -30,6 +30,7 @@ public final class OwnNode {
   private final RegistrationConfig config;
   private final NodeIdentity identity;
   private final Predicate<String> knowsField;
+  private String address;
   private boolean foundPassing;
 
   /**
@@ -37,6 +38,7 @@ public final class OwnNode {
    */
   public OwnNode(RegistrationConfig config, Predicate<String> knowsField) {
     this.config = config;
+    this.address = config.address();
     this.identity = new NodeIdentity(config.node(), config.nodeId());
     this.knowsField = knowsField;
   }
@@ -55,7 +57,11 @@ public final class OwnNode {
   }
 
   String address() {
-    return config.address();
+    return address;
+  }
+
+  void moveTo(String value) {
+    address = value;
   }
 
   public String livenessId() {

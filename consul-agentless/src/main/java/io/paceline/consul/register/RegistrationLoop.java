@@ -84,6 +84,18 @@ public final class RegistrationLoop {
     wanted = new LinkedHashMap<>(instances);
   }
 
+  /**
+   * Sets the node's desired address. The node is then claimed and written again, which keeps its
+   * session and its services. The servers do that themselves for a member of their LAN pool.
+   */
+  public void wantAddress(String address) {
+    if (!address.equals(node.address())) {
+      node.moveTo(address);
+      claimed &= node.isServers();
+      nodeWritten &= node.isServers();
+    }
+  }
+
   /** Runs the due tasks and returns the next deadline. */
   public long tick(long nowNanos) {
     renew(nowNanos);

@@ -76,6 +76,21 @@ final class RegistrationLoopTest {
   }
 
   @Test
+  void new_address_is_written_and_the_node_keeps_its_session_and_services() {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+
+    loop.wantAddress("10.9.9.9");
+    run(Duration.ofSeconds(1));
+    assertThat(consul.address(NODE)).isEqualTo("10.9.9.9");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(consul.services(NODE)).containsExactly("a");
+
+    run(Duration.ofMinutes(2));
+    assertThat(consul.raftEntries).as("two registrations and one session").isEqualTo(3);
+  }
+
+  @Test
   void many_services_take_one_put_and_one_transaction() {
     ServiceInstance[] many = new ServiceInstance[60];
     for (int i = 0; i < many.length; i++) {

@@ -31,6 +31,7 @@ import io.paceline.http.routing.HttpHandler;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,9 +48,12 @@ public final class HttpServer implements AutoCloseable {
 
   private final EventLoopGroup loop;
   private final ChannelGroup connections;
-  private final Channel listener;
+  private final ServerBootstrap bootstrap;
+  private volatile Channel listener;
 
-  private HttpServer(EventLoopGroup loop, ChannelGroup connections, Channel listener) {
+  private HttpServer(
+      EventLoopGroup loop, ChannelGroup connections, ServerBootstrap bootstrap, Channel listener) {
+    this.bootstrap = bootstrap;
     this.loop = loop;
     this.connections = connections;
     this.listener = listener;
@@ -98,21 +102,33 @@ public final class HttpServer implements AutoCloseable {
                     faults,
                     readDeadline,
                     idle));
-    return bind(bootstrap, address, loop, connections);
+    try {
+      return new HttpServer(loop, connections, bootstrap, bind(bootstrap, address));
+    } catch (ListenException e) {
+      stop(loop);
+      throw e;
+    }
   }
 
-  private static HttpServer bind(
-      ServerBootstrap bootstrap,
-      InetSocketAddress address,
-      EventLoopGroup loop,
-      ChannelGroup connections)
-      throws IOException {
+  private static Channel bind(ServerBootstrap bootstrap, InetSocketAddress address)
+      throws ListenException {
     var bound = bootstrap.bind(address).awaitUninterruptibly();
-    if (bound.isSuccess()) {
-      return new HttpServer(loop, connections, bound.channel());
+    if (!bound.isSuccess()) {
+      throw new ListenException(
+          ListenException.Protocol.HTTP, Transport.TCP, address, bound.cause());
     }
-    stop(loop);
-    throw new ListenException(ListenException.Protocol.HTTP, Transport.TCP, address, bound.cause());
+    return bound.channel();
+  }
+
+  /**
+   * Listens at another IP address from now on, on the same port. Open connections stay.
+   *
+   * @throws BindException if the address cannot be bound; nothing is changed
+   */
+  public synchronized void rebind(InetAddress ip) throws IOException {
+    Channel old = listener;
+    listener = bind(bootstrap, new InetSocketAddress(ip, address().getPort()));
+    old.close().awaitUninterruptibly(CLOSE_MAX.toMillis());
   }
 
   /** The listen address, with the actual port if 0 was requested. */

@@ -7,18 +7,19 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The secret that a request must send as {@code X-Consul-Token}, {@code Authorization: Bearer} or,
  * for legacy clients, {@code ?token=}. Digests are compared in constant time, so timing reveals
- * neither a matching prefix nor the secret's length. The secret is never printed. Immutable.
+ * neither a matching prefix nor the secret's length. The secret is never printed. Thread-safe.
  */
 public final class HttpToken {
   private static final int LENGTH_MIN = 16;
 
-  private final byte[] digest;
+  private final Supplier<byte[]> digest;
 
-  private HttpToken(byte[] digest) {
+  private HttpToken(Supplier<byte[]> digest) {
     this.digest = digest;
   }
 
@@ -32,7 +33,13 @@ public final class HttpToken {
       throw new IllegalArgumentException(
           "a token needs at least " + LENGTH_MIN + " characters, has " + secret.length());
     }
-    return new HttpToken(digest(secret));
+    byte[] digest = digest(secret);
+    return new HttpToken(() -> digest);
+  }
+
+  /** A token that can be rotated: each request needs the supplier's current one. */
+  public static HttpToken following(Supplier<HttpToken> current) {
+    return new HttpToken(() -> current.get().digest.get());
   }
 
   boolean isShownBy(HttpCaller caller, String uri) {
@@ -48,7 +55,7 @@ public final class HttpToken {
   }
 
   boolean matches(String guess) {
-    return MessageDigest.isEqual(digest, digest(guess.strip()));
+    return MessageDigest.isEqual(digest.get(), digest(guess.strip()));
   }
 
   private static byte[] digest(String text) {

@@ -54,8 +54,9 @@ public abstract class RecursorConfig {
     Builder() {}
 
     /**
-     * At most 8 IP addresses, each with an optional port: {@code 10.0.0.1} or {@code [::1]:5353}
-     * (Consul: {@code recursors}). Default: none.
+     * At most 8 IP addresses or host names, each with an optional port: {@code 10.0.0.1} or {@code
+     * [::1]:5353} (Consul: {@code recursors}). A name is looked up again while it is in use.
+     * Default: none.
      */
     public abstract Builder servers(List<String> value);
 
@@ -74,13 +75,7 @@ public abstract class RecursorConfig {
       RecursorConfig config = servers(List.copyOf(servers())).autoBuild();
       int count = config.servers().size();
       Arguments.require(count <= SERVERS_MAX, "recursors", count, "be at most " + SERVERS_MAX);
-      for (String server : config.servers()) {
-        Arguments.require(
-            HostAndPort.parse(server, DEFAULT_PORT).isIpAddress(),
-            "recursor",
-            server,
-            "be an IP address");
-      }
+      config.servers().forEach(server -> HostAndPort.parse(server, DEFAULT_PORT));
       Arguments.positive("recursor timeout", config.timeout());
       return config;
     }

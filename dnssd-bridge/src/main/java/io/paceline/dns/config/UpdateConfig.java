@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The settings of registration by DNS UPDATE (RFC 2136), with TSIG (RFC 8945) and leases (RFC
@@ -29,8 +30,14 @@ public abstract class UpdateConfig {
   /** A builder with these settings. */
   public abstract Builder toBuilder();
 
-  /** The keys that may sign updates. */
-  public abstract List<UpdateKey> keys();
+  /** The keys that may sign updates at the moment. */
+  public List<UpdateKey> keys() {
+    return keySource().get();
+  }
+
+  abstract Supplier<List<UpdateKey>> keySource();
+
+  private record FixedKeys(List<UpdateKey> get) implements Supplier<List<UpdateKey>> {}
 
   /** The lease of an update that requests none; empty if such a registration does not expire. */
   public abstract Optional<Duration> defaultLease();
@@ -41,7 +48,18 @@ public abstract class UpdateConfig {
     Builder() {}
 
     /** With different names. Default: none, so that all updates are refused. */
-    public abstract Builder keys(List<UpdateKey> value);
+    public Builder keys(List<UpdateKey> value) {
+      return keySource(new FixedKeys(List.copyOf(value)));
+    }
+
+    /**
+     * Keys that can be rotated: each signed message is verified with the supplier's current ones. A
+     * server that starts without any key refuses updates for as long as it runs. Registrations of a
+     * removed key stay until their leases expire.
+     *
+     * @param value is called by the server's event loops; it must be fast and must not throw
+     */
+    public abstract Builder keySource(Supplier<List<UpdateKey>> value);
 
     /**
      * 1 second to 365 days. A client that requests a lease gets 30 seconds to 24 hours; a default
@@ -60,7 +78,7 @@ public abstract class UpdateConfig {
      * @throws IllegalArgumentException naming the invalid setting and its rule
      */
     public UpdateConfig build() {
-      UpdateConfig config = keys(List.copyOf(keys())).autoBuild();
+      UpdateConfig config = autoBuild();
       Set<String> names = new HashSet<>();
       for (UpdateKey key : config.keys()) {
         Arguments.require(names.add(key.name()), "update key", key.name(), "be given only once");
@@ -70,8 +88,6 @@ public abstract class UpdateConfig {
     }
 
     abstract UpdateConfig autoBuild();
-
-    abstract List<UpdateKey> keys();
 
     abstract Builder defaultLease(Optional<Duration> value);
 

@@ -16,7 +16,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import io.paceline.catalog.HostAndPort;
 import io.paceline.concurrent.LoggedTask;
 import io.paceline.dns.config.RecursorConfig;
 import java.io.IOException;
@@ -49,7 +48,7 @@ public final class Recursor {
   private static final int IN_FLIGHT_MAX = 512;
 
   private final RecursorConfig settings;
-  private final List<InetSocketAddress> configured;
+  private final List<RecursorAddress> configured;
   private final EventLoop loop;
   private final Function<InetAddress, ChannelFactory<? extends Channel>> udpSockets;
   private final ChannelFactory<? extends Channel> tcpSockets;
@@ -63,11 +62,7 @@ public final class Recursor {
       Function<InetAddress, ChannelFactory<? extends Channel>> udpSockets,
       ChannelFactory<? extends Channel> tcpSockets) {
     this.settings = settings;
-    this.configured =
-        settings.servers().stream()
-            .map(text -> HostAndPort.parse(text, RecursorConfig.DEFAULT_PORT))
-            .map(server -> new InetSocketAddress(server.host(), server.port()))
-            .toList();
+    this.configured = settings.servers().stream().map(RecursorAddress::of).toList();
     this.loop = loop;
     this.udpSockets = udpSockets;
     this.tcpSockets = tcpSockets;
@@ -76,6 +71,11 @@ public final class Recursor {
   /** Whether no recursors are configured, so that this host's own configuration applies. */
   boolean usesSystem() {
     return configured.isEmpty();
+  }
+
+  private List<InetSocketAddress> configuredServers() {
+    long nowNanos = System.nanoTime();
+    return configured.stream().flatMap(server -> server.get(nowNanos).stream()).toList();
   }
 
   /** Reads {@code /etc/resolv.conf} now: a change of networks changes it. */
@@ -97,7 +97,8 @@ public final class Recursor {
     query[0] = (byte) (id >> 8);
     query[1] = (byte) id;
 
-    List<InetSocketAddress> servers = new ArrayList<>(usesSystem() ? systemServers() : configured);
+    List<InetSocketAddress> servers =
+        new ArrayList<>(usesSystem() ? systemServers() : configuredServers());
     if (settings.strategy() == RecursorConfig.Strategy.RANDOM) {
       Collections.shuffle(servers, random);
     }

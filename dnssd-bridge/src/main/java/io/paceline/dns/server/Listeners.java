@@ -25,8 +25,8 @@ import java.util.List;
 
 /**
  * Opens the sockets of a server: one port for TCP and UDP, with a UDP socket for each event loop
- * where the transport can share a port. All or none of them. Used by the thread that starts the
- * server.
+ * where the transport can share a port. All or none of them. Thread-safe, but not for the event
+ * loops: it waits for them.
  */
 public final class Listeners {
   /** How often another free port is tried where the one that TCP got is taken for UDP. */
@@ -48,22 +48,31 @@ public final class Listeners {
   private final List<ServerLoop> loops;
   private final TcpAcceptor acceptor;
 
-  private Listeners(NettyTransport transport, List<ServerLoop> loops, TcpAcceptor acceptor) {
+  private final Protocol protocol;
+
+  /** TCP first. */
+  private volatile List<Channel> sockets = List.of();
+
+  private Listeners(
+      NettyTransport transport, List<ServerLoop> loops, TcpAcceptor acceptor, Protocol protocol) {
     this.transport = transport;
     this.loops = loops;
     this.acceptor = acceptor;
+    this.protocol = protocol;
   }
 
-  /** Listens for UDP and TCP, and returns the bound address. */
-  public static InetSocketAddress open(
+  /** Listens for UDP and TCP. */
+  public static Listeners open(
       DnsConfig config, NettyTransport transport, List<ServerLoop> loops, DnsCounters counters)
       throws IOException {
     var acceptor = new TcpAcceptor(loops, config.clientLimits(), counters, null);
-    return addressOf(new Listeners(transport, loops, acceptor).open(config.bind()).get(0));
+    var listeners = new Listeners(transport, loops, acceptor, Protocol.DNS);
+    listeners.listenAt(config.bind());
+    return listeners;
   }
 
-  /** Listens for DNS over TLS, and returns the bound address. */
-  public static InetSocketAddress openTls(
+  /** Listens for DNS over TLS. */
+  public static Listeners openTls(
       DnsTlsConfig config, NettyTransport transport, List<ServerLoop> loops, DnsCounters counters)
       throws IOException {
     ClientLimits limits =
@@ -72,8 +81,25 @@ public final class Listeners {
             .connectionsMax(config.connectionsMax())
             .build();
     var acceptor = new TcpAcceptor(loops, limits, counters, new TlsHandshakes(config, counters));
-    Bootstrap tcp = new Listeners(transport, loops, acceptor).tcp();
-    return addressOf(bind(tcp, config.bind(), Protocol.DNS_OVER_TLS, Transport.TCP));
+    var listeners = new Listeners(transport, loops, acceptor, Protocol.DNS_OVER_TLS);
+    listeners.listenAt(config.bind());
+    return listeners;
+  }
+
+  /** The bound address. */
+  public InetSocketAddress address() {
+    return addressOf(sockets.get(0));
+  }
+
+  /** Listens at another IP address, on the same port. A failure changes nothing. */
+  public void rebind(InetAddress ip) throws IOException {
+    listenAt(new InetSocketAddress(ip, address().getPort()));
+  }
+
+  private synchronized void listenAt(InetSocketAddress address) throws IOException {
+    List<Channel> old = sockets;
+    sockets = open(address);
+    old.forEach(socket -> socket.close().awaitUninterruptibly());
   }
 
   private static InetSocketAddress addressOf(Channel socket) {
@@ -105,6 +131,9 @@ public final class Listeners {
   private void openAll(InetSocketAddress wanted, List<Channel> opened) throws IOException {
     Channel tcp = bind(tcp(), wanted, Transport.TCP);
     opened.add(tcp);
+    if (protocol == Protocol.DNS_OVER_TLS) {
+      return;
+    }
     int port = addressOf(tcp).getPort();
     InetSocketAddress address = new InetSocketAddress(wanted.getAddress(), port);
     if (wanted.getAddress().isAnyLocalAddress()) {
@@ -179,13 +208,7 @@ public final class Listeners {
         .handler(handler);
   }
 
-  private static Channel bind(Bootstrap bootstrap, InetSocketAddress address, Transport transport)
-      throws BindException {
-    return bind(bootstrap, address, Protocol.DNS, transport);
-  }
-
-  private static Channel bind(
-      Bootstrap bootstrap, InetSocketAddress address, Protocol protocol, Transport transport)
+  private Channel bind(Bootstrap bootstrap, InetSocketAddress address, Transport transport)
       throws BindException {
     ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
     if (bound.isSuccess()) {

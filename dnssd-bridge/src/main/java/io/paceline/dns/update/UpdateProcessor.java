@@ -61,7 +61,6 @@ public final class UpdateProcessor implements AutoCloseable {
   private final ExecutorService thread;
   private final Semaphore pending = new Semaphore(PENDING_MAX);
   private final long startEpochSeconds = Instant.now().getEpochSecond();
-  private volatile List<UpdateKey> keys;
 
   // Confined to the thread. A removed key keeps its window, because it may be added again.
   private final Map<String, ReplayWindow<CompletableFuture<Result>>> replays = new HashMap<>();
@@ -80,11 +79,6 @@ public final class UpdateProcessor implements AutoCloseable {
     this.registry = registry;
     this.counters = counters;
     this.thread = Executors.newSingleThreadExecutor(threads);
-    this.keys = config.updates().keys();
-  }
-
-  public void replaceKeys(List<UpdateKey> value) {
-    keys = config.updates().toBuilder().keys(value).build().keys(); // validates and copies them
   }
 
   /**
@@ -107,7 +101,7 @@ public final class UpdateProcessor implements AutoCloseable {
   private CompletableFuture<byte[]> process(
       byte[] wire, byte @Nullable [] unsigned, InetAddress client, boolean overTcp) {
     try {
-      SignedRequest request = SignedRequest.verify(wire, overTcp, keys);
+      SignedRequest request = SignedRequest.verify(wire, overTcp, config.updates().keys());
       if (request.error() != Rcode.NOERROR) {
         return notAuthenticated(request, client);
       }

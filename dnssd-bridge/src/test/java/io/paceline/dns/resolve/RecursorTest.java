@@ -240,10 +240,10 @@ class RecursorTest {
     assertThatThrownBy(
             () ->
                 RecursorConfig.builder()
-                    .servers(List.of("resolver:53"))
+                    .servers(List.of("resolver:x"))
                     .timeout(Duration.ofSeconds(2))
                     .build())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("must be an IP address");
+        .hasMessageContaining("its port must be a number");
   }
 }

@@ -47,6 +47,7 @@ public final class UpdatableServer implements AutoCloseable {
 
   final GossipNode node;
   final DnsServer dns;
+  volatile List<UpdateKey> keys;
 
   public UpdatableServer(String name) {
     this(GossipConfig.local(name), UpdateConfig.builder());
@@ -59,10 +60,11 @@ public final class UpdatableServer implements AutoCloseable {
   UpdatableServer(
       GossipConfig.Builder gossip, UpdateConfig.Builder updates, DnsConfig.Builder config) {
     byte[] secret = Base64.getDecoder().decode(SECRET);
-    updates.keys(
+    keys =
         List.of(
             UpdateKey.of("shop", secret, List.of("web", "api-*")),
-            UpdateKey.of("db", secret, List.of("db"))));
+            UpdateKey.of("db", secret, List.of("db")));
+    updates.keySource(() -> keys);
     try {
       node = GossipNode.start(gossip.bind(ANY_PORT).build());
       config.bind(ANY_PORT).eventLoops(1).node(node.name());

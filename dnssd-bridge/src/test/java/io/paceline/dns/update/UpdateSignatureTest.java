@@ -92,11 +92,11 @@ class UpdateSignatureTest {
     server.send(captured);
     server.apply("delete a._web._tcp");
 
-    server.dns.replaceUpdateKeys(List.of());
+    server.keys = List.of();
     rejection(SHOP, Rcode.BADKEY);
 
     byte[] secret = Base64.getDecoder().decode(SECRET);
-    server.dns.replaceUpdateKeys(List.of(UpdateKey.of("shop", secret, List.of("*"))));
+    server.keys = List.of(UpdateKey.of("shop", secret, List.of("*")));
     assertThat(server.send(captured).getRcode()).isEqualTo(Rcode.NOERROR);
     assertThat(server.registrations()).isEmpty();
     server.apply("add a._db._tcp SRV 0 0 80 n1.node");

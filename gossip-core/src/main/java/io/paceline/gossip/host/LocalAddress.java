@@ -2,6 +2,7 @@ package io.paceline.gossip.host;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.gossip.message.PeerAddress;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.Inet4Address;
@@ -79,6 +80,16 @@ public final class LocalAddress {
     return first(template, (own.isEmpty() ? resolved : own).stream());
   }
 
+  /** As {@link #find}, but absent if the host has no such address at the moment. */
+  public static Optional<InetAddress> findPresent(String template) throws IOException {
+    try {
+      return Optional.of(find(template));
+    } catch (BindException | IllegalArgumentException e) {
+      LOG.debug("no address for {}", template, e);
+      return Optional.empty();
+    }
+  }
+
   /** An IP literal needs no DNS lookup. */
   private static List<InetAddress> resolve(String host) throws SocketException {
     try {
@@ -135,7 +146,9 @@ public final class LocalAddress {
 
   private static Stream<InetAddress> addresses(NetworkInterface network) {
     try {
-      return network.isUp() ? network.inetAddresses() : Stream.empty();
+      return network.isUp()
+          ? network.inetAddresses().map(PeerAddress::withoutZone)
+          : Stream.empty();
     } catch (IOException e) {
       LOG.debug("network interface {} cannot be read", network, e);
       return Stream.empty();

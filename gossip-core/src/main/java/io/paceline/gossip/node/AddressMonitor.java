@@ -7,7 +7,6 @@ import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.NettyDriver;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -30,11 +29,18 @@ public final class AddressMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AddressMonitor.class);
   private static final long INTERVAL_SECONDS = 5;
 
+  /** Moves the node's other listeners. If it fails, it is called again. */
+  @FunctionalInterface
+  public interface OtherListeners {
+    void onAddressReplaced(InetAddress lost, InetAddress next) throws IOException;
+  }
+
   private final Optional<InetSocketAddress> advertise;
   private final Optional<String> network;
   private final Predicate<InetAddress> allowed;
   private final NettyDriver driver;
   private final NodeEvents events;
+  private final OtherListeners others;
   private final OwnedThreads thread;
   private final LoggingScheduler executor;
 
@@ -52,12 +58,14 @@ public final class AddressMonitor implements AutoCloseable {
       Optional<String> network,
       Predicate<InetAddress> allowed,
       NettyDriver driver,
-      NodeEvents events) {
+      NodeEvents events,
+      OtherListeners others) {
     this.advertise = advertise;
     this.network = network;
     this.allowed = allowed;
     this.driver = driver;
     this.events = events;
+    this.others = others;
     this.thread = new OwnedThreads("paceline-" + nodeName + "-addresses");
     this.executor = new LoggingScheduler(thread);
   }
@@ -110,6 +118,7 @@ public final class AddressMonitor implements AutoCloseable {
     }
     InetAddress next = found.get();
     LOG.info("this host has lost the address {}; using {}", text(lost), text(next));
+    others.onAddressReplaced(lost, next);
     if (!isWildcard()) {
       driver.rebind(next);
     }
@@ -120,23 +129,13 @@ public final class AddressMonitor implements AutoCloseable {
 
   private Optional<InetAddress> find() throws IOException {
     if (network.isPresent()) {
-      return findPresent(network.get());
+      return LocalAddress.findPresent(network.get());
     }
     Optional<InetAddress> found =
         AdvertisedAddress.find(driver.address(), allowed)
             .filter(ip -> !onDefaultRoute || AdvertisedAddress.isOnDefaultRoute(ip));
     found.ifPresent(ip -> onDefaultRoute = AdvertisedAddress.isOnDefaultRoute(ip));
     return found;
-  }
-
-  /** As {@link LocalAddress#find}, but absent if the host has no such address at the moment. */
-  private static Optional<InetAddress> findPresent(String template) throws IOException {
-    try {
-      return Optional.of(LocalAddress.find(template));
-    } catch (BindException | IllegalArgumentException e) {
-      LOG.debug("no address for {}", template, e);
-      return Optional.empty();
-    }
   }
 
   private static String text(InetAddress ip) {

@@ -66,7 +66,11 @@ public final class NettyDriver implements AutoCloseable {
 
   /** What a {@link WanDriver} uses of its node. */
   public record Shared(
-      Settings settings, EventLoops loops, Faults faults, Predicate<InetAddress> isMember) {}
+      Settings settings,
+      EventLoops loops,
+      Faults faults,
+      Predicate<InetAddress> isMember,
+      Supplier<InetSocketAddress> bound) {}
 
   /** Makes an engine. */
   @FunctionalInterface
@@ -259,7 +263,7 @@ public final class NettyDriver implements AutoCloseable {
   }
 
   public Shared shared() {
-    return new Shared(settings, loops, faults, this::isMember);
+    return new Shared(settings, loops, faults, this::isMember, this::address);
   }
 
   /** Traffic received and sent since the start. */

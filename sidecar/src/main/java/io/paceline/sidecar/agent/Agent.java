@@ -8,6 +8,7 @@ import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.config.ConsulToken;
+import io.paceline.dns.DnsServer;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.message.PeerAddress;
@@ -25,8 +26,7 @@ import io.paceline.sidecar.api.MonitorApi;
 import io.paceline.sidecar.api.OverviewApi;
 import io.paceline.sidecar.api.PageApi;
 import io.paceline.sidecar.options.AgentOptions;
-import io.paceline.sidecar.secrets.KeyFileException;
-import io.paceline.sidecar.secrets.UpdateKeyFile;
+import io.paceline.sidecar.secrets.FollowedSecrets;
 import io.paceline.wiring.Parts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -63,13 +63,13 @@ public final class Agent implements AutoCloseable {
       new AtomicReference<>();
 
   private final Paceline paceline;
-  private final List<Path> updateKeyFiles;
+  private final FollowedSecrets secrets;
   private final Optional<DefinedServices> defined;
   private final HttpServer http;
 
   private Agent(AgentOptions options) throws IOException {
     Checked checked = Checked.of(options);
-    updateKeyFiles = options.dns.updateKeyFiles();
+    secrets = options.secrets;
     paceline = checked.paceline.prepare();
     parts.<AutoCloseable>add(paceline::shutdown); // whether to leave is decided by leave()
     try {
@@ -80,6 +80,7 @@ public final class Agent implements AutoCloseable {
               .map(files -> parts.add(DefinedServices.start(files, paceline.registry(), data)));
       HttpApi api = api(options, checked);
       http = parts.add(HttpServer.start(checked.httpBind, api, checked.httpSecurity, httpFaults));
+      followAddresses(options);
       ProcessSignal.HUP.handle(() -> Futures.logFailure(reload()));
       paceline.start();
     } catch (IOException | RuntimeException e) {
@@ -125,6 +126,18 @@ public final class Agent implements AutoCloseable {
   private static Optional<ServiceDirectory> serviceDirectory(AgentOptions options) {
     CheckTargets targets = options.security.checkTargets();
     return options.files.serviceDirectory().map(path -> new ServiceDirectory(path, targets));
+  }
+
+  private void followAddresses(AgentOptions options) throws IOException {
+    ListenerMonitor monitor = parts.add(new ListenerMonitor());
+    DnsServer dns = paceline.dns().orElseThrow();
+    monitor.follow("HTTP", options.http.bindText(), http::address, http::rebind);
+    monitor.follow("DNS", options.dns.bindText(), dns::address, dns::rebind);
+    Optional<String> tls = options.dns.tlsBindText();
+    if (tls.isPresent()) {
+      monitor.follow(
+          "DNS over TLS", tls.get(), () -> dns.tlsAddress().orElseThrow(), dns::rebindTls);
+    }
   }
 
   private HttpApi api(AgentOptions options, Checked checked) {
@@ -225,29 +238,15 @@ public final class Agent implements AutoCloseable {
 
   /** Completes with one message per error. */
   private CompletableFuture<List<String>> reload() {
-    if (defined.isEmpty() && updateKeyFiles.isEmpty()) {
-      log.info("nothing to reload: there is no --service-dir or --dns-update-key");
+    if (defined.isEmpty() && secrets.isEmpty()) {
+      log.info("nothing to reload: there is no --service-dir, token file or --dns-update-key");
     }
     return defined
         .map(DefinedServices::reload)
         .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
         .thenApplyAsync(
-            errors -> Stream.concat(errors.stream(), reloadUpdateKeys().stream()).toList(),
+            errors -> Stream.concat(errors.stream(), secrets.reload().stream()).toList(),
             SharedThreads.EXECUTOR);
-  }
-
-  /** Returns the error. Synchronized, so that an earlier read cannot replace a later one. */
-  private synchronized Optional<String> reloadUpdateKeys() {
-    try {
-      if (!updateKeyFiles.isEmpty()) {
-        paceline.dns().orElseThrow().replaceUpdateKeys(UpdateKeyFile.read(updateKeyFiles));
-        log.info("reloaded the DNS update keys");
-      }
-      return Optional.empty();
-    } catch (KeyFileException | IllegalArgumentException e) {
-      log.error("could not reload the DNS update keys; keeping the previous ones: {}", cause(e));
-      return Optional.of(cause(e));
-    }
   }
 
   private static String cause(Throwable failure) {

@@ -4,6 +4,7 @@ import io.paceline.AgentlessConfig;
 import io.paceline.Paceline;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.http.server.HttpSecurity;
+import io.paceline.sidecar.secrets.FollowedSecrets;
 import io.paceline.sidecar.secrets.KeyFileException;
 import java.io.IOException;
 import java.net.BindException;
@@ -58,23 +59,26 @@ public final class AgentOptions {
           "--service-dir",
           "--log-level");
 
+  /** The files of tokens and keys that the options have named. */
+  public final FollowedSecrets secrets = new FollowedSecrets();
+
   @Mixin(name = "Cluster")
   public final ClusterOptions cluster = new ClusterOptions();
 
   @Mixin(name = "DNS")
-  public final DnsOptions dns = new DnsOptions();
+  public final DnsOptions dns = new DnsOptions(secrets);
 
   @Mixin(name = "HTTP")
   public final HttpOptions http = new HttpOptions();
 
   @Mixin(name = "Consul")
-  public final ConsulOptions consul = new ConsulOptions();
+  public final ConsulOptions consul = new ConsulOptions(secrets);
 
   @Mixin(name = "Other datacenters")
   final WanOptions wan = new WanOptions();
 
   @Mixin(name = "Security")
-  public final SecurityOptions security = new SecurityOptions();
+  public final SecurityOptions security = new SecurityOptions(secrets);
 
   @Mixin(name = "Files and logging")
   public final FileOptions files = new FileOptions();
@@ -126,7 +130,7 @@ public final class AgentOptions {
   }
 
   /** The token and the certificate of the HTTP server on this address. */
-  public HttpSecurity httpSecurity(InetAddress ip) throws KeyFileException {
+  public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
     return new HttpSecurity(security.httpToken(ip), http.tls());
   }
 

@@ -14,6 +14,7 @@ import io.paceline.consul.config.SharedServices;
 import io.paceline.files.FileProblem;
 import io.paceline.sidecar.options.OptionValues.Time;
 import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
+import io.paceline.sidecar.secrets.FollowedSecrets;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -123,6 +124,12 @@ public final class ConsulOptions {
 
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
 
+  private final FollowedSecrets secrets;
+
+  ConsulOptions(FollowedSecrets secrets) {
+    this.secrets = secrets;
+  }
+
   /** The token for forwarded requests that have none. */
   public ConsulToken defaultToken() {
     return defaultTokenFile == null ? ConsulToken.NONE : readToken(defaultTokenFile);
@@ -202,11 +209,21 @@ public final class ConsulOptions {
     return token.isEmpty() ? ConsulToken.NONE : ConsulToken.of(token);
   }
 
-  private static ConsulToken readToken(Path file) {
+  private ConsulToken readToken(Path file) {
     try {
-      return ConsulToken.of(Files.readString(file).strip());
+      return ConsulToken.following(
+          secrets.follow("token file " + file, () -> readText(file), ConsulToken::of));
     } catch (IOException e) {
       throw new IllegalArgumentException("Consul's token file: " + reason(e), e);
+    }
+  }
+
+  /** Unlike the agent's own secrets, it may be shared with other programs of Consul. */
+  private static String readText(Path file) throws IOException {
+    try {
+      return Files.readString(file).strip();
+    } catch (IOException e) {
+      throw new IOException(reason(e), e);
     }
   }
 

@@ -2,7 +2,7 @@ package io.paceline.sidecar.options;
 
 import static io.paceline.sidecar.options.OptionValues.ifGiven;
 import static io.paceline.sidecar.options.OptionValues.localAddress;
-import static io.paceline.sidecar.options.OptionValues.resolved;
+import static io.paceline.sidecar.options.OptionValues.requireResolvable;
 import static io.paceline.sidecar.options.OptionValues.toMap;
 
 import io.paceline.AgentlessConfig;
@@ -20,13 +20,13 @@ import io.paceline.sidecar.options.OptionValues.Limit;
 import io.paceline.sidecar.options.OptionValues.NamedTime;
 import io.paceline.sidecar.options.OptionValues.Time;
 import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
+import io.paceline.sidecar.secrets.FollowedSecrets;
 import io.paceline.sidecar.secrets.TlsFiles;
 import io.paceline.sidecar.secrets.UpdateKeyFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -193,13 +193,24 @@ public final class DnsOptions {
 
   @Mixin final MdnsOptions mdns = new MdnsOptions();
 
+  private final FollowedSecrets secrets;
+
+  DnsOptions(FollowedSecrets secrets) {
+    this.secrets = secrets;
+  }
+
   public String domain() {
     return domain;
   }
 
-  /** The files to read again at a reload. */
-  public List<Path> updateKeyFiles() {
-    return updateKeyFiles;
+  /** The address as it was given; it may name an interface or a block. */
+  public String bindText() {
+    return bind;
+  }
+
+  /** The same for DNS over TLS. */
+  public Optional<String> tlsBindText() {
+    return Optional.ofNullable(tlsBind);
   }
 
   DnsConfig config(Optional<AgentlessConfig> consul) throws IOException {
@@ -275,15 +286,21 @@ public final class DnsOptions {
   }
 
   private RecursorConfig recursors() throws IOException {
-    List<String> servers = new ArrayList<>();
     for (String recursor : recursors) {
-      servers.add(resolved("--dns-recursor", recursor, RecursorConfig.DEFAULT_PORT));
+      requireResolvable("--dns-recursor", recursor, RecursorConfig.DEFAULT_PORT);
     }
-    return RecursorConfig.builder().servers(servers).build();
+    return RecursorConfig.builder().servers(recursors).build();
   }
 
   private UpdateConfig updates() throws IOException {
-    UpdateConfig.Builder updates = UpdateConfig.builder().keys(UpdateKeyFile.read(updateKeyFiles));
+    UpdateConfig.Builder updates = UpdateConfig.builder();
+    if (!updateKeyFiles.isEmpty()) {
+      updates.keySource(
+          secrets.follow(
+              "the DNS update keys",
+              () -> UpdateKeyFile.read(updateKeyFiles),
+              keys -> UpdateConfig.builder().keys(keys).build().keys()));
+    }
     if (updateLease == null) {
       return updates.build();
     }

@@ -44,6 +44,11 @@ public final class HttpOptions {
     return localAddress("--http", bind, PORT);
   }
 
+  /** The address as it was given; it may name an interface or a block. */
+  public String bindText() {
+    return bind;
+  }
+
   public boolean diagnostics() {
     return diagnostics;
   }

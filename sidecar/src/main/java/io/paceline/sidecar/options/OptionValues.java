@@ -131,12 +131,10 @@ public final class OptionValues {
     }
   }
 
-  /** The address of a server, with its IP address in place of a name. */
-  static String resolved(String flag, String text, int defaultPort) throws BindException {
+  /** Finds a mistyped name of a server at the start. */
+  static void requireResolvable(String flag, String text, int defaultPort) throws BindException {
     try {
-      HostAndPort server = HostAndPort.parse(text, defaultPort);
-      String ip = InetAddress.getByName(server.host()).getHostAddress();
-      return HostAndPort.of(ip, server.port()).toString();
+      InetAddress unused = InetAddress.getByName(HostAndPort.parse(text, defaultPort).host());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(flag + ": " + e.getMessage(), e);
     } catch (UnknownHostException e) {

@@ -6,9 +6,11 @@ import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.server.HttpToken;
 import io.paceline.sidecar.options.OptionValues.Block;
 import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
+import io.paceline.sidecar.secrets.FollowedSecrets;
 import io.paceline.sidecar.secrets.KeyFile;
 import io.paceline.sidecar.secrets.KeyFileException;
 import io.paceline.sidecar.secrets.SecretFile;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,6 +69,12 @@ public final class SecurityOptions {
       description = "allow unencrypted gossip on non-loopback addresses")
   private boolean allowUnencrypted;
 
+  private final FollowedSecrets secrets;
+
+  SecurityOptions(FollowedSecrets secrets) {
+    this.secrets = secrets;
+  }
+
   public CheckTargets checkTargets() {
     return CheckTargets.of(checkAllow);
   }
@@ -96,8 +104,9 @@ public final class SecurityOptions {
   }
 
   /** The token of an HTTP server on this address. */
-  Optional<HttpToken> httpToken(InetAddress ip) throws KeyFileException {
-    if (tokenFile == null) {
+  Optional<HttpToken> httpToken(InetAddress ip) throws IOException {
+    Path file = tokenFile;
+    if (file == null) {
       if (ip.isLoopbackAddress()) {
         return Optional.empty();
       }
@@ -107,10 +116,11 @@ public final class SecurityOptions {
               + " without a token: any client could register services and stop the agent;"
               + " give --http-token-file, or a loopback address");
     }
-    try {
-      return Optional.of(HttpToken.of(SecretFile.read("token file", tokenFile).strip()));
-    } catch (IllegalArgumentException e) {
-      throw new KeyFileException("token file " + tokenFile + ": " + e.getMessage());
-    }
+    return Optional.of(
+        HttpToken.following(
+            secrets.follow(
+                "token file " + file,
+                () -> SecretFile.read("token file", file).strip(),
+                HttpToken::of)));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.AgentlessConfig;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.sidecar.cli.Agents;
 import java.io.IOException;
@@ -83,6 +84,21 @@ class ConsulOptionsTest {
     ConsulConfig servers = settings("--consul c --consul-tls-server-name server.dc1.x").servers();
     assertThat(servers.servers()).containsExactly(ConsulAddress.of(true, "c", 8501));
     assertThat(servers.tlsServerName()).contains("server.dc1.x");
+  }
+
+  @Test
+  void replaced_token_file_is_used_and_an_emptied_one_is_not() throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), "old");
+    AgentOptions options = Agents.options("--consul c --consul-token-file " + file, Map.of());
+    ConsulToken token = options.agentless().orElseThrow().servers().token();
+
+    Files.writeString(file, "new\n");
+    assertThat(options.secrets.reload()).isEmpty();
+    assertThat(token.secret()).isEqualTo("new");
+
+    Files.writeString(file, "");
+    assertThat(options.secrets.reload()).singleElement().asString().contains(file.toString());
+    assertThat(token.secret()).isEqualTo("new");
   }
 
   @Test

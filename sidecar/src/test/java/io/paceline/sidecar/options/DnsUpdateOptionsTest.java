@@ -83,7 +83,7 @@ class DnsUpdateOptionsTest {
   @Test
   void key_names_must_differ() {
     assertThatThrownBy(() -> read(WEB + WEB))
-        .hasMessage("update key (web) must be given only once");
+        .hasMessage("the DNS update keys: update key (web) must be given only once");
   }
 
   @Test

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality") // engines return the same object if nothing changed
 public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   private final WanConfig config;
-  private final boolean addressMayChange;
+
   private final NettyDriver node;
   private final NodeEvents events;
   private final ImportedNames names;
@@ -68,12 +68,9 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   /** Kept, so that a status reads only the members that have changed since the last one. */
   private volatile @Nullable LanPool idlePool;
 
-  /**
-   * @param addressMayChange whether the node follows its host's address in a network
-   */
-  public NodeWan(WanConfig config, boolean addressMayChange, NettyDriver node, NodeEvents events) {
+  public NodeWan(WanConfig config, NettyDriver node, NodeEvents events) {
     this.config = config;
-    this.addressMayChange = addressMayChange;
+
     this.node = node;
     this.events = events;
     this.names = new ImportedNames(this::hasInstances, System::nanoTime, this::onNamesChanged);
@@ -100,10 +97,7 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
     WanDriver created = new WanDriver(node, tls, this::publish);
     driver = created;
     InetAddress ip = node.address().getAddress();
-    InetSocketAddress usual =
-        addressMayChange && !ip.isLoopbackAddress()
-            ? new InetSocketAddress(WanConfig.DEFAULT_PORT)
-            : new InetSocketAddress(ip, WanConfig.DEFAULT_PORT);
+    InetSocketAddress usual = new InetSocketAddress(ip, WanConfig.DEFAULT_PORT);
     try {
       address = Optional.of(created.bind(config.bind().orElse(usual)));
     } catch (ListenException e) {
@@ -111,6 +105,15 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
         throw e;
       }
       address = Optional.of(created.bind(new InetSocketAddress(ip, 0)));
+    }
+  }
+
+  /** Moves the WAN port, if it is bound to the address that this host has lost. */
+  public void onAddressReplaced(InetAddress lost, InetAddress next) throws IOException {
+    if (address.filter(bound -> bound.getAddress().equals(lost)).isPresent()) {
+      InetSocketAddress moved = new InetSocketAddress(next, port());
+      requireNonNull(driver).rebind(moved);
+      address = Optional.of(moved);
     }
   }
 

@@ -77,6 +77,14 @@ public final class WanDriver implements Executor, AutoCloseable {
     return actual;
   }
 
+  /** Moves the bound WAN port to another address. From another thread, while it is running. */
+  public void rebind(InetSocketAddress address) throws ListenException {
+    Channel old = requireNonNull(server);
+    bind(address);
+    execute(() -> requireNonNull(server).config().setAutoRead(engine != null));
+    old.close().awaitUninterruptibly();
+  }
+
   /** Starts the engine and accepts connections. */
   public void start(WanConfig config, LanPool pool) {
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());

@@ -173,7 +173,7 @@ final class WanTransport {
 
   /** The gossip address, for the gateway's {@link #mayBeMember}; null lets the system choose. */
   private @Nullable InetSocketAddress sourceFor(InetSocketAddress gateway) {
-    InetAddress ip = node.settings().bind().getAddress();
+    InetAddress ip = node.bound().get().getAddress();
     boolean sameFamily = ip.getClass().isInstance(gateway.getAddress());
     return sameFamily && !ip.isAnyLocalAddress() ? new InetSocketAddress(ip, 0) : null;
   }

@@ -1,0 +1,104 @@
+package io.paceline.files;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A value from files that may be replaced while the process runs: a token, keys, certificates.
+ * While the files are unusable, that is logged once, and the last valid value stays in use.
+ *
+ * <p>Thread-safe. It has no thread: a caller of {@link #get} reads the files, at most once a
+ * second. Other callers do not wait for that.
+ */
+public final class FollowedFile<T> implements Supplier<T> {
+  /*
+   * Contents are compared, because neither file events nor modification times show every change:
+   * Kubernetes swaps a symbolic link to a parent directory, and `cp -p` keeps the time (ADR 48).
+   */
+  private static final Logger log = LoggerFactory.getLogger(FollowedFile.class);
+
+  private static final long INTERVAL_NANOS = 1_000_000_000;
+
+  /** Reads the files. The message of a failure names the file, and never shows its content. */
+  @FunctionalInterface
+  public interface Source<C> {
+    C read() throws IOException;
+  }
+
+  /** Turns a content into the value. It is called only when the content has changed. */
+  @FunctionalInterface
+  public interface Parser<C, T> {
+    T parse(C content) throws IOException;
+  }
+
+  private record Version<T>(Object content, T value) {}
+
+  private final String what;
+  private final Parser<Version<T>, Version<T>> nextVersion;
+  private final LongSupplier nanoTime;
+  private final AtomicLong readNanos;
+
+  private volatile Version<T> version;
+  private @Nullable String loggedProblem; // guarded by this
+
+  /**
+   * Reads the files for the first time.
+   *
+   * @param what describes the files in the log
+   * @param source its results are compared by {@code equals}
+   * @throws IOException if the files are unusable
+   */
+  public <C> FollowedFile(String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime)
+      throws IOException {
+    this.what = what;
+    this.nextVersion =
+        last -> {
+          C content = source.read();
+          return last.content.equals(content)
+              ? last
+              : new Version<>(content, parser.parse(content));
+        };
+    this.nanoTime = nanoTime;
+    this.readNanos = new AtomicLong(nanoTime.getAsLong());
+    C first = source.read();
+    this.version = new Version<>(first, parser.parse(first));
+  }
+
+  /** The last valid value. */
+  @Override
+  public T get() {
+    long nowNanos = nanoTime.getAsLong();
+    long lastNanos = readNanos.get();
+    if (nowNanos - lastNanos >= INTERVAL_NANOS && readNanos.compareAndSet(lastNanos, nowNanos)) {
+      reload();
+    }
+    return version.value;
+  }
+
+  /** Reads the files now. Returns why they are unusable, if they are. */
+  @SuppressWarnings("ReferenceEquality") // an unchanged content keeps its version
+  public synchronized Optional<String> reload() {
+    try {
+      Version<T> next = nextVersion.parse(version);
+      if (next != version) {
+        version = next;
+        log.info("reloaded {}", what);
+      }
+      loggedProblem = null;
+      return Optional.empty();
+    } catch (IOException e) {
+      String problem = String.valueOf(e.getMessage());
+      if (!problem.equals(loggedProblem)) {
+        loggedProblem = problem;
+        log.warn("could not reload {}; keeping the previous content: {}", what, problem);
+      }
+      return Optional.of(problem);
+    }
+  }
+}

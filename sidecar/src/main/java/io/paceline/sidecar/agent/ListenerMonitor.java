@@ -1,0 +1,71 @@
+package io.paceline.sidecar.agent;
+
+import io.paceline.concurrent.LoggingScheduler;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.gossip.host.LocalAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves a server that is bound to an interface or a block, when this host has lost that address and
+ * has another one there. The gossip and WAN ports are moved by their node. Thread-safe.
+ */
+final class ListenerMonitor implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ListenerMonitor.class);
+
+  private static final long INTERVAL_SECONDS = 5;
+
+  /** Listens at another address, on the same port. A failure changes nothing. */
+  @FunctionalInterface
+  interface Rebind {
+    void to(InetAddress ip) throws IOException;
+  }
+
+  private final OwnedThreads thread = new OwnedThreads("paceline-listeners");
+  private final LoggingScheduler executor = new LoggingScheduler(thread);
+
+  /**
+   * Follows one server, if its option names an interface or a block. A server on loopback stays
+   * there: it may be unprotected.
+   *
+   * @param bind the option's value
+   */
+  void follow(String what, String bind, Supplier<InetSocketAddress> bound, Rebind rebind)
+      throws IOException {
+    Optional<String> network = LocalAddress.network(bind);
+    if (network.isPresent() && !bound.get().getAddress().isLoopbackAddress()) {
+      executor.scheduleWithFixedDelay(
+          () -> check(what, network.get(), bound.get().getAddress(), rebind),
+          INTERVAL_SECONDS,
+          INTERVAL_SECONDS,
+          TimeUnit.SECONDS);
+    }
+  }
+
+  private static void check(String what, String network, InetAddress bound, Rebind rebind) {
+    try {
+      Optional<InetAddress> next =
+          LocalAddress.all().contains(bound) ? Optional.empty() : LocalAddress.findPresent(network);
+      if (next.isPresent()) {
+        rebind.to(next.get());
+        log.info(
+            "moved {} from {} to {}", what, bound.getHostAddress(), next.get().getHostAddress());
+      }
+    } catch (IOException | RuntimeException e) {
+      log.warn("could not move {} to the new address; retrying in {} s", what, INTERVAL_SECONDS, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    executor.shutdownNow();
+    thread.join(Duration.ofSeconds(5));
+  }
+}
