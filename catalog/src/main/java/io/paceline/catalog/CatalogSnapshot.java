@@ -26,7 +26,7 @@ public interface CatalogSnapshot {
    * if it is current may a reader say that the service has no instance anywhere.
    */
   default Freshness freshness(String service) {
-    Freshness all = service(service).freshness();
+    Freshness all = service(service).freshness().and(remotesFreshness());
     for (RemoteDatacenter remote : remotes()) {
       all = all.and(remote.catalog().service(service).freshness());
     }
@@ -48,6 +48,11 @@ public interface CatalogSnapshot {
   /** The linked datacenters with what is imported from them, in failover order. */
   default List<RemoteDatacenter> remotes() {
     return List.of();
+  }
+
+  /** Whether {@link #remotes} is complete. If it is not, a datacenter that it lacks may exist. */
+  default Freshness remotesFreshness() {
+    return Freshness.CURRENT;
   }
 
   /** A linked datacenter by its name. */

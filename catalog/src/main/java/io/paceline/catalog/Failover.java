@@ -76,16 +76,6 @@ public final class Failover {
     return best(entries, filter) != Grade.UNUSABLE;
   }
 
-  /** All that the linked datacenters contribute to a response about a service, for caches. */
-  public static List<?> inputs(CatalogSnapshot snapshot, String service) {
-    record Input(String datacenter, boolean stale, ServiceView view) {}
-    return snapshot.remotes().isEmpty()
-        ? List.of()
-        : snapshot.remotes().stream()
-            .map(one -> new Input(one.name(), one.isStale(), one.catalog().service(service)))
-            .toList();
-  }
-
   private static Grade best(List<ServiceEntry> entries, Predicate<? super ServiceEntry> filter) {
     Grade best = Grade.UNUSABLE;
     for (int i = 0; i < entries.size() && best != Grade.PASSING; i++) {

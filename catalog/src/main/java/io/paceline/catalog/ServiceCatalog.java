@@ -17,6 +17,9 @@ import java.util.function.Predicate;
  * blocks.
  */
 public interface ServiceCatalog {
+  /** For {@link #load}: asks for no service, and only waits for the first catalog. */
+  String NO_SERVICE = "";
+
   /** The current state: one volatile read. */
   CatalogSnapshot snapshot();
 

@@ -1,6 +1,7 @@
 package io.paceline.http;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceCatalog.ServiceListener;
@@ -9,6 +10,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -16,6 +18,20 @@ import java.util.function.Consumer;
 public final class TestCatalog implements ServiceCatalog {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final CatalogWatches watches = new CatalogWatches();
+
+  /** What a load waits for. */
+  public volatile CompletableFuture<Void> loaded = CompletableFuture.completedFuture(null);
+
+  public TestCatalog with(Freshness freshness) {
+    builder.freshness(freshness);
+    watches.publish(builder.snapshot());
+    return this;
+  }
+
+  @Override
+  public CompletableFuture<Void> load(String service) {
+    return loaded;
+  }
 
   public TestCatalog with(NodeEntry node) {
     builder.putNode(node);

@@ -25,6 +25,7 @@ public abstract class DnsStatistics {
         counters.updatesRejected.sum(),
         counters.stale.sum(),
         counters.failures.sum(),
+        counters.sendsFailed.sum(),
         counters.tlsHandshakes.sum(),
         counters.tlsHandshakesFailed.sum(),
         counters.connections.sum(),
@@ -68,7 +69,7 @@ public abstract class DnsStatistics {
   /** Updates and signed queries that a server with update keys rejected. */
   public abstract long updatesRejected();
 
-  /** Responses, including SERVFAIL, sent while the catalog's source was unreachable. */
+  /** Responses that were marked as stale, or were SERVFAIL, because the catalog was not current. */
   public abstract long stale();
 
   /**
@@ -76,6 +77,9 @@ public abstract class DnsStatistics {
    * bug.
    */
   public abstract long failures();
+
+  /** UDP responses that the operating system rejected, for example for lack of a route. */
+  public abstract long sendsFailed();
 
   /** Completed TLS handshakes, full or resumed. */
   public abstract long tlsHandshakes();

@@ -11,7 +11,6 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.Suspicion;
 import io.paceline.dns.records.Labels;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,16 +27,14 @@ import java.util.function.Consumer;
  */
 public final class FixedCatalog implements ServiceCatalog {
   private record Snapshot(
-      long version, Map<String, ServiceView> views, Map<String, NodeEntry> byName)
+      long version,
+      Map<String, ServiceView> views,
+      Map<String, NodeEntry> byName,
+      Freshness freshness)
       implements CatalogSnapshot {
     @Override
-    public Freshness freshness() {
-      return Freshness.CURRENT;
-    }
-
-    @Override
     public ServiceView service(String name) {
-      return views.getOrDefault(name, ServiceView.of(name, List.of(), Freshness.CURRENT));
+      return views.getOrDefault(name, ServiceView.of(name, List.of(), freshness));
     }
 
     @Override
@@ -56,8 +53,7 @@ public final class FixedCatalog implements ServiceCatalog {
     }
   }
 
-  private volatile Duration staleness = Duration.ZERO;
-  private volatile Snapshot snapshot = new Snapshot(0, ordered(), ordered());
+  private volatile Snapshot snapshot = new Snapshot(0, ordered(), ordered(), Freshness.CURRENT);
 
   private static <T> Map<String, T> ordered() {
     return new TreeMap<>(Comparator.comparing(Labels::lowerCase));
@@ -74,13 +70,10 @@ public final class FixedCatalog implements ServiceCatalog {
     return snapshot;
   }
 
-  @Override
-  public Duration staleness() {
-    return staleness;
-  }
-
-  public void lostFor(Duration value) {
-    staleness = value;
+  public void freshness(Freshness value) {
+    Map<String, ServiceView> views = copy(snapshot.views());
+    views.replaceAll((name, view) -> view.withFreshness(value));
+    snapshot = new Snapshot(snapshot.version() + 1, views, snapshot.byName(), value);
   }
 
   public FixedCatalog node(String name, String address, Map<String, String> meta) {
@@ -90,7 +83,7 @@ public final class FixedCatalog implements ServiceCatalog {
   FixedCatalog node(NodeEntry node) {
     Map<String, NodeEntry> nodes = copy(snapshot.byName());
     nodes.put(node.name(), node);
-    snapshot = new Snapshot(snapshot.version() + 1, snapshot.views(), nodes);
+    snapshot = new Snapshot(snapshot.version() + 1, snapshot.views(), nodes, snapshot.freshness());
     return this;
   }
 
@@ -122,9 +115,9 @@ public final class FixedCatalog implements ServiceCatalog {
     if (entries.isEmpty()) {
       views.remove(old.service());
     } else {
-      views.put(old.service(), ServiceView.of(old.service(), entries, Freshness.CURRENT));
+      views.put(old.service(), ServiceView.of(old.service(), entries, snapshot.freshness()));
     }
-    snapshot = new Snapshot(snapshot.version() + 1, views, snapshot.byName());
+    snapshot = new Snapshot(snapshot.version() + 1, views, snapshot.byName(), snapshot.freshness());
     return this;
   }
 

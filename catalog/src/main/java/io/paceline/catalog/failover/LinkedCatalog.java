@@ -187,6 +187,8 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
         }
       }
       SnapshotBuilder marked = new SnapshotBuilder();
+      marked.freshness(
+          Freshness.stale(System.nanoTime(), "datacenter " + source.name() + " is unreachable"));
       source.catalog().nodes().forEach(marked::putNode);
       for (ServiceView view : source.catalog().services()) {
         view.entries().forEach(entry -> marked.put(entry.asStale()));

@@ -28,8 +28,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any other index but {@link #NEXT_CHANGE} is answered at once. Consul would hold a higher one,
  * but here it comes from another agent and says nothing about what the client has seen.
+ *
+ * <p>A held query fails as soon as its read would fail, for example when its service becomes
+ * unknown. It stays held if the same content merely becomes stale.
  */
 public final class BlockingQueries {
+  /** Marks a response from data that is not current. It states its age, so it is not cached. */
+  public static final String STALE_HEADER = "X-Paceline-Stale";
+
   static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
   public static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
@@ -107,7 +113,7 @@ public final class BlockingQueries {
     var query = new Query();
     Group group =
         held.compute(
-            new Awaited(QueryKey.of(call), header, seen),
+            new Awaited(QueryKey.of(call), call.has("consistent"), header, seen),
             (key, known) -> {
               Group joined = known == null ? new Group(key, call, read, inputs, current) : known;
               joined.queries.add(query);
@@ -131,7 +137,7 @@ public final class BlockingQueries {
   }
 
   /** A read, and the header value of the response that its clients already have. */
-  private record Awaited(QueryKey query, String header, String seen) {}
+  private record Awaited(QueryKey query, boolean consistent, String header, String seen) {}
 
   private static final class Query {
     /** Empty if the wait is over first. */

@@ -42,7 +42,8 @@ final class HttpResponseCache {
   /**
    * The current response.
    *
-   * @param inputs everything but the call that {@code read} depends on
+   * @param inputs everything but the call that {@code read} depends on. It is kept with the
+   *     response and not weighed, so it must consist of small tokens
    */
   Response get(
       HttpCall call, Function<HttpCall, HttpReply> read, Function<CatalogSnapshot, Object> inputs) {
@@ -58,7 +59,8 @@ final class HttpResponseCache {
       return new Response(reply, null); // they changed during the read
     }
     Response response = new Response(reply, current);
-    if (!call.has("near")) { // round trips change without a notification
+    // Round trips and the age of stale data change without a notification.
+    if (!call.has("near") && !reply.headers().containsKey(BlockingQueries.STALE_HEADER)) {
       responses.put(key, response);
     }
     return response;

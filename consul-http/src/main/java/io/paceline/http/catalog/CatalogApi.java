@@ -11,6 +11,7 @@ import io.paceline.consul.json.RawJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.json.ServiceNodeJson;
 import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
@@ -33,6 +34,7 @@ public final class CatalogApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;
   private final ImportingReads imports;
+  private final LatestInput nodes = new LatestInput();
 
   public CatalogApi(LocalAgent agent, BlockingQueries blocking) {
     this.agent = agent;
@@ -52,7 +54,10 @@ public final class CatalogApi {
         "/v1/catalog/nodes",
         imports.ofAll(
             call ->
-                blocking.answer(call, this::nodes, now -> List.of(now.nodes(), now.remotes()))));
+                blocking.answer(
+                    call,
+                    this::nodes,
+                    now -> nodes.token(List.of(now.nodes(), now.freshness(), now.remotes())))));
     get(routes, "/v1/catalog/services", this::services);
     get(routes, "/v1/catalog/node/", this::node);
     get(routes, "/v1/catalog/node-services/", this::nodeServices);
@@ -70,6 +75,9 @@ public final class CatalogApi {
    * The agent's own first, then those in its pool by name, then the linked ones in failover order.
    */
   HttpReply datacenters(HttpCall call) {
+    if (agent.catalog().freshness().isUnknown()) {
+      CatalogRead.requireCurrent(agent.catalog().freshness());
+    }
     TreeSet<String> others = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     others.addAll(agent.poolDatacenters().of(agent.catalog()));
     others.remove(agent.datacenter());
@@ -116,7 +124,7 @@ public final class CatalogApi {
         read.service(call.rest()).stream()
             .filter(ConsulFilters.of(call, ConsulFilters.CATALOG_SERVICE))
             .toList();
-    return read.reply(entries.stream().map(ServiceNodeJson::of).toList());
+    return read.replyOfService(call.rest(), entries.stream().map(ServiceNodeJson::of).toList());
   }
 
   /** One node with its services by id; {@code null} if there is no such node. */
@@ -147,7 +155,11 @@ public final class CatalogApi {
     if (call.rest().isEmpty()) {
       throw new HttpProblem(400, "Missing node name");
     }
-    return read.catalog().node(call.rest()).filter(read::admits);
+    Optional<NodeEntry> node = read.catalog().node(call.rest()).filter(read::admits);
+    if (node.isEmpty()) {
+      CatalogRead.requireCurrent(read.catalog().freshness());
+    }
+    return node;
   }
 
   private static List<ServiceJson> on(NodeEntry node, HttpCall call, CatalogRead read) {

@@ -2,18 +2,22 @@ package io.paceline.http.catalog;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.catalog.snapshot.ChangeToken;
 import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.consul.json.GoDuration;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,25 +32,38 @@ import org.jspecify.annotations.Nullable;
  * all match), {@code node-meta}, {@code near} (by estimated round trip), {@code pretty}. As in
  * Consul a read without {@code dc} shows the agent's own datacenter. The snapshot is taken once, so
  * that the response shows one moment.
+ *
+ * <p>Every response passes through one of the {@code reply} methods, which fail with status 500
+ * where the response would deny something that the catalog does not know.
  */
 public final class CatalogRead {
   private final HttpCall call;
   private final LocalAgent agent;
   private final CatalogSnapshot catalog;
   private final String datacenter;
+  private final Duration maxStale;
   private final Optional<RemoteDatacenter> remote;
+
+  /** Of the other datacenters that a failover has considered. */
+  private final Freshness others;
 
   public CatalogRead(HttpCall call, LocalAgent agent) {
     this(call, agent, agent.catalog());
   }
 
   private CatalogRead(HttpCall call, LocalAgent agent, CatalogSnapshot local) {
-    this(call, agent, local, Datacenters.linked(call, agent, local));
+    this(call, agent, local, Datacenters.linked(call, agent, local), Freshness.CURRENT);
   }
 
   private CatalogRead(
-      HttpCall call, LocalAgent agent, CatalogSnapshot local, Optional<RemoteDatacenter> remote) {
+      HttpCall call,
+      LocalAgent agent,
+      CatalogSnapshot local,
+      Optional<RemoteDatacenter> remote,
+      Freshness others) {
+    this.others = others;
     this.call = call;
+    this.maxStale = maxStale(call);
     this.agent = agent;
     this.remote = remote;
     this.catalog = remote.map(RemoteDatacenter::catalog).orElse(local);
@@ -56,7 +73,10 @@ public final class CatalogRead {
 
   /** What a response about one service depends on. */
   public static Object inputs(CatalogSnapshot catalog, String service) {
-    return List.of(catalog.service(service), Failover.inputs(catalog, service));
+    return List.of(
+        ChangeToken.ofView(catalog.service(service)),
+        ChangeToken.ofRemotes(catalog, service),
+        catalog.remotesFreshness());
   }
 
   /**
@@ -65,12 +85,20 @@ public final class CatalogRead {
    * @param usable the instances that count, besides matching the parameters
    */
   public CatalogRead withFailover(String service, Predicate<ServiceEntry> usable) {
-    if (catalog.remotes().isEmpty() || !Datacenters.isOpen(call)) {
+    boolean alone = catalog.remotes().isEmpty() && catalog.remotesFreshness().isCurrent();
+    if (alone || !Datacenters.isOpen(call)) {
       return this;
     }
     Predicate<ServiceEntry> wanted = tags().and(entry -> matches(entry.node())).and(usable);
-    RemoteDatacenter target = Failover.target(service(service), catalog.remotes(), service, wanted);
-    return target == null ? this : new CatalogRead(call, agent, catalog, Optional.of(target));
+    List<ServiceEntry> local = service(service);
+    RemoteDatacenter target = Failover.target(local, catalog.remotes(), service, wanted);
+    if (target != null) {
+      Freshness here = catalog.service(service).freshness();
+      return new CatalogRead(call, agent, catalog, Optional.of(target), here);
+    }
+    return local.stream().anyMatch(wanted)
+        ? this
+        : new CatalogRead(call, agent, catalog, remote, catalog.freshness(service));
   }
 
   /** Whether it shows a linked datacenter, whose node names say nothing about members. */
@@ -173,17 +201,86 @@ public final class CatalogRead {
     return admits(entry.node());
   }
 
-  /** The response with the headers of a catalog read; {@link BlockingQueries} adds the index. */
+  /** The response about one service. Its known instances are served, even if some are missing. */
+  public HttpReply replyOfService(String service, List<?> body) {
+    Freshness freshness = catalog.service(service).freshness().and(others);
+    if (body.isEmpty()) {
+      requireCurrent(freshness);
+    }
+    return reply(body, freshness);
+  }
+
+  /**
+   * The response that lists what {@link #named} has selected. A client takes a service without an
+   * instance in it for absent.
+   *
+   * @param shown the instances in the body
+   */
+  HttpReply replyOfNamed(List<ServiceEntry> shown, List<?> body) {
+    if (call.parameters("service").isEmpty()) {
+      return reply(body);
+    }
+    Freshness all = Freshness.CURRENT;
+    for (String service : call.parameters("service")) {
+      Freshness freshness = catalog.service(service).freshness();
+      if (shown.stream().noneMatch(entry -> entry.instance().service().equals(service))) {
+        requireCurrent(freshness);
+      }
+      all = all.and(freshness);
+    }
+    return reply(body, all);
+  }
+
+  /**
+   * The response that is made from the lists of all nodes or services. A stale list is served. An
+   * unknown one is not, because a client takes all that it lacks for absent.
+   */
   public HttpReply reply(@Nullable Object body) {
+    boolean empty =
+        body == null
+            || (body instanceof Collection<?> list && list.isEmpty())
+            || (body instanceof Map<?, ?> map && map.isEmpty());
+    if (empty || catalog.freshness().isUnknown()) {
+      requireCurrent(catalog.freshness());
+    }
+    return reply(body, catalog.freshness());
+  }
+
+  /** Adds the headers of a catalog read; {@link BlockingQueries} adds the index. */
+  private HttpReply reply(@Nullable Object body, Freshness freshness) {
+    if (!freshness.isCurrent() && (call.has("consistent") || exceedsMaxStale(freshness))) {
+      requireCurrent(freshness);
+    }
     Map<String, String> headers = new LinkedHashMap<>();
-    headers.put("X-Consul-Knownleader", "true");
-    headers.put("X-Consul-Lastcontact", "0");
+    headers.put("X-Consul-Knownleader", Boolean.toString(freshness.isCurrent()));
+    headers.put("X-Consul-Lastcontact", Long.toString(freshness.age().toMillis()));
     headers.put("X-Consul-Effective-Consistency", "stale");
     headers.put("X-Consul-Query-Backend", "blocking-query");
-    if (remote.filter(RemoteDatacenter::isStale).isPresent()) {
-      headers.put("X-Paceline-Stale", "true");
+    if (!freshness.isCurrent()) {
+      headers.put(BlockingQueries.STALE_HEADER, "true");
     }
     return HttpReply.json(call, body).withHeaders(headers);
+  }
+
+  /** Incomplete data has no age, so it exceeds any limit. As in Consul, 0 means no limit. */
+  private boolean exceedsMaxStale(Freshness freshness) {
+    return maxStale.compareTo(Duration.ZERO) > 0
+        && (freshness.isUnknown() || freshness.age().compareTo(maxStale) > 0);
+  }
+
+  private static Duration maxStale(HttpCall call) {
+    String text = call.parameter("max_stale").orElse("");
+    return text.isEmpty()
+        ? Duration.ZERO
+        : GoDuration.parse(text)
+            .orElseThrow(() -> new HttpProblem(400, "Invalid max_stale value \"" + text + '"'));
+  }
+
+  /** Fails the read with the reason, and with the status of a Consul agent without servers. */
+  public static void requireCurrent(Freshness freshness) {
+    if (!freshness.isCurrent()) {
+      throw new HttpProblem(500, "The catalog is " + freshness);
+    }
   }
 
   /** True if present without a value; otherwise parsed as Go parses a boolean. */

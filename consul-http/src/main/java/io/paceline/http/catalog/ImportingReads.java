@@ -1,7 +1,9 @@
 package io.paceline.http.catalog;
 
 import io.paceline.catalog.Failover;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteCatalogs;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.local.Datacenters;
@@ -14,8 +16,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Wraps the handler of a read, so that it runs after the import from linked datacenters that it
- * needs. Only the first read of a service waits, for a second at most. Thread-safe.
+ * Wraps the handler of a read, so that it runs after the data has arrived that the catalog is about
+ * to get: its first content, or an import from linked datacenters. A read waits for a second at
+ * most. Thread-safe.
  */
 public final class ImportingReads {
   private final LocalAgent agent;
@@ -27,7 +30,9 @@ public final class ImportingReads {
   /** For a read that may show any service of the datacenter in {@code ?dc=}. */
   public HttpHandler ofAll(HttpHandler read) {
     return call ->
-        asksForLinked(call) ? importing(RemoteCatalogs.ALL, call, read) : read.handle(call);
+        asksForLinked(call)
+            ? importing(RemoteCatalogs.ALL, call, read)
+            : local(ServiceCatalog.NO_SERVICE, agent.catalog().freshness(), call, read);
   }
 
   /** For a read of the service in the path, in the datacenter in {@code ?dc=}. */
@@ -40,11 +45,25 @@ public final class ImportingReads {
     return call ->
         (Datacenters.isOpen(call) ? failsOver.test(call) : asksForLinked(call))
             ? importing(call.rest(), call, read)
-            : read.handle(call);
+            : local(call.rest(), agent.catalog().service(call.rest()).freshness(), call, read);
   }
 
   private boolean asksForLinked(HttpCall call) {
     return Datacenters.linked(call, agent, agent.catalog()).isPresent();
+  }
+
+  private CompletionStage<HttpReply> local(
+      String service, Freshness freshness, HttpCall call, HttpHandler read) {
+    return freshness.isUnknown()
+        ? after(agent.services().load(service), call, read)
+        : read.handle(call);
+  }
+
+  private static CompletionStage<HttpReply> after(
+      CompletableFuture<Void> loaded, HttpCall call, HttpHandler read) {
+    return loaded.isDone()
+        ? read.handle(call)
+        : loaded.thenComposeAsync(done -> read.handle(call), RequestPool.EXECUTOR);
   }
 
   private CompletionStage<HttpReply> importing(String service, HttpCall call, HttpHandler read) {
@@ -52,7 +71,7 @@ public final class ImportingReads {
     CompletionStage<HttpReply> reply =
         imported.isDone() || staysLocal(service, call)
             ? read.handle(call)
-            : imported.thenComposeAsync(done -> read.handle(call), RequestPool.EXECUTOR);
+            : after(imported, call, read);
     if (!call.has("index") || agent.gossip().isEmpty()) {
       return reply;
     }

@@ -44,12 +44,12 @@ public final class PacelineApi {
   /** Instances of many services in one answer; Consul needs a request per service for that. */
   private HttpReply services(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
-    return instances(read, read.named());
+    List<ServiceEntry> entries = read.named();
+    return read.replyOfNamed(entries, json(read, entries));
   }
 
-  private static HttpReply instances(CatalogRead read, List<ServiceEntry> entries) {
-    return read.reply(
-        entries.stream().map(entry -> InstanceJson.of(entry, read.isRemote())).toList());
+  private static List<?> json(CatalogRead read, List<ServiceEntry> entries) {
+    return entries.stream().map(entry -> InstanceJson.of(entry, read.isRemote())).toList();
   }
 
   /**
@@ -68,7 +68,7 @@ public final class PacelineApi {
     List<ServiceEntry> chosen =
         Selector.select(read.service(call.rest()), policy, context(call, read))
             .shuffled(max(call), ThreadLocalRandom.current());
-    return instances(read, chosen);
+    return read.replyOfService(call.rest(), json(read, chosen));
   }
 
   /** A client that gives no location gets instances from any location. */

@@ -46,7 +46,7 @@ public final class PrometheusTargetsApi {
             .filter(ServiceFilter.atLeast(worst))
             .filter(entry -> entry.instance().port() > 0)
             .toList();
-    return read.reply(entries.stream().map(PrometheusTargetsApi::group).toList());
+    return read.replyOfNamed(entries, entries.stream().map(PrometheusTargetsApi::group).toList());
   }
 
   private record Group(

@@ -11,6 +11,7 @@ import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.NetworkCoordinate;
 import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.catalog.CatalogRead;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
@@ -37,6 +38,7 @@ public final class CoordinateApi {
   private final LocalAgent agent;
   private final GossipNode node;
   private final BlockingQueries blocking;
+  private final LatestInput inputs = new LatestInput();
   private volatile Set<String> measured;
 
   public CoordinateApi(LocalAgent agent, GossipNode node, BlockingQueries blocking) {
@@ -65,7 +67,10 @@ public final class CoordinateApi {
   private CompletionStage<HttpReply> read(HttpCall call) {
     return blocking
         .answer(
-            call, this::indexedContent, catalog -> List.of(catalog.nodes(), measured, external()))
+            call,
+            this::indexedContent,
+            catalog ->
+                inputs.token(List.of(catalog.nodes(), catalog.freshness(), measured, external())))
         .thenCompose(
             indexed ->
                 node.coordinates()

@@ -89,7 +89,7 @@ public final class MembersApi {
             new DebugConfig(List.of(clientAddress.getHostAddress()), "tcp://" + address(self)),
             RawJson.NULL,
             member,
-            Map.of("consul", Map.of("leader_addr", address(self))),
+            Map.of("consul", Map.of("leader_addr", leader())),
             RawJson.NULL,
             agent.catalog().node(self.name()).map(NodeEntry::meta).orElse(self.tags())));
   }
@@ -121,12 +121,16 @@ public final class MembersApi {
   }
 
   /**
-   * There is no leader among peers: each agent names itself, so that a client that waits for a
-   * leader sees one as soon as the agent serves.
+   * There is no leader among peers: each agent names itself while its catalog is current, so that a
+   * client that waits for a leader waits until reads are answered.
    */
   private HttpReply leader(HttpCall call) {
     Datacenters.requireKnown(call, agent);
-    return HttpReply.json(call, address(node.localMember()));
+    return HttpReply.json(call, leader());
+  }
+
+  private String leader() {
+    return agent.catalog().freshness().isCurrent() ? address(node.localMember()) : "";
   }
 
   private HttpReply peers(HttpCall call) {

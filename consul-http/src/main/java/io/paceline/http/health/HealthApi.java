@@ -3,10 +3,12 @@ package io.paceline.http.health;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.snapshot.ChangeToken;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.HealthEntryJson;
 import io.paceline.http.blocking.BlockingQueries;
+import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.catalog.CatalogRead;
 import io.paceline.http.catalog.ImportingReads;
 import io.paceline.http.filter.ConsulFilters;
@@ -26,6 +28,8 @@ public final class HealthApi {
   private final LocalAgent agent;
   private final BlockingQueries blocking;
   private final ImportingReads imports;
+  private final LatestInput members = new LatestInput();
+  private final LatestInput checks = new LatestInput();
   private volatile LocalOutputs outputs;
 
   public HealthApi(LocalAgent agent, BlockingQueries blocking) {
@@ -62,12 +66,14 @@ public final class HealthApi {
                     read,
                     now ->
                         List.of(
-                            withChecks(now.version(), outputs()), agent.registry().nodeChecks()))));
+                            withChecks(now.version(), ChangeToken.of(outputs())),
+                            agent.registry().nodeChecks()))));
   }
 
   /** A part of the catalog, and what {@link ShownChecks} adds to its instances. */
   private Object withChecks(Object part, Object results) {
-    return List.of(part, results, agent.members(), agent.registry().checks());
+    return List.of(
+        part, results, members.token(agent.members()), checks.token(agent.registry().checks()));
   }
 
   /** As in Consul, a new output sends no notification: it may differ at each run of a check. */
@@ -97,7 +103,8 @@ public final class HealthApi {
             .map(entry -> new HealthEntry(entry, shown.of(entry)))
             .filter(filter)
             .toList();
-    return read.reply(
+    return read.replyOfService(
+        call.rest(),
         entries.stream()
             .map(health -> HealthEntryJson.of(health.entry(), health.checks()))
             .toList());
@@ -108,7 +115,8 @@ public final class HealthApi {
     require(call, "service name");
     CatalogRead read = new CatalogRead(call, agent);
     ShownChecks shown = new ShownChecks(agent, outputs());
-    return read.reply(
+    return read.replyOfService(
+        call.rest(),
         read.service(call.rest()).stream()
             .flatMap((ServiceEntry entry) -> shown.of(entry).stream())
             .filter(check -> !check.isOfNode())

@@ -23,6 +23,7 @@ public final class DnsCounters {
   public final LongAdder updatesRejected = new LongAdder();
   public final LongAdder stale = new LongAdder();
   public final LongAdder failures = new LongAdder();
+  public final LongAdder sendsFailed = new LongAdder();
   public final LongAdder tlsHandshakes = new LongAdder();
   public final LongAdder tlsHandshakesFailed = new LongAdder();
   public final LongAdder connections = new LongAdder();

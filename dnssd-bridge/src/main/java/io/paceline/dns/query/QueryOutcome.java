@@ -1,8 +1,10 @@
 package io.paceline.dns.query;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.dns.resolve.HostQuery;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.WireBuffer;
+import io.paceline.dns.zone.ServiceLoads;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,11 +29,16 @@ public sealed interface QueryOutcome {
   /** An update or a signed query, whose signature must be verified. */
   record Signed(DnsQuery query) implements Deferred {}
 
-  /** The name is outside our zones, so a recursor must answer. */
-  record Forwarded(DnsQuery query) implements Deferred {}
+  /**
+   * The name is outside our zones, so a recursor must answer.
+   *
+   * @param freshness not current if the catalog might have the name, which is that of an address
+   */
+  record Forwarded(DnsQuery query, Freshness freshness) implements Deferred {}
 
-  /** The service is being imported from linked datacenters. */
-  record AwaitsImport(DnsQuery query, CompletableFuture<Void> imported) implements Deferred {}
+  /** The catalog is about to learn what the query asks for. */
+  record AwaitsLoad(DnsQuery query, ServiceLoads loads, CompletableFuture<Void> loaded)
+      implements Deferred {}
 
   /** The response leads to host names that must be resolved first. */
   record AwaitsHosts(DnsQuery query, Set<HostQuery> missing) implements Deferred {}

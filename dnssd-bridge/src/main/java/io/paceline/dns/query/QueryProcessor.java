@@ -1,17 +1,19 @@
 package io.paceline.dns.query;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
-import io.paceline.dns.query.QueryOutcome.AwaitsImport;
+import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.query.QueryOutcome.Dropped;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
 import io.paceline.dns.query.QueryOutcome.Signed;
 import io.paceline.dns.records.DnsResponse;
+import io.paceline.dns.records.ExtendedError;
 import io.paceline.dns.resolve.HostCache;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.EdnsWriter;
@@ -25,8 +27,7 @@ import io.paceline.dns.wire.WireBuffer;
 import io.paceline.dns.zone.DnsQuestion;
 import io.paceline.dns.zone.DnsResponder;
 import io.paceline.dns.zone.QuerySource;
-import io.paceline.dns.zone.ServiceImports;
-import java.time.Duration;
+import io.paceline.dns.zone.ServiceLoads;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
@@ -54,8 +56,8 @@ import org.xbill.DNS.Type;
 public final class QueryProcessor {
   private static final Logger log = LoggerFactory.getLogger(QueryProcessor.class);
 
-  /** Further queries are answered from what is imported already. Each waits a second at most. */
-  static final int AWAITING_IMPORT_MAX = 1_024;
+  /** Further queries are answered from what is known already. Each waits a second at most. */
+  static final int AWAITING_LOAD_MAX = 1_024;
 
   private static final int UDP_BYTES = 512;
   private static final Dropped DROPPED = new Dropped();
@@ -86,12 +88,7 @@ public final class QueryProcessor {
   private final ForwardingWriter forwardingWriter;
   private final WireBuffer out = new WireBuffer(UDP_BYTES);
   private final Answered answered = new Answered(out);
-  private int awaitingImport;
-
-  // The catalog's staleness, which is read once a second.
-  private long stalenessReadSeconds = Long.MIN_VALUE;
-  private boolean stale;
-  private boolean tooStale;
+  private int awaitingLoad;
 
   public QueryProcessor(
       DnsResponder responder,
@@ -144,19 +141,20 @@ public final class QueryProcessor {
     if (updatable && (query.isUpdate() || (valid && query.signed))) {
       return new Signed(query);
     }
-    return valid ? lookUp(query, true, nowEpochMillis) : writeError(query, rcode, nowSeconds);
+    return valid ? lookUp(query, null, true, nowEpochMillis) : writeError(query, rcode, nowSeconds);
   }
 
   /**
-   * Looks a deferred query up, now that its import or its host names have arrived.
+   * Looks a deferred query up, now that its service or its host names have arrived.
    *
    * @param mayWait whether to wait for others that it leads to; if not, they are left out
    */
   public QueryOutcome resume(Deferred deferred, boolean mayWait, long nowEpochMillis) {
-    if (deferred instanceof AwaitsImport) {
-      awaitingImport--;
+    if (deferred instanceof AwaitsLoad waiting) {
+      awaitingLoad--;
+      return lookUp(waiting.query(), waiting.loads(), mayWait, nowEpochMillis);
     }
-    return lookUp(deferred.query(), mayWait, nowEpochMillis);
+    return lookUp(deferred.query(), null, mayWait, nowEpochMillis);
   }
 
   /** Where the records of {@link AwaitsHosts#missing} are expected. */
@@ -178,7 +176,11 @@ public final class QueryProcessor {
     DnsQuery query = forwarded.query();
     long nowSeconds = nowEpochMillis / 1_000;
     if (found == null) {
-      return writeUnreachable(query, nowSeconds);
+      return writeFailure(query, ExtendedError.NO_REACHABLE_AUTHORITY, nowSeconds);
+    }
+    if (!forwarded.freshness().isCurrent() && found.getSection(Section.ANSWER).isEmpty()) {
+      counters.stale.increment();
+      return writeFailure(query, ExtendedError.of(forwarded.freshness()), nowSeconds);
     }
     int bytesMax = bytesMax(query, DnsQuery.TCP_BYTES_MAX, nowSeconds);
     forwardingWriter.write(query, found, bytesMax, nowSeconds, out);
@@ -209,14 +211,17 @@ public final class QueryProcessor {
 
   // Finding the records.
 
-  private QueryOutcome lookUp(DnsQuery query, boolean mayWait, long nowEpochMillis) {
+  /** The loads are null unless the query has waited for some. */
+  private QueryOutcome lookUp(
+      DnsQuery query, @Nullable ServiceLoads loads, boolean mayWait, long nowEpochMillis) {
     try {
       CatalogSnapshot snapshot = catalog.snapshot();
       QuerySource source = source(query, snapshot);
       boolean usual = query.type != Type.ANY && source.isHere();
       ResponseTemplate cached = usual ? cache.find(query, snapshot, nowEpochMillis) : null;
       if (cached == null) {
-        return compute(query, source, snapshot, mayWait, nowEpochMillis);
+        ServiceLoads own = loads == null ? new ServiceLoads(catalog) : loads;
+        return compute(query, source, snapshot, own, mayWait, nowEpochMillis);
       }
       counters.cacheHits.increment();
       return writeRecords(query, cached, snapshot, nowEpochMillis / 1_000);
@@ -238,19 +243,19 @@ public final class QueryProcessor {
       DnsQuery query,
       QuerySource source,
       CatalogSnapshot snapshot,
+      ServiceLoads loads,
       boolean mayWait,
       long nowEpochMillis) {
     var lookups = new HostCache.Lookups(hosts, nowEpochMillis);
-    var imports = new ServiceImports(catalog, awaitingImport < AWAITING_IMPORT_MAX);
     var question =
         new DnsQuestion(
-            query.name(), query.type, query.overTcp, source, lookups, imports, nowEpochMillis);
+            query.name(), query.type, query.overTcp, source, lookups, loads, nowEpochMillis);
     DnsResponse response = responder.respond(question, snapshot);
 
-    CompletableFuture<Void> imported = imports.awaited();
-    if (mayWait && imported != null) {
-      awaitingImport++;
-      return new AwaitsImport(query, imported);
+    CompletableFuture<Void> loaded = loads.takePending();
+    if (mayWait && loaded != null && awaitingLoad < AWAITING_LOAD_MAX) {
+      awaitingLoad++;
+      return new AwaitsLoad(query, loads, loaded);
     }
     // A client without RD is a resolver, and follows aliases by itself.
     boolean recursionDesired = (query.flags & DnsQuery.FLAG_RD) != 0;
@@ -259,57 +264,61 @@ public final class QueryProcessor {
     }
     if (recursive && recursionDesired && response.isOutsideZones()) {
       counters.forwarded.increment();
-      return new Forwarded(query);
+      return new Forwarded(query, response.freshness());
     }
 
     ResponseBlocks blocks = ResponseEncoder.encode(question.name(), response);
     ResponseTemplate found =
-        source.isHere() && imported == null
+        source.isHere() && loaded == null
             ? cache.store(query, response, blocks, snapshot)
             : new ResponseTemplate(response, blocks);
     return writeRecords(query, found, snapshot, nowEpochMillis / 1_000);
   }
 
   /** A bug fails this query only; the server keeps answering others. */
-  private void onInternalError(DnsQuery query, RuntimeException error) {
+  private void onInternalError(DnsQuery query, Throwable error) {
     if (counters.countFailure(System.nanoTime())) {
       log.error("could not answer a query of type {}", query.type, error);
     }
   }
 
-  // Writing the response.
-
-  /** Records from a stale catalog are marked as such, or withheld. */
-  private Answered writeRecords(
-      DnsQuery query, ResponseTemplate found, CatalogSnapshot snapshot, long nowSeconds) {
-    readStaleness(nowSeconds);
-    int extendedError = found.extendedError;
-    if (stale && found.authoritative) {
-      counters.stale.increment();
-      if (tooStale) {
-        return writeUnreachable(query, nowSeconds);
-      }
-      extendedError =
-          found.rcode == Rcode.NXDOMAIN ? DnsResponse.STALE_NXDOMAIN : DnsResponse.STALE_ANSWER;
+  /** Counts and logs a bug in the code that receives and sends the messages. */
+  public void onInternalError(Throwable error) {
+    if (counters.countFailure(System.nanoTime())) {
+      log.error("could not handle a DNS message", error);
     }
-    return write(query, found, extendedError, (int) snapshot.version(), nowSeconds);
   }
 
-  private void readStaleness(long nowSeconds) {
-    if (nowSeconds != stalenessReadSeconds) {
-      stalenessReadSeconds = nowSeconds;
-      Duration age = catalog.staleness();
-      stale = !age.isZero();
-      tooStale = !config.allowStale() || age.compareTo(config.maxStale()) > 0;
+  /** Counts a response that the operating system did not accept. */
+  public void onSendFailed() {
+    counters.sendsFailed.increment();
+  }
+
+  // Writing the response.
+
+  /** Records that are not current are marked as stale, or withheld. */
+  private Answered writeRecords(
+      DnsQuery query, ResponseTemplate found, CatalogSnapshot snapshot, long nowSeconds) {
+    Freshness freshness = found.freshness;
+    if (freshness.isCurrent()) {
+      return write(query, found, found.extendedError, (int) snapshot.version(), nowSeconds);
     }
+    counters.stale.increment();
+    boolean served =
+        found.authoritative
+            && config.allowStale()
+            && freshness.age().compareTo(config.maxStale()) <= 0;
+    return served
+        ? write(query, found, ExtendedError.STALE_ANSWER, (int) snapshot.version(), nowSeconds)
+        : writeFailure(query, ExtendedError.of(freshness), nowSeconds);
   }
 
   private Answered writeError(DnsQuery query, int rcode, long nowSeconds) {
     return write(query, ERRORS[rcode], ERRORS[rcode].extendedError, 0, nowSeconds);
   }
 
-  private Answered writeUnreachable(DnsQuery query, long nowSeconds) {
-    return write(query, ERRORS[Rcode.SERVFAIL], DnsResponse.NO_REACHABLE_AUTHORITY, 0, nowSeconds);
+  private Answered writeFailure(DnsQuery query, ExtendedError reason, long nowSeconds) {
+    return write(query, ERRORS[Rcode.SERVFAIL], reason, 0, nowSeconds);
   }
 
   private Answered writeTruncated(DnsQuery query, long nowSeconds) {
@@ -320,7 +329,11 @@ public final class QueryProcessor {
 
   /** Builds the response in the reused buffer. */
   private Answered write(
-      DnsQuery query, ResponseTemplate response, int extendedError, int serial, long nowSeconds) {
+      DnsQuery query,
+      ResponseTemplate response,
+      @Nullable ExtendedError extendedError,
+      int serial,
+      long nowSeconds) {
     counters.countResponse(response.rcode);
     int start = query.responseStart();
     out.truncate(0);
@@ -383,11 +396,11 @@ public final class QueryProcessor {
   }
 
   /** REFUSED here means an unsupported request. Names outside the zones have their own reason. */
-  private static int reason(int rcode) {
+  private static @Nullable ExtendedError reason(int rcode) {
     return switch (rcode) {
-      case Rcode.REFUSED, Rcode.NOTIMP -> DnsResponse.NOT_SUPPORTED;
-      case Rcode.SERVFAIL -> DnsResponse.OTHER;
-      default -> -1;
+      case Rcode.REFUSED, Rcode.NOTIMP -> ExtendedError.NOT_SUPPORTED;
+      case Rcode.SERVFAIL -> ExtendedError.OTHER;
+      default -> null;
     };
   }
 }

@@ -38,10 +38,8 @@ public final class ResponseCache {
     final long validUntilEpochMillis;
     final int sizeBytes;
 
-    /**
-     * The last snapshot that the dependency was found in. Compared only, so a race costs a look-up.
-     */
-    @Nullable CatalogSnapshot seen;
+    /** Of the last snapshot that the dependency was found in. A race costs a look-up. */
+    volatile long seenVersion;
 
     boolean used = true;
 
@@ -59,7 +57,7 @@ public final class ResponseCache {
       this.dependency = dependency;
       this.validUntilEpochMillis = dependency.validUntilEpochMillis();
       this.sizeBytes = 100 + memoryBytes();
-      this.seen = seen;
+      this.seenVersion = seen.version();
     }
 
     boolean matches(DnsQuery query, int wantedHash) {
@@ -81,13 +79,13 @@ public final class ResponseCache {
       if (nowEpochMillis >= validUntilEpochMillis) {
         return false;
       }
-      if (seen == catalog) {
+      if (seenVersion == catalog.version()) {
         return true;
       }
       if (!dependency.isIn(catalog)) {
         return false;
       }
-      seen = catalog;
+      seenVersion = catalog.version();
       return true;
     }
   }

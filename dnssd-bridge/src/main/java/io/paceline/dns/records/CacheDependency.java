@@ -1,18 +1,21 @@
 package io.paceline.dns.records;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.Failover;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceView;
-import java.util.List;
+import io.paceline.catalog.snapshot.ChangeToken;
 
 /**
  * The catalog data that a cached response depends on. The response is valid until it expires or the
  * catalog replaces these objects. Catalogs replace a service's view exactly when the service
  * changes, so comparing references suffices.
+ *
+ * <p>A dependency holds no part of the catalog strongly: the cache counts only its own bytes, and
+ * an entry whose name is not queried again stays until it is evicted.
  */
 @FunctionalInterface
-@SuppressWarnings("ReferenceEquality") // equality would be right, too, and far slower
 public interface CacheDependency {
   boolean isIn(CatalogSnapshot catalog);
 
@@ -22,7 +25,14 @@ public interface CacheDependency {
   }
 
   static CacheDependency of(ServiceView view) {
-    return catalog -> catalog.service(view.service()) == view;
+    String service = view.service();
+    if (view.isEmpty()) {
+      Freshness freshness = view.freshness();
+      return now ->
+          now.service(service).isEmpty() && now.service(service).freshness().equals(freshness);
+    }
+    ChangeToken token = ChangeToken.of(view);
+    return now -> token.refersTo(now.service(service));
   }
 
   static CacheDependency of(ServiceView view, long validUntilEpochMillis) {
@@ -32,11 +42,10 @@ public interface CacheDependency {
   /** A service in all datacenters, of which any may have no instance. */
   static CacheDependency ofService(
       CatalogSnapshot snapshot, String service, long validUntilEpochMillis) {
-    ServiceView local = snapshot.service(service);
-    List<?> remote = Failover.inputs(snapshot, service);
-    CacheDependency here = local.isEmpty() ? now -> now.service(service).isEmpty() : of(local);
+    CacheDependency here = of(snapshot.service(service));
+    Object remotes = ChangeToken.ofRemotes(snapshot, service);
     return of(
-        now -> here.isIn(now) && Failover.inputs(now, service).equals(remote),
+        now -> here.isIn(now) && ChangeToken.ofRemotes(now, service).equals(remotes),
         validUntilEpochMillis);
   }
 
@@ -66,11 +75,22 @@ public interface CacheDependency {
         Math.min(validUntilEpochMillis(), other.validUntilEpochMillis()));
   }
 
-  static CacheDependency of(NodeEntry node) {
-    return catalog -> catalog.node(node.name()).orElse(null) == node;
+  /** A node of the local catalog, which has this freshness. */
+  static CacheDependency of(NodeEntry node, Freshness freshness) {
+    String name = node.name();
+    ChangeToken token = ChangeToken.of(node);
+    return now ->
+        now.freshness().equals(freshness) && now.node(name).filter(token::refersTo).isPresent();
+  }
+
+  static CacheDependency of(RemoteDatacenter remote) {
+    String name = remote.name();
+    ChangeToken token = ChangeToken.of(remote);
+    return now -> now.remote(name).filter(token::refersTo).isPresent();
   }
 
   static CacheDependency of(CatalogSnapshot whole) {
-    return catalog -> catalog == whole;
+    long version = whole.version();
+    return now -> now.version() == version;
   }
 }

@@ -1,5 +1,6 @@
 package io.paceline.dns.records;
 
+import io.paceline.catalog.Freshness;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Rcode;
@@ -17,7 +18,8 @@ import org.xbill.DNS.Record;
  * @param authority the zone's SOA in a negative response, its NS beside the SOA
  * @param additional the records that the client needs next, the most useful first: the end is
  *     dropped first
- * @param extendedError the extended error for clients with EDNS (RFC 8914); -1 for none
+ * @param extendedError null for none
+ * @param freshness of the catalog data that the response was made from
  * @param originBytes length of the zone's name, whose letter case the records repeat
  * @param dependency the catalog state that the response is valid for; null if it must not be cached
  */
@@ -30,32 +32,31 @@ public record DnsResponse(
     int limit,
     List<Record> authority,
     List<Record> additional,
-    int extendedError,
+    @Nullable ExtendedError extendedError,
+    Freshness freshness,
     int originBytes,
     @Nullable CacheDependency dependency) {
 
-  /** RFC 8914 section 4.1: an error without a code of its own. */
-  public static final int OTHER = 0;
+  public static DnsResponse error(int rcode, @Nullable ExtendedError extendedError) {
+    return error(rcode, extendedError, Freshness.CURRENT);
+  }
 
-  /** Section 4.4. */
-  public static final int STALE_ANSWER = 3;
+  /** The response for a name that the catalog lacks while it is not current. */
+  public static DnsResponse unknown(Freshness freshness) {
+    return error(Rcode.SERVFAIL, null, freshness);
+  }
 
-  /** Section 4.20. */
-  public static final int STALE_NXDOMAIN = 19;
+  /**
+   * The response for a name outside all our zones.
+   *
+   * @param freshness not current if the catalog might have the name, which is that of an address
+   */
+  public static DnsResponse outsideZones(Freshness freshness) {
+    return error(Rcode.REFUSED, ExtendedError.NOT_AUTHORITATIVE, freshness);
+  }
 
-  /** Section 4.21: not authoritative for the name. */
-  static final int NOT_AUTHORITATIVE = 20;
-
-  /** Section 4.22: not supported. */
-  public static final int NOT_SUPPORTED = 21;
-
-  /** Section 4.23. */
-  public static final int NO_REACHABLE_AUTHORITY = 22;
-
-  /** Outside all our zones. */
-  public static final DnsResponse REFUSED = error(Rcode.REFUSED, NOT_AUTHORITATIVE);
-
-  public static DnsResponse error(int rcode, int extendedError) {
+  private static DnsResponse error(
+      int rcode, @Nullable ExtendedError extendedError, Freshness freshness) {
     return new DnsResponse(
         rcode,
         false,
@@ -66,11 +67,12 @@ public record DnsResponse(
         List.of(),
         List.of(),
         extendedError,
+        freshness,
         0,
         null);
   }
 
   public boolean isOutsideZones() {
-    return rcode == Rcode.REFUSED && extendedError == NOT_AUTHORITATIVE;
+    return rcode == Rcode.REFUSED && ExtendedError.NOT_AUTHORITATIVE.equals(extendedError);
   }
 }

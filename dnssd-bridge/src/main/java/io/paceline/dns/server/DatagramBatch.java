@@ -49,6 +49,7 @@ final class DatagramBatch {
   private static final int QUERY_BYTES_MAX = UdpHandler.QUERY_BYTES_MAX;
 
   private final int responseBytesMax;
+  private final Runnable onRejected;
   private final ByteBuffer memory;
   private final long address;
 
@@ -64,7 +65,8 @@ final class DatagramBatch {
   /** {@link #NO_SCOPE} for an IPv4 address, so that no IPv6 address is taken for it. */
   private int senderScope;
 
-  DatagramBatch(int responseBytesMax) {
+  DatagramBatch(int responseBytesMax, Runnable onRejected) {
+    this.onRejected = onRejected;
     this.responseBytesMax = responseBytesMax;
     int bytes = DATA + COUNT * (QUERY_BYTES_MAX + responseBytesMax);
     memory = ByteBuffer.allocateDirect(bytes).order(ByteOrder.nativeOrder());
@@ -166,7 +168,11 @@ final class DatagramBatch {
   void send(int fd) {
     for (int sent = 0; sent < responses; ) {
       int next = RESPONSES + sent * HEADER_BYTES;
-      sent += Math.max(1, LinuxCalls.send(fd, address + next, responses - sent));
+      int accepted = LinuxCalls.send(fd, address + next, responses - sent);
+      if (accepted <= 0) {
+        onRejected.run();
+      }
+      sent += Math.max(1, accepted);
     }
   }
 }

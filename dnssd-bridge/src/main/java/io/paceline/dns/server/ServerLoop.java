@@ -12,7 +12,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.query.QueryOutcome;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
-import io.paceline.dns.query.QueryOutcome.AwaitsImport;
+import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
 import io.paceline.dns.query.QueryOutcome.Signed;
@@ -23,6 +23,7 @@ import io.paceline.dns.resolve.Recursor;
 import io.paceline.dns.update.UpdateProcessor;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.WireBuffer;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -64,11 +65,23 @@ public final class ServerLoop {
         new Recursor(config.recursors(), executor, transport.datagram(), transport.client());
     this.hosts = new HostResolver(processor.hosts(), recursor, executor);
     this.updates = updates;
-    this.batch = isBatched ? new DatagramBatch(config.responses().udpPayloadMax()) : null;
+    this.batch =
+        isBatched
+            ? new DatagramBatch(config.responses().udpPayloadMax(), processor::onSendFailed)
+            : null;
   }
 
   EventLoop executor() {
     return executor;
+  }
+
+  /** A response could not be sent, or else its handler has a bug. */
+  void onUdpError(Throwable cause) {
+    if (cause instanceof IOException) {
+      processor.onSendFailed();
+    } else {
+      processor.onInternalError(cause);
+    }
   }
 
   /** What its UDP sockets receive into; null where Netty does that. */
@@ -109,10 +122,8 @@ public final class ServerLoop {
   private void complete(QueryOutcome outcome, int rounds, Consumer<WireBuffer> reply) {
     if (outcome instanceof Answered answered) {
       reply.accept(answered.response());
-    } else if (outcome instanceof AwaitsImport waiting) {
-      waiting
-          .imported()
-          .thenRunAsync(LoggedTask.of(() -> resume(waiting, rounds, reply)), executor);
+    } else if (outcome instanceof AwaitsLoad waiting) {
+      waiting.loaded().thenRunAsync(LoggedTask.of(() -> resume(waiting, rounds, reply)), executor);
     } else if (outcome instanceof AwaitsHosts waiting) {
       hosts.resolve(waiting.missing(), () -> resume(waiting, rounds, reply));
     } else if (outcome instanceof Forwarded forwarded) {

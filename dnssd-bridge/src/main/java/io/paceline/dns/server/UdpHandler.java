@@ -62,7 +62,7 @@ class UdpHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    // a client's port that is closed comes back as an error of the socket: nothing to be done
     log.debug("UDP socket: {}", cause.toString());
+    loop.onUdpError(cause);
   }
 }

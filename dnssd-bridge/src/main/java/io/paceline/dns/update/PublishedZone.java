@@ -2,6 +2,7 @@ package io.paceline.dns.update;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.dns.records.InstanceName;
@@ -13,13 +14,14 @@ import io.paceline.dns.zone.DnsResponder;
 import io.paceline.dns.zone.NameRecords;
 import io.paceline.dns.zone.NodeRecords;
 import io.paceline.dns.zone.QuerySource;
-import io.paceline.dns.zone.ServiceImports;
+import io.paceline.dns.zone.ServiceLoads;
 import io.paceline.dns.zone.ServiceRecords;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
@@ -33,7 +35,7 @@ record PublishedZone(
     String node,
     DnsResponder responder,
     CatalogSnapshot catalog,
-    ServiceImports imports,
+    ServiceLoads loads,
     long nowEpochMillis) {
   /** All records at a name. */
   List<Record> records(Name name) {
@@ -77,6 +79,9 @@ record PublishedZone(
     if (located == null) {
       return target.equals(Name.root) ? null : target.toString(true);
     }
+    if (located.isUnknown()) {
+      throw notCurrent(target, located.freshness());
+    }
     NameRecords found = located.records();
     if (found instanceof AddressRecords host) {
       return NetUtil.bytesToIpAddress(host.ip().bytes().toByteArray());
@@ -89,10 +94,22 @@ record PublishedZone(
         : null;
   }
 
+  /** Rejects the update with SERVFAIL unless the catalog knows all records at a name. */
+  void requireCurrent(Name name) {
+    DnsResponder.Located located = locate(name);
+    if (located != null && !located.freshness().isCurrent()) {
+      throw notCurrent(name, located.freshness());
+    }
+  }
+
+  private static UpdateException notCurrent(Name name, Freshness freshness) {
+    return new UpdateException(Rcode.SERVFAIL, name + " is " + freshness);
+  }
+
   private DnsResponder.@Nullable Located locate(Name name) {
     var hosts = new HostCache.Lookups(new HostCache(), nowEpochMillis);
     var question =
-        new DnsQuestion(name, Type.ANY, true, QuerySource.HERE, hosts, imports, nowEpochMillis);
+        new DnsQuestion(name, Type.ANY, true, QuerySource.HERE, hosts, loads, nowEpochMillis);
     return responder.locate(name, question, catalog);
   }
 }

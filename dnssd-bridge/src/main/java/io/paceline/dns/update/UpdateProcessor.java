@@ -10,7 +10,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.UpdateKey;
 import io.paceline.dns.query.DnsCounters;
 import io.paceline.dns.zone.DnsResponder;
-import io.paceline.dns.zone.ServiceImports;
+import io.paceline.dns.zone.ServiceLoads;
 import io.paceline.ratelimit.TokenBucket;
 import io.paceline.validation.DisplayText;
 import java.io.IOException;
@@ -155,9 +155,9 @@ public final class UpdateProcessor implements AutoCloseable {
 
   private PublishedZone published(Name domain) {
     String node = config.node().orElseThrow();
-    var imports = new ServiceImports(catalog, false);
+    var loads = new ServiceLoads(catalog);
     return new PublishedZone(
-        domain, node, responder, catalog.snapshot(), imports, System.currentTimeMillis());
+        domain, node, responder, catalog.snapshot(), loads, System.currentTimeMillis());
   }
 
   private CompletableFuture<byte[]> notAuthenticated(SignedRequest request, InetAddress client) {

@@ -80,6 +80,7 @@ final class UpdateTransaction {
   // The zone before the update.
 
   private List<Record> recordsAt(Name name) {
+    published.requireCurrent(name);
     List<Record> records = new ArrayList<>(foreignRecordsAt(name));
     registered.values().stream()
         .flatMap(own -> Stream.concat(own.records().stream(), own.addresses().stream()))

@@ -1,7 +1,9 @@
 package io.paceline.dns.wire;
 
+import io.paceline.dns.records.ExtendedError;
 import java.time.Duration;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Type;
 
 /**
@@ -44,19 +46,24 @@ public final class EdnsWriter {
   }
 
   /** The space that {@link #write} needs; padding takes only what is left. */
-  public int bytes(DnsQuery query, int extendedError) {
+  public int bytes(DnsQuery query, @Nullable ExtendedError extendedError) {
     if (!query.edns) {
       return 0;
     }
     int options = query.cookieBytes > 0 ? OPTION_BYTES + ServerCookies.FULL_BYTES : 0;
     options += query.subnetBytes > 0 ? OPTION_BYTES + query.subnetBytes : 0;
     options += keepsAlive(query) ? OPTION_BYTES + 2 : 0;
-    options += extendedError >= 0 ? OPTION_BYTES + 2 : 0;
+    options += extendedError != null ? OPTION_BYTES + extendedError.data.length : 0;
     options += pads(query) ? OPTION_BYTES : 0;
     return FIXED_BYTES + options;
   }
 
-  public void write(DnsQuery query, int rcode, int extendedError, long nowSeconds, WireBuffer out) {
+  public void write(
+      DnsQuery query,
+      int rcode,
+      @Nullable ExtendedError extendedError,
+      long nowSeconds,
+      WireBuffer out) {
     if (!query.edns) {
       return;
     }
@@ -71,8 +78,9 @@ public final class EdnsWriter {
     out.u16(bytes - FIXED_BYTES + padding);
     writeCookie(query, nowSeconds, out);
     writeSubnet(query, out);
-    if (extendedError >= 0) {
-      out.u16(OPTION_EXTENDED_ERROR).u16(2).u16(extendedError);
+    if (extendedError != null) {
+      byte[] data = extendedError.data;
+      out.u16(OPTION_EXTENDED_ERROR).u16(data.length).write(data, 0, data.length);
     }
     if (keepsAlive(query)) {
       out.u16(OPTION_KEEPALIVE).u16(2).u16(keepAliveTenths);

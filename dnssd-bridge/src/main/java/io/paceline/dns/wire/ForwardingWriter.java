@@ -36,14 +36,14 @@ public final class ForwardingWriter {
     if (theirs != null) {
       found.removeRecord(theirs, Section.ADDITIONAL);
     }
-    byte[] sections = found.toWire(bytesMax - edns.bytes(query, -1));
+    byte[] sections = found.toWire(bytesMax - edns.bytes(query, null));
     int start = query.responseStart();
     out.truncate(0);
     out.reserve(start + DnsQuery.HEADER_BYTES);
     out.write(query.bytes, DnsQuery.HEADER_BYTES, query.questionBytes());
     int from = DnsQuery.HEADER_BYTES + query.questionBytes();
     out.write(sections, from, sections.length - from);
-    edns.write(query, rcode, -1, nowSeconds, out);
+    edns.write(query, rcode, null, nowSeconds, out);
     out.setU16(start, query.id);
     out.setU16(start + 2, flags(query, sections, rcode));
     for (int at = 4; at < 10; at += 2) {

@@ -1,9 +1,12 @@
 package io.paceline.dns.wire;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.dns.records.DnsResponse;
+import io.paceline.dns.records.ExtendedError;
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An encoded response that {@link ResponseWriter} appends to a question. Immutable and shared by
@@ -22,8 +25,11 @@ public class ResponseTemplate {
   /** Whether the name lies in one of our zones. */
   public final boolean authoritative;
 
-  /** The extended error for EDNS clients (RFC 8914); -1 for none. */
-  public final int extendedError;
+  /** The extended error for EDNS clients (RFC 8914); null for none. */
+  public final @Nullable ExtendedError extendedError;
+
+  /** Of the catalog data that the response was made from. */
+  public final Freshness freshness;
 
   /** How many records each section has where there is room for all; aliases are not counted. */
   final int answers;
@@ -73,6 +79,7 @@ public class ResponseTemplate {
     this.rcode = response.rcode();
     this.authoritative = response.authoritative();
     this.extendedError = response.extendedError();
+    this.freshness = response.freshness();
     this.answers = blocks.answers;
     this.aliases = blocks.aliases;
     this.limit = response.limit();

@@ -71,7 +71,11 @@ final class BrowsingZone implements Zone {
 
   private @Nullable NameRecords host(Lookup lookup) {
     ConsulName name = ConsulName.parse(lookup.labels());
-    if (name == null || !hosts.isDatacenter(name.datacenter(), lookup.index())) {
+    if (name == null) {
+      return null;
+    }
+    if (!hosts.isDatacenter(name.datacenter(), lookup.index())) {
+      lookup.dependOnLists();
       return null;
     }
     return switch (name.kind()) {
@@ -86,14 +90,15 @@ final class BrowsingZone implements Zone {
   private @Nullable NameRecords meta(String label, Lookup lookup) {
     return switch (Labels.lowerCase(label)) {
       case "" -> NameRecords.NONE;
-      case "_services" -> new PointerRecords(types(lookup), CacheDependency.of(lookup.catalog()));
+      case "_services" -> types(lookup);
       case "b", "db", "r", "dr", "lb" ->
           new PointerRecords(List.of(pointer(lookup.name(), 0, lookup.origin())), null);
       default -> null;
     };
   }
 
-  private List<Record> types(Lookup lookup) {
+  private @Nullable NameRecords types(Lookup lookup) {
+    lookup.dependOnLists();
     List<Record> pointers = new ArrayList<>();
     for (ServiceView view : lookup.catalog().services()) {
       for (Transport transport : Transport.values()) {
@@ -104,7 +109,9 @@ final class BrowsingZone implements Zone {
         }
       }
     }
-    return pointers;
+    return pointers.isEmpty() && !lookup.catalog().freshness().isCurrent()
+        ? null
+        : new PointerRecords(pointers, CacheDependency.of(lookup.catalog()));
   }
 
   private boolean isListed(ServiceEntry entry, Transport transport) {
@@ -128,13 +135,13 @@ final class BrowsingZone implements Zone {
   /** Lists only the selected instances. The others resolve by name only. */
   private @Nullable NameRecords pointers(
       ServiceType type, Lookup lookup, Predicate<ServiceEntry> wanted) {
-    ServiceView view = lookup.catalog().service(type.service());
+    ServiceView view = lookup.service(type.service());
     List<ServiceEntry> all =
         view.select(e -> e.instance().transport() == type.transport() && wanted.test(e));
     SelectedInstances selected = SelectedInstances.of(all, policy, lookup.context());
     if (selected.isEmpty()) {
       boolean above = all.stream().anyMatch(e -> isListed(e, type.transport()));
-      return above ? NameRecords.NONE : null;
+      return lookup.withoutRecords(above);
     }
     Map<ServiceEntry, InstanceRecords> named = instances(type, lookup);
     List<InstanceRecords> instances = new ArrayList<>();
@@ -157,7 +164,7 @@ final class BrowsingZone implements Zone {
   /** The instances in good enough health, by their names, in the order of the view. */
   private Map<ServiceEntry, InstanceRecords> instances(ServiceType type, Lookup lookup) {
     Name domain = type.in(lookup.origin());
-    ServiceView view = lookup.catalog().service(type.service());
+    ServiceView view = lookup.service(type.service());
     List<ServiceEntry> all = view.entries();
     List<String> names = InstanceName.of(all); // of all: a name must not depend on health
     long ttl = ttls.service(type.service()).toSeconds();

@@ -5,6 +5,7 @@ import io.paceline.catalog.Failover;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.SelectionContext;
@@ -52,9 +53,13 @@ final class ConsulZone implements Zone {
   @Override
   public @Nullable NameRecords find(Lookup lookup) {
     ConsulName name = ConsulName.parse(lookup.labels());
-    if (name == null
-        || (!hosts.isDatacenter(name.datacenter(), lookup.index())
-            && hosts.linked(name, lookup) == null)) {
+    if (name == null) {
+      return null;
+    }
+    if (!hosts.isDatacenter(name.datacenter(), lookup.index())
+        && hosts.linked(name, lookup) == null) {
+      lookup.dependOnLists();
+      lookup.read().add(lookup.catalog().remotesFreshness());
       return null;
     }
     return switch (name.kind()) {
@@ -117,33 +122,42 @@ final class ConsulZone implements Zone {
     }
     // below b.web.service lies a.b.web.service, if a tag "a.b" exists
     boolean above = select(name, lookup, service, entry -> hasTagBelow(entry, tag)) != null;
-    return above ? NameRecords.NONE : null;
+    return lookup.withoutRecords(above);
   }
 
   private @Nullable ServiceRecords select(
       ConsulName name, Lookup lookup, String service, Predicate<ServiceEntry> wanted) {
     CatalogSnapshot catalog = lookup.catalog();
-    List<ServiceEntry> entries =
-        catalog
-            .service(service)
-            .select(wanted.and(entry -> hosts.isIn(entry.node(), name.datacenter())));
     RemoteDatacenter remote = hosts.linked(name, lookup);
+    List<ServiceEntry> entries = List.of();
     if (remote != null) {
-      lookup.imports().start(service, true);
-    } else if (name.datacenter().isEmpty()) {
-      lookup.imports().start(service, !Failover.staysLocal(entries));
+      lookup.loads().start(service, true);
+    } else {
+      entries =
+          lookup
+              .service(service)
+              .select(wanted.and(entry -> hosts.isIn(entry.node(), name.datacenter())));
+    }
+    boolean failsOver = name.datacenter().isEmpty();
+    if (failsOver) {
+      lookup.loads().start(service, !Failover.staysLocal(entries));
       Predicate<ServiceEntry> usable = wanted.and(ServiceFilter.atLeast(policy.worstHealth()));
       remote = Failover.target(entries, catalog.remotes(), service, usable);
     }
     SelectionContext context = lookup.context();
     int priority = LOCAL_PRIORITY;
     if (remote != null) {
-      entries = remote.catalog().service(service).select(wanted);
+      ServiceView imported = remote.catalog().service(service);
+      lookup.read().add(imported.freshness());
+      entries = imported.select(wanted);
       context = context.toBuilder().roundTrips(RoundTrips.UNKNOWN).build();
       priority += 1 + catalog.remotes().indexOf(remote);
     }
     SelectedInstances selected = SelectedInstances.of(entries, policy, context);
     if (selected.isEmpty()) {
+      if (failsOver) {
+        lookup.read().add(catalog.freshness(service));
+      }
       return null;
     }
     long ttl = ttls.service(service).toSeconds();
@@ -186,11 +200,6 @@ final class ConsulZone implements Zone {
     @Override
     public @Nullable CacheDependency dependency() {
       return all.dependency();
-    }
-
-    @Override
-    public boolean isStale() {
-      return all.isStale();
     }
   }
 }

@@ -11,7 +11,7 @@ import org.xbill.DNS.Name;
  * @param overTcp whether the query arrived over TCP
  * @param source the client, if responses depend on it
  * @param hosts what is known of host names outside our zones
- * @param imports the services of linked datacenters
+ * @param loads asks the sources of the catalog for what the query needs
  * @param nowEpochMillis the time of the query
  */
 public record DnsQuestion(
@@ -20,5 +20,5 @@ public record DnsQuestion(
     boolean overTcp,
     QuerySource source,
     HostCache.Lookups hosts,
-    ServiceImports imports,
+    ServiceLoads loads,
     long nowEpochMillis) {}

@@ -1,6 +1,7 @@
 package io.paceline.dns.zone;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.selection.Locality;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.SelectionContext;
@@ -72,20 +73,29 @@ public final class DnsResponder {
    * A name in one of our zones.
    *
    * @param origin the topmost name of that zone
-   * @param records null if there is no such name
+   * @param records null if the catalog has no such name
+   * @param freshness of the data that the name was looked up in
    */
-  public record Located(Name origin, @Nullable NameRecords records) {}
+  public record Located(Name origin, @Nullable NameRecords records, Freshness freshness) {
+    /** Whether the name may exist although the catalog lacks it. */
+    public boolean isUnknown() {
+      return records == null && !freshness.isCurrent();
+    }
+  }
 
   public DnsResponse respond(DnsQuestion question, CatalogSnapshot catalog) {
     Located located = locate(question.name(), question, catalog);
     if (located == null) {
       return unzoned(question, catalog);
     }
+    if (located.isUnknown()) {
+      return DnsResponse.unknown(located.freshness());
+    }
     Name origin = located.origin();
     NameRecords found = located.records();
     return found == null
-        ? negative(Rcode.NXDOMAIN, origin, origin, catalog, List.of(), null)
-        : positive(question, found, origin, catalog);
+        ? negative(Rcode.NXDOMAIN, origin, origin, catalog, List.of(), Freshness.CURRENT, null)
+        : positive(question, found, located.freshness(), origin, catalog);
   }
 
   /** A name that a question is about or leads to; null if it lies outside our zones. */
@@ -95,12 +105,22 @@ public final class DnsResponder {
       return null;
     }
     Name origin = new Name(name, name.labels() - zone.origin().labels());
-    List<String> labels = Labels.before(name, origin);
-    SelectionContext context = context(question);
-    var lookup =
-        new Zone.Lookup(
-            name, origin, labels, catalog, indexOf(catalog), context, question.imports());
-    return new Located(origin, find(zone, lookup));
+    Zone.Lookup lookup = lookup(name, origin, question, catalog);
+    NameRecords found = find(zone, lookup);
+    return new Located(origin, found, lookup.read().freshness());
+  }
+
+  private Zone.Lookup lookup(
+      Name name, Name origin, DnsQuestion question, CatalogSnapshot catalog) {
+    return new Zone.Lookup(
+        name,
+        origin,
+        Labels.before(name, origin),
+        catalog,
+        indexOf(catalog),
+        context(question),
+        question.loads(),
+        new Zone.DataRead());
   }
 
   /** The zone with the longest matching origin; null if the name is in none of ours. */
@@ -118,31 +138,42 @@ public final class DnsResponder {
     if (labels.isEmpty()) {
       return authority.apex(lookup.origin(), lookup.catalog());
     }
-    NameRecords found = zone.find(lookup);
     boolean server = labels.size() == 1 && Labels.same(labels.get(0), ZoneAuthority.NAME_SERVER);
     boolean ownServer = server && !ReverseName.isBelowArpa(lookup.origin());
-    return found == null && ownServer ? authority.server(lookup.name(), lookup.catalog()) : found;
+    return ownServer ? authority.server(lookup) : zone.find(lookup);
   }
 
   /** An address that the catalog knows has a PTR in any case: a zone of that one name. */
   private DnsResponse unzoned(DnsQuestion question, CatalogSnapshot catalog) {
     ReverseName reverse = ReverseName.parse(question.name());
     if (reverse == null || !reverse.isWhole()) {
-      return DnsResponse.REFUSED;
+      return DnsResponse.outsideZones(Freshness.CURRENT);
     }
     Name name = question.name();
-    NameRecords found = ReverseZone.pointers(name, reverse, domain, indexOf(catalog));
-    return found == null ? DnsResponse.REFUSED : positive(question, found, name, catalog);
+    Zone.Lookup lookup = lookup(name, name, question, catalog);
+    lookup.dependOnLists();
+    NameRecords found = ReverseZone.pointers(name, reverse, domain, lookup.index());
+    return found == null
+        ? DnsResponse.outsideZones(catalog.freshness())
+        : positive(question, found, catalog.freshness(), name, catalog);
   }
 
+  /**
+   * The response for a name that the catalog has. A type that it lacks is NODATA even if the data
+   * is not current: musl fails a whole lookup if the query for AAAA gets SERVFAIL.
+   */
   private DnsResponse positive(
-      DnsQuestion question, NameRecords found, Name origin, CatalogSnapshot catalog) {
+      DnsQuestion question,
+      NameRecords found,
+      Freshness freshness,
+      Name origin,
+      CatalogSnapshot catalog) {
     int type = question.type();
     RecordSet set = type == Type.ANY ? RecordSet.of(any(question, found)) : found.of(type);
     List<Record> records = set.records();
     // ANY differs from transport to transport
     CacheDependency dependency = type == Type.ANY ? null : found.dependency();
-    var targets = new Targets(question, catalog, dependency, found.isStale());
+    var targets = new Targets(question, catalog, dependency, freshness);
     CNAMERecord alias = set.alias();
     if (alias != null && type != Type.CNAME && type != Type.ANY) {
       return targets.follow(alias, NameRecords.configuredLimit(type, settings), origin.length());
@@ -151,7 +182,8 @@ public final class DnsResponder {
     additional.addAll(targets.addresses(records, additional));
     additional.addAll(targets.addresses(additional, additional));
     if (records.isEmpty()) {
-      return negative(Rcode.NOERROR, question.name(), origin, catalog, additional, dependency);
+      return negative(
+          Rcode.NOERROR, question.name(), origin, catalog, additional, freshness, dependency);
     }
     // Consul and most servers show the name servers beside the SOA
     List<Record> beside = type == Type.SOA ? List.of(authority.ns(origin)) : List.of();
@@ -164,7 +196,8 @@ public final class DnsResponder {
         found.limit(type, settings),
         beside,
         additional,
-        targets.extendedError(),
+        null,
+        targets.freshness,
         origin.length(),
         targets.dependency());
   }
@@ -200,6 +233,7 @@ public final class DnsResponder {
       Name origin,
       CatalogSnapshot catalog,
       List<Record> additional,
+      Freshness freshness,
       @Nullable CacheDependency dependency) {
     List<Record> soa = List.of(soa(owner, origin, catalog));
     return new DnsResponse(
@@ -211,7 +245,8 @@ public final class DnsResponder {
         Integer.MAX_VALUE,
         soa,
         additional,
-        -1,
+        null,
+        freshness,
         origin.length(),
         dependency);
   }
@@ -266,7 +301,7 @@ public final class DnsResponder {
     private final CatalogSnapshot catalog;
 
     private @Nullable CacheDependency dependency;
-    private boolean stale;
+    private Freshness freshness;
 
     // where the last alias led to
     private final List<Record> aliases = new ArrayList<>();
@@ -277,17 +312,17 @@ public final class DnsResponder {
 
     /**
      * @param dependency of the incomplete response
-     * @param stale whether its records are stale
+     * @param freshness of its records
      */
     Targets(
         DnsQuestion question,
         CatalogSnapshot catalog,
         @Nullable CacheDependency dependency,
-        boolean stale) {
+        Freshness freshness) {
       this.question = question;
       this.catalog = catalog;
       this.dependency = dependency;
-      this.stale = stale;
+      this.freshness = freshness;
     }
 
     /** The dependency of the completed response; null if it must not be cached. */
@@ -295,14 +330,12 @@ public final class DnsResponder {
       return dependency;
     }
 
-    /** The extended error of the completed response; -1 for none. */
-    int extendedError() {
-      return stale ? DnsResponse.STALE_ANSWER : -1;
-    }
-
     /** The response that begins with an alias of the question's name. */
     DnsResponse follow(CNAMERecord alias, int limit, int originBytes) {
       follow(alias.getTarget(), question.type(), question.name());
+      if (rcode == Rcode.SERVFAIL) {
+        return DnsResponse.unknown(freshness);
+      }
       aliases.add(0, alias);
       return new DnsResponse(
           rcode,
@@ -313,7 +346,8 @@ public final class DnsResponder {
           limit,
           authority,
           List.of(),
-          extendedError(),
+          null,
+          freshness,
           originBytes,
           dependency);
     }
@@ -367,7 +401,11 @@ public final class DnsResponder {
     private @Nullable Name own(Name name, Located own, int type) {
       NameRecords found = own.records();
       dependOn(found == null ? null : found.dependency());
-      stale |= found != null && found.isStale();
+      freshness = freshness.and(own.freshness());
+      if (own.isUnknown()) {
+        rcode = Rcode.SERVFAIL;
+        return null;
+      }
       RecordSet set = found == null ? RecordSet.EMPTY : found.of(type);
       CNAMERecord alias = set.alias();
       if (alias != null) {

@@ -1,10 +1,12 @@
 package io.paceline.dns.zone;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;
 import java.util.List;
@@ -110,12 +112,14 @@ final class HostNames {
     if (remote != null) {
       return remoteNode(wanted, remote, lookup);
     }
+    lookup.dependOnLists();
     Optional<NodeEntry> node =
         lookup.catalog().node(wanted).filter(n -> isIn(n, name.datacenter()));
     if (node.isPresent()) {
-      return new NodeRecords(lookup.name(), node.get(), ttl, nodeMetaTxt, null);
+      var dependency = CacheDependency.of(node.get(), lookup.catalog().freshness());
+      return new NodeRecords(lookup.name(), node.get(), ttl, nodeMetaTxt, dependency);
     }
-    return lookup.index().hasNodeBelow(wanted) ? NameRecords.NONE : null;
+    return lookup.withoutRecords(lookup.index().hasNodeBelow(wanted));
   }
 
   /**
@@ -123,16 +127,21 @@ final class HostNames {
    */
   private @Nullable NameRecords remoteNode(
       String name, RemoteDatacenter remote, Zone.Lookup lookup) {
+    Freshness freshness = remote.catalog().freshness();
     Optional<NodeEntry> node = remote.catalog().node(name);
     if (node.isPresent()) {
-      return new NodeRecords(lookup.name(), node.get(), ttl, nodeMetaTxt, remote);
+      // The list of nodes is unknown unless all services are imported, but this node is not.
+      lookup.read().add(freshness.isStale() ? freshness : Freshness.CURRENT);
+      return new NodeRecords(
+          lookup.name(), node.get(), ttl, nodeMetaTxt, CacheDependency.of(remote));
     }
-    lookup.imports().start(RemoteCatalogs.ALL, true);
+    lookup.read().add(freshness);
+    lookup.loads().start(RemoteCatalogs.ALL, true);
     String suffix = "." + Labels.lowerCase(name);
     boolean above =
         remote.catalog().nodes().stream()
             .anyMatch(one -> Labels.lowerCase(one.name()).endsWith(suffix));
-    return above ? NameRecords.NONE : null;
+    return lookup.withoutRecords(above);
   }
 
   /** The records of a name of kind {@code addr}, which encodes the address. */

@@ -48,9 +48,4 @@ public interface NameRecords {
   default @Nullable CacheDependency dependency() {
     return null;
   }
-
-  /** Whether the records are from a datacenter whose link is down. */
-  default boolean isStale() {
-    return false;
-  }
 }

@@ -1,12 +1,10 @@
 package io.paceline.dns.zone;
 
 import io.paceline.catalog.NodeEntry;
-import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.TxtRecords;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
@@ -14,14 +12,10 @@ import org.xbill.DNS.Type;
 /**
  * The records of a node: its address or alias, and its meta as TXT.
  *
- * @param remote the node's datacenter, if that is a linked one
+ * @param dependency the catalog data that the node is from
  */
 public record NodeRecords(
-    Name owner,
-    NodeEntry node,
-    long ttl,
-    boolean metaBesideAddress,
-    @Nullable RemoteDatacenter remote)
+    Name owner, NodeEntry node, long ttl, boolean metaBesideAddress, CacheDependency dependency)
     implements NameRecords {
   @Override
   public RecordSet of(int type) {
@@ -48,15 +42,5 @@ public record NodeRecords(
   public List<Integer> types() {
     IpAddress ip = IpAddress.parse(node.address());
     return List.of(ip == null ? Type.CNAME : ip.type(), Type.TXT);
-  }
-
-  @Override
-  public CacheDependency dependency() {
-    return remote == null ? CacheDependency.of(node) : now -> now.remotes().contains(remote);
-  }
-
-  @Override
-  public boolean isStale() {
-    return remote != null && remote.isStale();
   }
 }

@@ -36,6 +36,7 @@ final class ReverseZone implements Zone {
     if (reverse == null) {
       return enumeration(lookup);
     }
+    lookup.dependOnLists();
     if (reverse.isWhole()) {
       return pointers(lookup.name(), reverse, domain, lookup.index());
     }

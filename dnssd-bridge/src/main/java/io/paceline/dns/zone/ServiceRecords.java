@@ -96,11 +96,6 @@ public final class ServiceRecords implements NameRecords {
     return dependency;
   }
 
-  @Override
-  public boolean isStale() {
-    return entries.get(0).isStale();
-  }
-
   /**
    * A host name in the place of an address. An alias must be alone at its name (RFC 1034 section
    * 3.6.2), so one instance with an address suppresses it, and there is one at most.

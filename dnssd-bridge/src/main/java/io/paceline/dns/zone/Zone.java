@@ -1,6 +1,9 @@
 package io.paceline.dns.zone;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.selection.SelectionContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +14,10 @@ interface Zone {
   /** The zone apex. */
   Name origin();
 
-  /** The records of a name below the apex; null if there is no such name. */
+  /**
+   * The records of a name below the apex; null if the catalog has no such name. A zone tells the
+   * lookup the freshness of all data that it has read.
+   */
   @Nullable NameRecords find(Lookup lookup);
 
   /**
@@ -24,7 +30,8 @@ interface Zone {
    * @param catalog the state to answer from
    * @param index what this server has derived from that state
    * @param context the client and the time of the query
-   * @param imports the services of linked datacenters
+   * @param loads asks the sources of the catalog for what the query needs
+   * @param read collects the freshness of the data that the result depends on
    */
   record Lookup(
       Name name,
@@ -33,5 +40,48 @@ interface Zone {
       CatalogSnapshot catalog,
       CatalogIndex index,
       SelectionContext context,
-      ServiceImports imports) {}
+      ServiceLoads loads,
+      DataRead read) {
+
+    /** The view of a service in the local catalog, on which the result now depends. */
+    ServiceView service(String service) {
+      ServiceView view = catalog.service(service);
+      if (view.freshness().isUnknown()) {
+        loads.start(service, true);
+      }
+      read.add(view.freshness());
+      return view;
+    }
+
+    /** Makes the result depend on the lists of all nodes and services. */
+    void dependOnLists() {
+      if (catalog.freshness().isUnknown()) {
+        loads.start(ServiceCatalog.NO_SERVICE, true);
+      }
+      read.add(catalog.freshness());
+    }
+
+    /**
+     * The result for a name that could have records, but has none in the catalog. Only current data
+     * shows that it is an empty non-terminal.
+     *
+     * @param hasNamesBelow whether the catalog has names below it
+     */
+    @Nullable NameRecords withoutRecords(boolean hasNamesBelow) {
+      return hasNamesBelow && read.freshness().isCurrent() ? NameRecords.NONE : null;
+    }
+  }
+
+  /** The freshness of the data that one lookup has read. */
+  final class DataRead {
+    private Freshness freshness = Freshness.CURRENT;
+
+    void add(Freshness more) {
+      freshness = freshness.and(more);
+    }
+
+    Freshness freshness() {
+      return freshness;
+    }
+  }
 }

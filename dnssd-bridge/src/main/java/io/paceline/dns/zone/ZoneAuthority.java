@@ -77,9 +77,13 @@ final class ZoneAuthority {
   }
 
   /** The name server's own name. */
-  NameRecords server(Name owner, CatalogSnapshot catalog) {
-    IpAddress address = address(catalog);
-    return address == null ? NameRecords.NONE : new AddressRecords(owner, address, nodeTtl, false);
+  @Nullable NameRecords server(Zone.Lookup lookup) {
+    IpAddress address = address(lookup.catalog());
+    if (address != null) {
+      return new AddressRecords(lookup.name(), address, nodeTtl, false);
+    }
+    lookup.dependOnLists();
+    return lookup.withoutRecords(true);
   }
 
   /** The records at the zone apex. */

@@ -10,7 +10,7 @@ import io.paceline.dns.config.UpdateConfig;
 import io.paceline.dns.config.UpdateKey;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.AwaitsHosts;
-import io.paceline.dns.query.QueryOutcome.AwaitsImport;
+import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
 import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.query.QueryOutcome.Dropped;
 import io.paceline.dns.query.QueryOutcome.Forwarded;
@@ -76,13 +76,13 @@ class QueryProcessorTest {
     world.linkSlowly("dc2");
     var server = new WireExchange(config.build(), world.catalog);
     var first = (Deferred) ask(server, "first.service.consul");
-    for (int i = 1; i < QueryProcessor.AWAITING_IMPORT_MAX; i++) {
-      assertThat(ask(server, "s" + i + ".service.consul")).isInstanceOf(AwaitsImport.class);
+    for (int i = 1; i < QueryProcessor.AWAITING_LOAD_MAX; i++) {
+      assertThat(ask(server, "s" + i + ".service.consul")).isInstanceOf(AwaitsLoad.class);
     }
 
     assertThat(ask(server, "web.service.consul")).isInstanceOf(Answered.class);
     server.processor.resume(first, false, 0);
-    assertThat(ask(server, "db.service.consul")).isInstanceOf(AwaitsImport.class);
+    assertThat(ask(server, "db.service.consul")).isInstanceOf(AwaitsLoad.class);
   }
 
   @Test

@@ -20,7 +20,7 @@ import io.paceline.dns.wire.ResponseEncoder;
 import io.paceline.dns.zone.DnsQuestion;
 import io.paceline.dns.zone.DnsResponder;
 import io.paceline.dns.zone.QuerySource;
-import io.paceline.dns.zone.ServiceImports;
+import io.paceline.dns.zone.ServiceLoads;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -239,7 +239,7 @@ class ResponseCacheTest {
             false,
             QuerySource.HERE,
             new HostCache.Lookups(new HostCache(), 0),
-            new ServiceImports(catalog, false),
+            new ServiceLoads(catalog),
             0);
     var responder = new DnsResponder(DnsConfig.builder().build());
     DnsResponse response = responder.respond(question, catalog.snapshot());

@@ -3,6 +3,9 @@ package io.paceline.dns.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
@@ -10,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Message;
@@ -17,88 +22,147 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Responses when the catalog has lost its source. */
+/** Responses from a catalog that is not current. */
 class StalenessTest {
+  private static final Freshness UNKNOWN = Freshness.unknown("no seed has answered");
+
   private final FixedCatalog catalog =
       new FixedCatalog()
           .node("n1", "10.0.0.1", Map.of())
-          .instance(ServiceInstance.builder("web").node("n1").port(80));
+          .node("a.rack", "10.0.0.2", Map.of())
+          .instance(ServiceInstance.builder("web").node("n1").port(80).tags(List.of("a.b")))
+          .instance(ServiceInstance.builder("alias").node("n1").address("no.service.consul"))
+          .instance(
+              ServiceInstance.builder("down")
+                  .node("n1")
+                  .checks(List.of(CheckReport.builder("c", HealthStatus.CRITICAL).build())));
+  private final WireExchange server =
+      server(DnsConfig.builder().reverseZones(List.of("10.in-addr.arpa")));
+
+  private static Freshness staleFor(Duration age) {
+    return Freshness.stale(System.nanoTime() - age.toNanos(), "Consul is unreachable");
+  }
 
   private WireExchange server(DnsConfig.Builder config) {
     return new WireExchange(config.build(), catalog);
   }
 
   private static Message resolve(WireExchange server, String name) {
-    return WireExchange.parse(server.send(WireExchange.query(name, Type.SRV, 1_232), false));
+    return server.udp(WireExchange.query(name, Type.SRV, 1_232));
   }
 
-  private static List<Integer> reasons(Message response) {
-    return response.getOPT().getOptions(EDNSOption.Code.EDNS_EXTENDED_ERROR).stream()
-        .map(option -> ((ExtendedErrorCodeOption) option).getErrorCode())
-        .toList();
+  private Message resolve(String name, String type) {
+    return server.udp(WireExchange.query(name, Type.value(type), 1_232));
   }
 
-  @Test
-  void fresh_response_has_no_extended_error() {
-    Message response = resolve(server(DnsConfig.builder().allowStale(false)), "web.service.consul");
-    assertThat(response.getSection(Section.ANSWER)).hasSize(1);
-    assertThat(reasons(response)).isEmpty();
-  }
-
-  @Test
-  void stale_response_is_served_with_an_extended_error_for_years_by_default() {
-    catalog.lostFor(Duration.ofDays(3_000));
-    WireExchange server = server(DnsConfig.builder());
-    Message response = resolve(server, "web.service.consul");
-    assertThat(response.getSection(Section.ANSWER)).hasSize(1);
-    assertThat(reasons(response)).containsExactly(3);
-    Message none = resolve(server, "nosuch.service.consul");
-    assertThat(none.getRcode()).isEqualTo(Rcode.NXDOMAIN);
-    assertThat(reasons(none)).containsExactly(19);
-    assertThat(server.counters.stale.sum()).isEqualTo(2);
-  }
-
-  @Test
-  void response_older_than_allowed_is_servfail_with_no_reachable_authority() {
-    WireExchange server = server(DnsConfig.builder().maxStale(Duration.ofSeconds(60)));
-    catalog.lostFor(Duration.ofSeconds(60));
-    assertThat(reasons(resolve(server, "web.service.consul"))).containsExactly(3);
-    catalog.lostFor(Duration.ofSeconds(61));
-    WireExchange later = server(DnsConfig.builder().maxStale(Duration.ofSeconds(60)));
-    for (String name : List.of("web.service.consul", "nosuch.service.consul", "consul")) {
-      Message response = resolve(later, name);
-      assertThat(response.getRcode()).as(name).isEqualTo(Rcode.SERVFAIL);
-      assertThat(reasons(response)).containsExactly(22);
-      assertThat(response.getSection(Section.ANSWER)).isEmpty();
+  /** The rcode, the number of answers and the extended errors. */
+  private static String summary(Message response) {
+    StringBuilder text = new StringBuilder(Rcode.string(response.getRcode()));
+    text.append(' ').append(response.getSection(Section.ANSWER).size());
+    for (EDNSOption option : response.getOPT().getOptions(EDNSOption.Code.EDNS_EXTENDED_ERROR)) {
+      var error = (ExtendedErrorCodeOption) option;
+      text.append(", ").append(error.getErrorCode());
+      text.append(error.getText() == null ? "" : " " + error.getText());
     }
-    assertThat(later.counters.failures.sum()).as("no bug of ours").isZero();
+    return text.toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "no.service.consul, A, NXDOMAIN 0",
+    "no.service.dc1.consul, A, NXDOMAIN 0",
+    "down.service.consul, A, NXDOMAIN 0",
+    "v2.web.service.consul, A, NXDOMAIN 0",
+    "b.web.service.consul, A, NOERROR 0",
+    "_no._tcp.service.consul, SRV, NXDOMAIN 0",
+    "_web._v2.consul, SRV, NXDOMAIN 0",
+    "alias.service.consul, A, NXDOMAIN 1",
+    "no.node.consul, A, NXDOMAIN 0",
+    "rack.node.consul, A, NOERROR 0",
+    "web.service.paris.consul, A, NXDOMAIN 0",
+    "paris.consul, NS, NXDOMAIN 0",
+    "9.0.0.10.in-addr.arpa, PTR, NXDOMAIN 0",
+    "9.10.in-addr.arpa, PTR, NXDOMAIN 0",
+    "9.0.168.192.in-addr.arpa, PTR, 'REFUSED 0, 20'",
+    "_no._tcp.dnssd.consul, PTR, NXDOMAIN 0",
+    "_v2._sub._web._tcp.dnssd.consul, PTR, NXDOMAIN 0",
+    "no._web._tcp.dnssd.consul, SRV, NXDOMAIN 0",
+    "no.node.dc1.dnssd.consul, A, NXDOMAIN 0",
+    "n1.node.paris.dnssd.consul, A, NXDOMAIN 0"
+  })
+  void only_a_current_catalog_denies_a_name(String name, String type, String denial) {
+    assertThat(summary(resolve(name, type))).isEqualTo(denial);
+    catalog.freshness(UNKNOWN);
+    assertThat(summary(resolve(name, type))).isEqualTo("SERVFAIL 0, 14 no seed has answered");
+    catalog.freshness(staleFor(Duration.ofSeconds(1)));
+    assertThat(summary(resolve(name, type))).isEqualTo("SERVFAIL 0, 22 Consul is unreachable");
+    catalog.freshness(Freshness.CURRENT);
+    assertThat(summary(resolve(name, type))).isEqualTo(denial);
+    assertThat(server.counters.failures.sum()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "web.service.consul, A, NOERROR 1",
+    "web.service.consul, AAAA, NOERROR 0",
+    "_web._tcp.consul, SRV, NOERROR 1",
+    "n1.node.consul, A, NOERROR 1",
+    "1.0.0.10.in-addr.arpa, PTR, NOERROR 1",
+    "_web._tcp.dnssd.consul, PTR, NOERROR 1",
+    "_services._dns-sd._udp.dnssd.consul, PTR, NOERROR 2"
+  })
+  void known_name_is_marked_exactly_while_it_is_not_current(
+      String name, String type, String answer) {
+    for (Freshness freshness : List.of(UNKNOWN, staleFor(Duration.ofDays(3_000)))) {
+      catalog.freshness(Freshness.CURRENT);
+      assertThat(summary(resolve(name, type))).isEqualTo(answer);
+      catalog.freshness(freshness);
+      assertThat(summary(resolve(name, type))).isEqualTo(answer + ", 3");
+      assertThat(summary(resolve(name, type))).as("cached").isEqualTo(answer + ", 3");
+    }
+    assertThat(server.counters.stale.sum()).isEqualTo(4);
+  }
+
+  /** A resolver that minimizes its queries (RFC 9156) must get past these to the known names. */
+  @ParameterizedTest
+  @CsvSource({
+    "consul, SOA, NOERROR 1",
+    "service.consul, A, NOERROR 0",
+    "dc1.consul, A, NOERROR 0",
+    "_tcp.dnssd.consul, A, NOERROR 0",
+    "0a000009.addr.consul, A, NOERROR 1",
+    "web.query.consul, A, NXDOMAIN 0",
+    "example.org, A, 'REFUSED 0, 20'"
+  })
+  void name_that_no_catalog_can_change_is_answered_as_always(
+      String name, String type, String answer) {
+    catalog.freshness(UNKNOWN);
+    assertThat(summary(resolve(name, type))).isEqualTo(answer);
+  }
+
+  @Test
+  void long_reason_is_cut_at_a_character() {
+    catalog.freshness(Freshness.unknown("x" + "ä".repeat(500)));
+    assertThat(summary(resolve("no.service.consul", "A")))
+        .isEqualTo("SERVFAIL 0, 14 x" + "ä".repeat(74));
+  }
+
+  @Test
+  void response_older_than_allowed_is_servfail() {
+    WireExchange limited = server(DnsConfig.builder().maxStale(Duration.ofHours(2)));
+    catalog.freshness(staleFor(Duration.ofHours(1)));
+    assertThat(summary(resolve(limited, "web.service.consul"))).isEqualTo("NOERROR 1, 3");
+    catalog.freshness(staleFor(Duration.ofHours(3)));
+    assertThat(summary(resolve(limited, "web.service.consul")))
+        .isEqualTo("SERVFAIL 0, 22 Consul is unreachable");
   }
 
   @Test
   void stale_data_is_not_served_unless_allowed() {
-    catalog.lostFor(Duration.ofMillis(1));
-    WireExchange server =
-        server(DnsConfig.builder().allowStale(false).maxStale(Duration.ofDays(1)));
-    assertThat(resolve(server, "web.service.consul").getRcode()).isEqualTo(Rcode.SERVFAIL);
-  }
-
-  @Test
-  void external_name_is_refused_however_old_the_catalog_is() {
-    catalog.lostFor(Duration.ofDays(1));
-    Message response = resolve(server(DnsConfig.builder().allowStale(false)), "example.org");
-    assertThat(response.getRcode()).isEqualTo(Rcode.REFUSED);
-    assertThat(reasons(response)).containsExactly(20);
-  }
-
-  @Test
-  void source_that_comes_back_is_noticed_within_a_second() {
-    catalog.lostFor(Duration.ofMinutes(1));
-    WireExchange server = server(DnsConfig.builder().allowStale(false));
-    assertThat(resolve(server, "web.service.consul").getRcode()).isEqualTo(Rcode.SERVFAIL);
-    catalog.lostFor(Duration.ZERO);
-    byte[] query = WireExchange.query("web.service.consul", Type.SRV, 1_232);
-    byte[] response = server.send(query, WireExchange.CLIENT, false, WireExchange.NOW_SECONDS + 1);
-    assertThat(WireExchange.parse(response).getRcode()).isEqualTo(Rcode.NOERROR);
+    WireExchange strict = server(DnsConfig.builder().allowStale(false));
+    assertThat(summary(resolve(strict, "web.service.consul"))).isEqualTo("NOERROR 1");
+    catalog.freshness(staleFor(Duration.ZERO));
+    assertThat(resolve(strict, "web.service.consul").getRcode()).isEqualTo(Rcode.SERVFAIL);
   }
 
   @Test

@@ -1,0 +1,52 @@
+package io.paceline.catalog.snapshot;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceView;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands in a cache for an immutable object that its owner replaces at each change, such as a view.
+ * Two tokens are equal if they stand for the same object. A token does not keep its object alive,
+ * so an entry that is never read again retains no old part of the catalog. Thread-safe.
+ */
+public final class ChangeToken extends WeakReference<Object> {
+  private final int hash;
+
+  private ChangeToken(Object value) {
+    super(value);
+    this.hash = value.getClass().hashCode();
+  }
+
+  /** The token of an object. */
+  public static ChangeToken of(Object value) {
+    return new ChangeToken(value);
+  }
+
+  /** A token of a view. A snapshot creates an empty view at each call, so its freshness serves. */
+  public static Object ofView(ServiceView view) {
+    return view.isEmpty() ? view.freshness() : of(view);
+  }
+
+  /** A token of all that the linked datacenters contribute to a response about a service. */
+  public static Object ofRemotes(CatalogSnapshot snapshot, String service) {
+    return snapshot.remotes().isEmpty()
+        ? List.of()
+        : snapshot.remotes().stream()
+            .map(one -> List.of(one.name(), ofView(one.catalog().service(service))))
+            .toList();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    Object value = get();
+    return this == other
+        || (value != null && other instanceof ChangeToken token && token.refersTo(value));
+  }
+
+  @Override
+  public int hashCode() {
+    return hash;
+  }
+}

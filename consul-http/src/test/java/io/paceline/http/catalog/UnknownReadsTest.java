@@ -1,0 +1,153 @@
+package io.paceline.http.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.http.TestAgent;
+import io.paceline.http.TestCatalog;
+import io.paceline.http.blocking.QueryIndexes;
+import io.paceline.http.routing.HttpReply;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reads of a catalog that is not current. */
+class UnknownReadsTest {
+  private static final Freshness UNKNOWN = Freshness.unknown("no seed has answered");
+  private static final Freshness STALE =
+      Freshness.stale(System.nanoTime() - Duration.ofHours(1).toNanos(), "Consul is unreachable");
+
+  private final TestCatalog catalog =
+      new TestCatalog()
+          .with(NodeEntry.builder("n1", "10.0.0.1", "dc1").build())
+          .with(ServiceInstance.builder("web").node("n1").port(80).build());
+  private final TestAgent agent = new TestAgent("self", node -> catalog);
+
+  @AfterEach
+  void close() {
+    agent.close();
+  }
+
+  private HttpReply get(String path) {
+    return agent.get("/v1/" + path);
+  }
+
+  private CompletableFuture<HttpReply> hold(String path) {
+    String index = get(path).headers().get(QueryIndexes.HEADER);
+    return agent.send("GET", "/v1/" + path + "&index=" + index, "");
+  }
+
+  private static void assertFails(HttpReply reply, Freshness freshness) {
+    assertThat(reply.status()).isEqualTo(500);
+    assertThat(reply.body().utf8()).contains(freshness.reason());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "health/service/db",
+        "health/service/db?passing",
+        "health/service/web?tag=v2",
+        "health/service/web?filter=Service.Port==1",
+        "health/checks/db",
+        "health/node/n2",
+        "health/state/critical",
+        "catalog/service/db",
+        "catalog/nodes?node-meta=rack:1",
+        "catalog/services?node-meta=rack:1",
+        "catalog/node/n2",
+        "catalog/node-services/n2",
+        "paceline/choose/db",
+        "paceline/services?service=web&service=db",
+        "paceline/targets?service=db"
+      })
+  void only_a_current_catalog_denies_something(String path) {
+    for (Freshness freshness : new Freshness[] {UNKNOWN, STALE}) {
+      catalog.with(Freshness.CURRENT);
+      assertThat(get(path).status()).isEqualTo(200);
+      catalog.with(freshness);
+      assertFails(get(path), freshness);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "catalog/services",
+        "catalog/nodes",
+        "catalog/node/n1",
+        "catalog/datacenters",
+        "paceline/services",
+        "paceline/targets"
+      })
+  void list_is_served_while_it_is_stale_but_not_while_it_is_incomplete(String path) {
+    HttpReply current = get(path);
+    catalog.with(UNKNOWN);
+    assertFails(get(path), UNKNOWN);
+    catalog.with(STALE);
+    assertThat(get(path).body()).isEqualTo(current.body());
+  }
+
+  @Test
+  void known_instances_are_served_and_marked_with_their_age() {
+    assertThat(get("health/service/web").headers())
+        .containsEntry("X-Consul-Knownleader", "true")
+        .containsEntry("X-Consul-Lastcontact", "0")
+        .doesNotContainKey("X-Paceline-Stale");
+    for (Freshness freshness : new Freshness[] {UNKNOWN, STALE}) {
+      catalog.with(freshness);
+      get("health/service/web"); // must not be cached with its age
+      long age = freshness.age().toMillis();
+      HttpReply reply = get("health/service/web");
+      assertThat(reply.body().utf8()).contains("10.0.0.1");
+      assertThat(reply.headers())
+          .containsEntry("X-Consul-Knownleader", "false")
+          .containsEntry("X-Paceline-Stale", "true");
+      assertThat(Long.parseLong(reply.headers().get("X-Consul-Lastcontact")))
+          .isBetween(age, freshness.age().toMillis());
+      assertThat(get("status/leader").body().utf8().strip()).isEqualTo("\"\"");
+    }
+  }
+
+  @Test
+  void client_can_refuse_stale_data() {
+    assertThat(get("health/service/web?consistent").status()).isEqualTo(200);
+    catalog.with(STALE);
+    assertThat(get("health/service/web?max_stale=2h").status()).isEqualTo(200);
+    assertThat(get("health/service/web?max_stale=soon").status()).isEqualTo(400);
+    assertFails(get("health/service/web?max_stale=1m"), STALE);
+    assertFails(get("health/service/web?consistent"), STALE);
+  }
+
+  @Test
+  void held_query_fails_only_when_its_read_would() {
+    CompletableFuture<HttpReply> known = hold("health/service/web?stale");
+    CompletableFuture<HttpReply> consistent = hold("health/service/web?consistent");
+    CompletableFuture<HttpReply> absent = hold("health/service/db?stale");
+    CompletableFuture<HttpReply> nodes = hold("catalog/nodes?stale");
+
+    catalog.with(STALE);
+    assertFails(consistent.join(), STALE);
+    assertFails(absent.join(), STALE);
+    catalog.with(UNKNOWN);
+    assertFails(nodes.join(), UNKNOWN);
+    catalog.with(ServiceInstance.builder("web").node("n1").port(81).build());
+    assertThat(known.join().body().utf8()).contains("\"Port\":81");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"health/service/db", "health/service/db?passing", "catalog/services"})
+  void read_waits_for_a_catalog_that_is_about_to_arrive(String path) {
+    catalog.with(UNKNOWN).loaded = new CompletableFuture<>();
+    CompletableFuture<HttpReply> first = agent.send("GET", "/v1/" + path, "");
+
+    catalog.with(ServiceInstance.builder("db").node("n1").build()).with(Freshness.CURRENT);
+    catalog.loaded.complete(null);
+    assertThat(first.join().body().utf8()).contains("\"db\"");
+  }
+}
