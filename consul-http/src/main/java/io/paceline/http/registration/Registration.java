@@ -14,13 +14,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * A service to register, still without a node, and its checks.
- *
- * @param source the input that both were parsed from; equal sources mean equal registrations
- */
-public record Registration(
-    ServiceInstance instance, List<HealthCheck> checks, ServiceDefinitionJson source) {
+/** A service to register, still without a node, and its checks. */
+public record Registration(ServiceInstance instance, List<HealthCheck> checks) {
   public Registration {
     checks = List.copyOf(checks);
   }
@@ -41,7 +36,7 @@ public record Registration(
       checks.add(
           CheckDefinitions.ofService(type, instance, "service:" + instance.id() + number, targets));
     }
-    return new Registration(instance, checks, json);
+    return new Registration(instance, checks);
   }
 
   /**
@@ -58,6 +53,33 @@ public record Registration(
       all.add(check);
     }
     draft.register(instance, all);
+  }
+
+  /**
+   * Makes the service match this definition, and disturbs nothing that already does: an unchanged
+   * check keeps its TTL, and a drain keeps its end.
+   *
+   * @param replaced as for {@link #applyTo}
+   */
+  public void reconcile(RegistryDraft draft, Predicate<String> replaced) {
+    draft
+        .service(instance.id())
+        .map(this::keepingWhatMatches)
+        .orElse(this)
+        .applyTo(draft, replaced);
+  }
+
+  private Registration keepingWhatMatches(RegisteredService present) {
+    ServiceInstance.Builder described = instance.toBuilder();
+    if (instance.drainingUntil().isPresent()) {
+      present.instance().drainingUntil().ifPresent(described::drainingUntil);
+    }
+    // The registry restarts a TTL unless it gets the object that is running.
+    List<HealthCheck> kept = new ArrayList<>(checks);
+    for (HealthCheck running : present.checks()) {
+      kept.replaceAll(check -> check.definition().equals(running.definition()) ? running : check);
+    }
+    return new Registration(described.build(), kept);
   }
 
   /** The IDs of the listed checks. */

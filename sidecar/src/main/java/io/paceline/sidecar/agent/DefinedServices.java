@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Syncs the agent's registrations with the definition files in a directory. It registers new and
- * changed services and deregisters removed ones. Services and checks that were registered over HTTP
- * are unaffected.
+ * Syncs the agent's registrations with the definition files in a directory. Each reload compares
+ * the definitions with the registry, so it also restores a service or check that was deregistered
+ * or changed meanwhile. Only the IDs are remembered, to deregister what is no longer defined.
+ * Services and checks that were registered over HTTP are unaffected.
  *
  * <p>The directory is read on {@link #reload} and polled every {@value #POLL_SECONDS} s, which
  * works on every file system. All work runs on one dedicated thread.
@@ -44,11 +44,11 @@ final class DefinedServices implements AutoCloseable {
       new LoggingScheduler(new OwnedThreads("paceline-service-files"));
 
   // Confined to that thread once it has started.
-  private final Map<String, Registration> applied = new TreeMap<>();
-  private Set<String> earlier = Set.of(); // from a previous run
+  private Set<String> serviceIds = Set.of(); // of the services that came from files
   private Set<String> checkIds = Set.of(); // of the registered checks that came from files
   private String seen = "";
   private boolean failed;
+  private long retryAtNanos;
 
   private DefinedServices(
       ServiceDirectory directory, ServiceRegistry registry, Optional<Path> dataDirectory) {
@@ -70,9 +70,10 @@ final class DefinedServices implements AutoCloseable {
   static DefinedServices start(
       ServiceDirectory directory, ServiceRegistry registry, Optional<Path> dataDirectory) {
     DefinedServices services = new DefinedServices(directory, registry, dataDirectory);
+    services.retryAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
     services.seen = directory.fingerprint();
     Map<String, Registration> defined = directory.read();
-    services.earlier = services.storedServiceIds.flatMap(StoredNames::read).orElse(Set.of());
+    services.serviceIds = services.storedServiceIds.flatMap(StoredNames::read).orElse(Set.of());
     services.checkIds = services.storedCheckIds.flatMap(StoredNames::read).orElse(Set.of());
     services.thread.execute(() -> services.apply(defined));
     services.thread.scheduleWithFixedDelay(
@@ -90,8 +91,10 @@ final class DefinedServices implements AutoCloseable {
     List<String> mistakes = new ArrayList<>();
     try {
       String now = directory.fingerprint();
-      if (force || !now.equals(seen)) {
+      boolean retry = failed && System.nanoTime() - retryAtNanos >= 0;
+      if (force || retry || !now.equals(seen)) {
         seen = now;
+        retryAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
         Map<String, Registration> defined = directory.reread(mistakes);
         mistakes.forEach(mistake -> log.error("{}; its earlier definitions stay", mistake));
         apply(defined);
@@ -108,20 +111,16 @@ final class DefinedServices implements AutoCloseable {
   }
 
   private void apply(Map<String, Registration> defined) {
-    Set<String> removed = new LinkedHashSet<>(earlier);
-    removed.addAll(applied.keySet());
+    Set<String> removed = new LinkedHashSet<>(serviceIds);
     removed.removeAll(defined.keySet());
     failed = false;
     removed.removeIf(this::deregister);
     defined.forEach(this::register);
-    earlier = removed;
     Set<String> known = new LinkedHashSet<>(removed);
     known.addAll(defined.keySet());
+    serviceIds = known;
     storedServiceIds.ifPresent(names -> names.write(known));
     rememberChecks(defined.values());
-    if (failed) { // the disk may have been full
-      thread.schedule(() -> poll(true), RETRY_SECONDS, TimeUnit.SECONDS);
-    }
   }
 
   /** After a failure, a check that is no longer defined may still be registered. */
@@ -133,28 +132,18 @@ final class DefinedServices implements AutoCloseable {
   }
 
   private void register(String id, Registration wanted) {
-    Registration before = applied.get(id);
-    if (before != null && before.source().equals(wanted.source())) {
-      return;
-    }
     Predicate<String> fromFile = checkIds::contains; // the set is replaced, never modified
     CompletableFuture<Void> change =
         registry.change(
             draft -> {
-              wanted.applyTo(draft, fromFile);
+              wanted.reconcile(draft, fromFile);
               return null;
             });
-    if (done("register", id, change)) {
-      applied.put(id, wanted);
-    }
+    done("register", id, change);
   }
 
   private boolean deregister(String id) {
-    boolean done = done("deregister", id, registry.deregister(id));
-    if (done) {
-      applied.remove(id);
-    }
-    return done;
+    return done("deregister", id, registry.deregister(id));
   }
 
   private boolean done(String what, String id, CompletableFuture<?> change) {

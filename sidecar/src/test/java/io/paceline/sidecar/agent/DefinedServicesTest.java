@@ -1,0 +1,79 @@
+package io.paceline.sidecar.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.http.checks.CheckTargets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class DefinedServicesTest {
+  @TempDir private Path files;
+
+  private GossipNode node;
+  private ServiceRegistry registry;
+  private DefinedServices defined;
+
+  @BeforeEach
+  void start() throws IOException {
+    Files.writeString(
+        files.resolve("web.yaml"), "{service: {name: web, port: 80, check: {id: up, ttl: 1h}}}");
+    node = GossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).build());
+    registry = node.catalog();
+    ServiceDirectory directory = new ServiceDirectory(files, CheckTargets.THIS_HOST);
+    defined = DefinedServices.start(directory, registry, Optional.empty());
+    reload();
+  }
+
+  @AfterEach
+  void close() {
+    defined.close();
+    node.close();
+  }
+
+  private void reload() {
+    assertThat(defined.reload().join()).isEmpty();
+  }
+
+  @Test
+  void a_reload_restores_a_deregistered_service() {
+    registry.deregister("web").join();
+    reload();
+    assertThat(registry.registrations()).extracting(ServiceInstance::id).containsExactly("web");
+    assertThat(registry.checks()).containsOnlyKeys("up");
+  }
+
+  @Test
+  void a_reload_restores_a_changed_port_and_a_removed_check_and_keeps_other_checks() {
+    HealthCheck other = HealthCheck.ttl(Duration.ofHours(1)).id("other").build();
+    registry.register(ServiceInstance.builder("web").port(81).build(), List.of(other)).join();
+    reload();
+    assertThat(registry.registrations()).extracting(ServiceInstance::port).containsExactly(80);
+    assertThat(registry.checks()).containsOnlyKeys("up", "other");
+  }
+
+  @Test
+  void a_reload_leaves_an_unchanged_check_running() {
+    HealthCheck running = registry.checks().values().iterator().next().check();
+    reload();
+    assertThat(registry.checks().values())
+        .extracting(RegisteredCheck::check)
+        .singleElement()
+        .isSameAs(running);
+  }
+}
