@@ -7,7 +7,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.catalog.local.RegistryOwner;
-import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.local.StoredService;
 import io.paceline.http.routing.HttpReply;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +93,7 @@ class HttpApiTest {
     }
 
     @Override
-    public CompletableFuture<Void> store(Map<String, RegisteredService> services) {
+    public CompletableFuture<Void> store(Map<String, StoredService> services) {
       return CompletableFuture.completedFuture(null);
     }
 

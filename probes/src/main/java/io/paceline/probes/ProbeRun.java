@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -46,8 +45,6 @@ import org.jspecify.annotations.Nullable;
 final class ProbeRun {
   /** A pool would keep a chunk of megabytes for a few small messages. */
   private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false);
-
-  private static final long RESOLVER_RETRY_MILLIS = 50;
 
   private final EventLoop loop;
   private final TargetResolver resolver;
@@ -86,15 +83,7 @@ final class ProbeRun {
   /** Resolved on each run, since addresses may change. */
   CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
     requireRunning();
-    return resolver
-        .resolve(target)
-        .orElseGet(() -> resolveLater(target))
-        .whenCompleteAsync((addresses, failure) -> {}, loop);
-  }
-
-  private CompletableFuture<List<InetAddress>> resolveLater(HostAndPort target) {
-    return toFuture(loop.schedule(() -> target, RESOLVER_RETRY_MILLIS, TimeUnit.MILLISECONDS))
-        .thenCompose(this::resolve);
+    return resolver.resolve(target).whenCompleteAsync((addresses, failure) -> {}, loop);
   }
 
   // Channels.

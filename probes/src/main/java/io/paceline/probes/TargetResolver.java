@@ -8,7 +8,6 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -21,8 +20,8 @@ import java.util.function.Predicate;
 /**
  * Finds the addresses of a target, and rejects hosts that checks may not reach. It asks the JVM's
  * resolver, so that a check sees the same addresses as the application. That call blocks, so each
- * name that is being resolved has a thread, however many probes wait for it. Called on the event
- * loop.
+ * name that is being resolved has a thread, however many probes wait for it. No name waits for
+ * another one. Called on the event loop.
  */
 final class TargetResolver {
   /** {@link InetAddress#getAllByName}, which does not block for an IP address. */
@@ -31,7 +30,9 @@ final class TargetResolver {
     InetAddress[] addresses(String host) throws UnknownHostException;
   }
 
-  static final int THREADS_MAX = 32;
+  /** Clients of the HTTP API choose the names. Each one that hangs holds a stack of its own. */
+  static final int THREADS_MAX = 1_024;
+
   private static final long IDLE_SECONDS = 30;
 
   private final Predicate<? super InetAddress> reachable;
@@ -51,25 +52,26 @@ final class TargetResolver {
             0, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
   }
 
-  /** The addresses, completed on any thread; absent if all threads are busy with other names. */
-  Optional<CompletableFuture<List<InetAddress>>> resolve(HostAndPort target) {
+  /** The addresses, completed on any thread. Fails at once at the limit of threads. */
+  CompletableFuture<List<InetAddress>> resolve(HostAndPort target) {
     String host = target.host();
     CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();
     if (target.isIpAddress()) {
       lookUp(host, addresses);
-      return Optional.of(addresses);
+      return addresses;
     }
     CompletableFuture<List<InetAddress>> earlier = pending.putIfAbsent(host, addresses);
     if (earlier != null) {
-      return Optional.of(earlier);
+      return earlier;
     }
     try {
       workers.execute(() -> lookUp(host, addresses));
-      return Optional.of(addresses);
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException | OutOfMemoryError e) { // or the system has no thread left
       pending.remove(host);
-      return Optional.empty();
+      addresses.completeExceptionally(
+          new IOException("could not resolve " + host + ": too many lookups are hanging", e));
     }
+    return addresses;
   }
 
   private void lookUp(String host, CompletableFuture<List<InetAddress>> addresses) {
@@ -79,7 +81,7 @@ final class TargetResolver {
         throw new IOException(host + " is not an address that checks may reach");
       }
       addresses.complete(found);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       addresses.completeExceptionally(e);
     } finally {
       pending.remove(host);

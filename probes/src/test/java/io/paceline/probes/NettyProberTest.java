@@ -80,14 +80,13 @@ class NettyProberTest {
   }
 
   @Test
-  void names_beyond_the_limit_of_threads_wait_and_addresses_do_not() {
+  void many_names_that_hang_delay_no_other_name() {
     List<CompletableFuture<CheckResult>> waiting = new ArrayList<>();
-    for (int i = 0; i < 2 * TargetResolver.THREADS_MAX; i++) {
+    for (int i = 0; i < 100; i++) {
       waiting.add(run(HealthCheck.tcp("slow-" + i, port)));
     }
-    assertThat(run(HealthCheck.tcp("127.0.0.1", port)).join().status())
-        .isEqualTo(HealthStatus.PASSING);
-    assertThat(threads()).hasSize(1 + TargetResolver.THREADS_MAX);
+    assertThat(run(HealthCheck.tcp("fast", port)).join().status()).isEqualTo(HealthStatus.PASSING);
+    assertThat(waiting).noneMatch(CompletableFuture::isDone);
 
     slowNames.complete(null);
     assertThat(waiting).allMatch(run -> run.join().status() == HealthStatus.PASSING);

@@ -1,7 +1,11 @@
 package io.paceline.catalog.local;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
+
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
@@ -74,13 +78,27 @@ final class AliasChecks {
   void onChange() {
     if (!due && !aliases.isEmpty()) {
       due = true;
-      timer.schedule(DELAY_NANOS, this::evaluate);
+      timer.schedule(DELAY_NANOS, this::evaluateAll);
     }
   }
 
-  private void evaluate() {
+  private void evaluateAll() {
     due = false;
-    aliases.forEach((running, serviceKey) -> running.set(result(serviceKey, running)));
+    aliases.keySet().forEach(this::evaluate);
+  }
+
+  /**
+   * Only a current catalog shows that another node is healthy, and an unknown one shows nothing.
+   * Without a result, the check keeps its status until that expires.
+   */
+  void evaluate(RunningCheck running) {
+    CheckSource.Alias alias = (CheckSource.Alias) running.source();
+    Freshness freshness = isLocal(alias) ? Freshness.CURRENT : catalog.get().snapshot().freshness();
+    CheckResult result = result(requireNonNull(aliases.get(running)), running);
+    if (freshness.isCurrent()
+        || (freshness.isStale() && result.status() == HealthStatus.CRITICAL)) {
+      running.report(result);
+    }
   }
 
   private CheckResult result(String serviceKey, RunningCheck running) {
@@ -102,13 +120,14 @@ final class AliasChecks {
 
   /** Without the alias check itself, which would keep itself critical. */
   private Optional<Stream<CheckReport>> localChecks(String id, String ownKey, String ownCheckId) {
-    Map<String, LocalService> services = local.get().services();
-    if (!id.isEmpty() && !services.containsKey(id)) {
+    ServiceTable services = local.get().services();
+    if (!id.isEmpty() && services.get(id) == null) {
       return Optional.empty();
     }
     List<CheckReport> checks = new ArrayList<>();
     for (String key : List.of(RegisteredService.NODE, id)) {
-      ServiceInstance instance = services.getOrDefault(key, LocalService.node()).instance();
+      ServiceInstance instance =
+          requireNonNullElseGet(services.get(key), LocalService::node).instance();
       checks.addAll(
           (key.equals(ownKey) ? instance.toBuilder().removeCheck(ownCheckId).build() : instance)
               .checks());

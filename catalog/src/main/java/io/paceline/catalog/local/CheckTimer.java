@@ -19,8 +19,8 @@ interface CheckTimer extends AutoCloseable {
   /** Runs a task on the timer's thread after a delay. */
   Pending schedule(long delayNanos, Runnable task);
 
-  /** Runs a blocking task on a worker immediately; false if all workers are busy. */
-  boolean block(Runnable task);
+  /** Runs a blocking task on a worker immediately. After {@link #close}, drops it. */
+  void block(Runnable task);
 
   @Override
   void close();

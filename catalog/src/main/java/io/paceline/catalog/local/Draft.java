@@ -18,15 +18,12 @@ import java.util.function.UnaryOperator;
 final class Draft implements RegistryDraft {
   private final String nodeName;
   private final LongSupplier epochMillis;
-  private final Map<String, LocalService> before;
+  private final ServiceTable before;
 
   /** Empty for a service that was removed. */
   private final Map<String, Optional<LocalService>> changed = new LinkedHashMap<>();
 
-  /**
-   * @param before never changed here
-   */
-  Draft(String nodeName, LongSupplier epochMillis, Map<String, LocalService> before) {
+  Draft(String nodeName, LongSupplier epochMillis, ServiceTable before) {
     this.nodeName = nodeName;
     this.epochMillis = epochMillis;
     this.before = before;
@@ -40,10 +37,10 @@ final class Draft implements RegistryDraft {
 
   @Override
   public List<RegisteredService> services() {
-    Map<String, LocalService> all = new LinkedHashMap<>(before);
-    changed.forEach((id, now) -> now.ifPresentOrElse(s -> all.put(id, s), () -> all.remove(id)));
-    all.remove(RegisteredService.NODE);
-    return List.copyOf(all.values());
+    return before.with(changed).all().stream()
+        .filter(service -> !service.isNode())
+        .map(RegisteredService.class::cast)
+        .toList();
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the checks of local services, indexed by service and id. It reports results and does not
@@ -29,6 +30,9 @@ final class HealthChecks {
      * again after the same time if the check still runs.
      */
     void onCriticalForTooLong(String serviceId, HealthCheck check);
+
+    /** A result is valid for notably longer than its stored times say. */
+    void onRenewed();
   }
 
   private final Listener listener;
@@ -55,16 +59,19 @@ final class HealthChecks {
    * Replaces the running checks of a service. Unchanged checks keep running; a TTL that is
    * registered again restarts, as in Consul.
    *
-   * @param atOnce whether new probes run now instead of at a random moment of their first interval
+   * @param restored the times of the checks that continue after a restart, by id
    */
-  void run(LocalService service, boolean atOnce) {
+  void run(LocalService service, Map<String, CheckTimes> restored) {
     String id = service.key();
     Map<String, RunningCheck> before = byService.getOrDefault(id, Map.of());
     Map<String, RunningCheck> now = new LinkedHashMap<>();
     for (HealthCheck check : service.checks()) {
       RunningCheck running = before.get(check.id());
       if (running == null || !isSame(running.check(), check)) {
-        running = start(id, check, service.result(check), atOnce);
+        if (running != null && check.isTtl()) {
+          listener.onRenewed(); // an unchanged registration is not stored
+        }
+        running = start(id, check, service.result(check), restored.get(check.id()));
       }
       now.put(check.id(), running);
     }
@@ -84,7 +91,8 @@ final class HealthChecks {
             && wanted.definition().equals(running.definition()));
   }
 
-  private RunningCheck start(String id, HealthCheck check, CheckReport last, boolean atOnce) {
+  private RunningCheck start(
+      String id, HealthCheck check, CheckReport last, @Nullable CheckTimes restored) {
     RunningCheck.Listener resultListener =
         new RunningCheck.Listener() {
           @Override
@@ -96,11 +104,40 @@ final class HealthChecks {
           public void onCriticalForTooLong(HealthCheck critical) {
             listener.onCriticalForTooLong(id, critical);
           }
+
+          @Override
+          public void onRenewed() {
+            listener.onRenewed();
+          }
+
+          @Override
+          public void onAliasDue(RunningCheck alias) {
+            aliases.evaluate(alias);
+          }
         };
     RunningCheck started = new RunningCheck(check, last, timer, random, prober, resultListener);
-    started.start(atOnce);
+    if (restored == null) {
+      started.start();
+    } else {
+      started.resume(restored);
+    }
     aliases.onStarted(id, started);
     return started;
+  }
+
+  /** A service with the present times of its checks, which need not have started yet. */
+  StoredService toStore(LocalService service, long epochMillis) {
+    Map<String, RunningCheck> started = byService.getOrDefault(service.key(), Map.of());
+    Map<String, CheckTimes> times = new HashMap<>();
+    for (HealthCheck check : service.checks()) {
+      RunningCheck running = started.get(check.id());
+      times.put(
+          check.id(),
+          running != null && isSame(running.check(), check)
+              ? running.timesToStore(epochMillis)
+              : RunningCheck.initialTimes(check, epochMillis));
+    }
+    return new StoredService(service.key(), service.instance(), service.checks(), times);
   }
 
   /** Ends all checks of a service. */

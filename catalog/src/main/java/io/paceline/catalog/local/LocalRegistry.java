@@ -14,10 +14,10 @@ import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
  * change:                 draft -> reserve room -> store -> publish -> the future completes
  * new status of a check:  publish at once -> store soon
  * new output of a check:  show in this registry at once -> publish within 5 minutes
+ * same result again:      store its new deadline within a second, if that has moved notably
  * </pre>
  *
  * <p>A change that fails to be drafted, reserved or stored has had no effect, and the reservation
@@ -62,6 +63,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   /** Results that arrive within this time are stored together. */
   private static final Duration STORE_DELAY = Duration.ofMillis(100);
+
+  /** However many reports arrive, they cost at most one write in this time. */
+  private static final Duration RENEWAL_DELAY = Duration.ofSeconds(1);
 
   private static final Duration STORE_RETRY = Duration.ofSeconds(5);
   private static final Duration STORE_AT_CLOSE = Duration.ofSeconds(2);
@@ -108,10 +112,11 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   /** Results were published that are not stored. */
   private boolean resultsUnstored;
 
-  /** An output has changed, which is not worth a write of its own. */
-  private boolean outputsUnstored;
+  /** A write of renewed deadlines is scheduled. */
+  private boolean renewalsDue;
 
   private boolean storeFailureLogged;
+  private boolean closed; // guarded by this
 
   /**
    * An empty registry.
@@ -238,7 +243,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   /** Applies each change on top of those before it. One that throws fails, and has no effect. */
   private Batch draft() {
-    Map<String, LocalService> services = new LinkedHashMap<>(state.services());
+    ServiceTable services = state.services();
     Map<String, Optional<LocalService>> changes = new LinkedHashMap<>();
     List<Call<?>> calls = new ArrayList<>();
     for (int i = 0; i < batchChangesMax && !waiting.isEmpty(); i++) {
@@ -248,7 +253,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
         call.applyTo(draft);
         calls.add(call);
         changes.putAll(draft.changed());
-        RegistryState.apply(services, draft.changed());
+        services = services.with(draft.changed());
       } catch (Throwable e) { // the caller's code; even an Error belongs to the caller
         call.fail(e);
       }
@@ -279,7 +284,17 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   }
 
   private CompletableFuture<Void> store(RegistryState whole) {
-    return owner.store(Collections.unmodifiableMap(whole.services()));
+    return owner.store(toStore(whole));
+  }
+
+  private Map<String, StoredService> toStore(RegistryState whole) {
+    long now = epochMillis.getAsLong();
+    Map<String, StoredService> stored = new LinkedHashMap<>();
+    whole
+        .services()
+        .all()
+        .forEach(service -> stored.put(service.key(), running.toStore(service, now)));
+    return stored;
   }
 
   /**
@@ -296,7 +311,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
           latest.put(id, now.map(service -> before.map(service::withResultsOf).orElse(service)));
           RegistryLog.onChange(id, before, now);
         });
-    replace(latest, /* checkAtOnce= */ false);
+    replace(latest);
     batch.calls.forEach(pending::remove); // stored: close() must not fail them
     publish(batch.modified, reservation::publish)
         .whenComplete((ok, failure) -> batch.calls.forEach(call -> call.complete(failure)));
@@ -312,6 +327,11 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
         waiting.addFirst(batch.calls.get(i));
       }
     } else {
+      if (noRoom && size == 1) {
+        LOG.warn(
+            "rejected a change of this node's services: {}",
+            DisplayText.excerpt(String.valueOf(cause.getMessage())));
+      }
       batch.calls.forEach(call -> call.fail(cause));
     }
     if (batch.withResults) {
@@ -324,12 +344,12 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   }
 
   /** Changes the state, and starts and stops checks to match it. */
-  private void replace(Map<String, Optional<LocalService>> changes, boolean checkAtOnce) {
+  private void replace(Map<String, Optional<LocalService>> changes) {
     if (!changes.isEmpty()) {
       state = state.with(changes);
       changes.forEach(
           (id, service) ->
-              service.ifPresentOrElse(s -> running.run(s, checkAtOnce), () -> running.stop(id)));
+              service.ifPresentOrElse(s -> running.run(s, Map.of()), () -> running.stop(id)));
     }
   }
 
@@ -369,7 +389,19 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
       } else {
         deferredOutputs.computeIfAbsent(
             id, key -> timer.schedule(OUTPUT_DELAY.toNanos(), () -> publishResults(id)));
-        outputsUnstored = true;
+      }
+    }
+
+    @Override
+    public void onRenewed() {
+      if (!renewalsDue) {
+        renewalsDue = true;
+        timer.schedule(
+            RENEWAL_DELAY.toNanos(),
+            () -> {
+              renewalsDue = false;
+              storeResultsIn(Duration.ZERO);
+            });
       }
     }
 
@@ -415,18 +447,24 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   // Restart and close.
 
   /**
-   * Restores stored services into an empty registry. Each check keeps its last status and runs
-   * immediately. Services that exceed the catalog's limits are logged and dropped.
+   * Restores stored services into an empty registry. A check keeps its last status unless that has
+   * expired during the downtime. Services that exceed the catalog's limits are logged and dropped.
    *
    * @return completes when every reader at this node sees the services
    */
-  public CompletableFuture<Void> restore(Map<String, RegisteredService> stored) {
+  public CompletableFuture<Void> restore(Map<String, StoredService> stored) {
     return runUntilPublished(
         () -> {
+          long now = epochMillis.getAsLong();
           Map<String, Optional<LocalService>> restored = new LinkedHashMap<>();
           stored.forEach(
-              (id, service) -> restored.put(id, Optional.of(LocalService.afterRestart(service))));
-          replace(restored, /* checkAtOnce= */ true);
+              (id, before) -> {
+                StoredService aged = before.at(now);
+                LocalService service = LocalService.restored(aged);
+                restored.put(id, Optional.of(service));
+                running.run(service, aged.times());
+              });
+          state = state.with(restored);
           restored.keySet().stream().filter(id -> !id.isEmpty()).forEach(this::publishRestored);
         });
   }
@@ -439,7 +477,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
                   () -> {
                     String reason = Futures.unwrap(failure).getMessage();
                     LOG.warn("could not restore service {}; dropping it: {}", id, reason);
-                    replace(Map.of(id, Optional.empty()), /* checkAtOnce= */ false);
+                    replace(Map.of(id, Optional.empty()));
                   });
               return null;
             });
@@ -448,16 +486,15 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   /** The registry's threads have ended when it returns. Idempotent. */
   @Override
   public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
     timer.close();
-    running.stopAll();
-    prober.close();
 
-    // This also overwrites a batch that is being stored: its callers get an error, so it must not
-    // be there after a restart.
-    if (resultsUnstored || outputsUnstored || writing) {
-      resultsUnstored = false;
-      outputsUnstored = false;
-      writing = false;
+    // The checks get their exact deadlines and last outputs. This also overwrites a batch that is
+    // being stored: its callers get an error, so it must not be there after a restart.
+    if (resultsUnstored || writing || !state.checks().isEmpty()) {
       store(state)
           .orTimeout(STORE_AT_CLOSE.toMillis(), TimeUnit.MILLISECONDS)
           .exceptionally(
@@ -467,6 +504,8 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
               })
           .join();
     }
+    running.stopAll();
+    prober.close();
     pending.forEach(call -> call.fail(owner.closed()));
   }
 

@@ -18,23 +18,18 @@ import java.util.Set;
  *
  * @param restored whether it was loaded from the data directory and not registered again since
  */
-public record LocalService(
+record LocalService(
     String key, ServiceInstance instance, List<HealthCheck> checks, boolean restored)
     implements RegisteredService {
   private static final String MAINTENANCE = "maintenance";
   private static final int DEFINITION_CHARS_MAX = 8_192;
-  private static final Set<String> TYPES =
-      Set.of("ttl", "http", "tcp", "udp", "grpc", "h2ping", "alias", "callback");
 
-  /** Copies the checks. */
-  public LocalService {
+  LocalService {
     checks = List.copyOf(checks);
   }
 
-  /** A stored service, for {@link LocalRegistry#restore}. */
-  public static LocalService stored(
-      String key, ServiceInstance instance, List<HealthCheck> checks) {
-    return new LocalService(key, instance, checks, true);
+  static LocalService restored(StoredService stored) {
+    return new LocalService(stored.key(), stored.instance(), stored.checks(), true);
   }
 
   /** A node without checks. */
@@ -144,34 +139,5 @@ public record LocalService(
     List<CheckReport> kept =
         instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
     return new LocalService(key, instance.toBuilder().checks(kept).build(), checks, restored);
-  }
-
-  // After a restart.
-
-  /**
-   * A result that no check renews must not show a healthy service indefinitely; results of checks
-   * that run elsewhere stay.
-   */
-  static LocalService afterRestart(RegisteredService stored) {
-    ServiceInstance instance = stored.instance();
-    List<HealthCheck> checks = stored.checks();
-    LocalService now = stored(stored.key(), instance, checks);
-    if (instance.externalNode().isPresent()) {
-      return now;
-    }
-    for (CheckReport check : instance.checks()) {
-      if (TYPES.contains(check.type())
-          && checks.stream().noneMatch(c -> c.id().equals(check.id()))) {
-        now = now.withResult(notChecked(check));
-      }
-    }
-    return now;
-  }
-
-  private static CheckReport notChecked(CheckReport check) {
-    return check.toBuilder()
-        .status(HealthStatus.CRITICAL)
-        .output("not checked since the restart")
-        .build();
   }
 }

@@ -2,7 +2,6 @@ package io.paceline.catalog.local;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.registry.RegisteredService;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +33,7 @@ public interface RegistryOwner {
    * @param services never changed afterwards
    * @return completes when the write is durable; on failure, the previous content remains
    */
-  CompletableFuture<Void> store(Map<String, RegisteredService> services);
+  CompletableFuture<Void> store(Map<String, StoredService> services);
 
   /**
    * Publishes services that need no reservation because they were admitted before: they have new

@@ -16,28 +16,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a registry holds at one moment. Immutable.
  *
- * @param services by id, in the order of their first registration; the node among them if it has
- *     checks
+ * @param services the node is among them if it has checks
  * @param checks the local checks by id; the same object until a check is added or removed
  */
-record RegistryState(Map<String, LocalService> services, Map<String, RegisteredCheck> checks) {
-  static final RegistryState EMPTY = new RegistryState(Map.of(), Map.of());
-
-  /** Applies changes; an empty value removes the service. */
-  static void apply(
-      Map<String, LocalService> services, Map<String, Optional<LocalService>> changes) {
-    changes.forEach(
-        (id, now) -> now.ifPresentOrElse(s -> services.put(id, s), () -> services.remove(id)));
-  }
+record RegistryState(ServiceTable services, Map<String, RegisteredCheck> checks) {
+  static final RegistryState EMPTY = new RegistryState(ServiceTable.EMPTY, Map.of());
 
   RegistryState with(Map<String, Optional<LocalService>> changes) {
-    Map<String, LocalService> now = new LinkedHashMap<>(services);
-    apply(now, changes);
+    ServiceTable now = services.with(changes);
     boolean sameChecks =
         changes.entrySet().stream()
             .allMatch(
@@ -45,13 +37,13 @@ record RegistryState(Map<String, LocalService> services, Map<String, RegisteredC
                     areSame(
                         checksOf(services.get(e.getKey())), checksOf(e.getValue().orElse(null))));
     if (sameChecks) {
-      return new RegistryState(Collections.unmodifiableMap(now), checks);
+      return new RegistryState(now, checks);
     }
     Map<String, RegisteredCheck> all = new LinkedHashMap<>();
-    now.forEach(
-        (id, service) ->
-            service.checks().forEach(c -> all.putIfAbsent(c.id(), RegisteredCheck.of(id, c))));
-    return new RegistryState(Collections.unmodifiableMap(now), Collections.unmodifiableMap(all));
+    for (LocalService service : now.all()) {
+      service.checks().forEach(c -> all.putIfAbsent(c.id(), RegisteredCheck.of(service.key(), c)));
+    }
+    return new RegistryState(now, Collections.unmodifiableMap(all));
   }
 
   @SuppressWarnings("ReferenceEquality") // an equal but new TTL check replaces the running one
@@ -84,9 +76,7 @@ record RegistryState(Map<String, LocalService> services, Map<String, RegisteredC
     if (service == null) {
       return this;
     }
-    Map<String, LocalService> now = new LinkedHashMap<>(services);
-    now.put(id, service.withResult(result));
-    return new RegistryState(Collections.unmodifiableMap(now), checks);
+    return new RegistryState(services.with(service.withResult(result)), checks);
   }
 
   List<CheckReport> nodeChecks() {
@@ -96,16 +86,17 @@ record RegistryState(Map<String, LocalService> services, Map<String, RegisteredC
 
   /** All services as readers see them: with the checks of their node. */
   List<ServiceInstance> shown() {
-    return shown(services.keySet());
+    return shown(List.of(RegisteredService.NODE));
   }
 
   /** The existing services with these ids; all services if the ids include the node. */
   List<ServiceInstance> shown(Collection<String> ids) {
     List<CheckReport> ofNode = nodeChecks().stream().map(NodeChecks::mark).toList();
-    Collection<String> wanted = ids.contains(RegisteredService.NODE) ? services.keySet() : ids;
-    return wanted.stream()
-        .map(services::get)
-        .filter(Objects::nonNull)
+    Stream<LocalService> wanted =
+        ids.contains(RegisteredService.NODE)
+            ? services.all().stream()
+            : ids.stream().map(services::get).filter(Objects::nonNull);
+    return wanted
         .filter(service -> !service.isNode())
         .map(service -> shown(service.instance(), ofNode))
         .toList();
@@ -127,6 +118,6 @@ record RegistryState(Map<String, LocalService> services, Map<String, RegisteredC
 
   /** The ids that have no service. */
   List<String> removed(Collection<String> ids) {
-    return ids.stream().filter(id -> !id.isEmpty() && !services.containsKey(id)).toList();
+    return ids.stream().filter(id -> !id.isEmpty() && services.get(id) == null).toList();
   }
 }

@@ -1,6 +1,8 @@
 package io.paceline.catalog.local;
 
 import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
@@ -17,10 +19,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Schedules one check until it is stopped, applies its results, and tracks how long it has been
- * critical. Confined to the timer's thread; a callback runs on a worker, and a probe in the prober.
+ * critical. A result expires: unless another one arrives in time, the check is critical, whatever
+ * kept it from running (ADR 79). Confined to the timer's thread; a callback runs on a worker, and a
+ * probe in the prober.
  */
 final class RunningCheck {
   /** Called on the timer's thread; must not block. */
@@ -28,11 +34,28 @@ final class RunningCheck {
     void onResult(CheckReport result, boolean urgent);
 
     void onCriticalForTooLong(HealthCheck check);
+
+    /** The stored {@link CheckTimes} would let the result expire too early after a crash. */
+    void onRenewed();
+
+    /** An alias check needs a new result. */
+    void onAliasDue(RunningCheck alias);
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(RunningCheck.class);
   private static final Pending NOTHING = () -> {};
-  private static final long WORKER_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final String EXPIRED = "TTL expired"; // Consul's text
+
+  /** A process that is busy or paused for a moment must not fail a check with a short interval. */
+  private static final Duration LATENESS_MAX = Duration.ofSeconds(5);
+
+  /**
+   * The times of a check that is not a TTL are stored once in this period, not at each run. Its
+   * stored result is valid for two periods longer, and the first run follows a restart at once.
+   */
+  private static final long STORE_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final Duration VALIDITY_MAX = Duration.ofDays(150 * 365); // fits in nanoseconds
 
   private final HealthCheck check;
   private final CheckSource source;
@@ -44,7 +67,12 @@ final class RunningCheck {
 
   private Pending nextRun = NOTHING;
   private Pending timeout = NOTHING;
+  private Pending expiry = NOTHING;
   private Pending reaper = NOTHING;
+
+  private long expiresAtNanos;
+  private long storedExpiresAtNanos;
+  private long criticalSinceNanos;
 
   /** The run whose result is awaited; null if there is none. */
   private @Nullable Future<CheckResult> awaited;
@@ -86,65 +114,138 @@ final class RunningCheck {
     return source;
   }
 
-  /** A TTL begins now; a probe runs within the first interval, or at once. */
-  void start(boolean atOnce) {
-    long interval = check.interval().toNanos();
-    if (check.isTtl()) {
-      nextRun = timer.schedule(interval, this::onNoReport);
-    } else if (!(source instanceof CheckSource.Alias)) {
-      nextRun = timer.schedule(atOnce ? 0 : random.nextLong(interval), this::run);
+  /** A TTL begins now; another check runs within its first interval. */
+  void start() {
+    expireIn(validityNanos(check));
+    storedExpiresAtNanos = expiresAtNanos;
+    criticalSinceNanos = timer.nanoTime();
+    if (!check.isTtl()) {
+      nextRun = timer.schedule(random.nextLong(check.interval().toNanos()), this::run);
     }
     awaitEnd();
+  }
+
+  /** Continues after a restart. A check that is not a TTL runs at once. */
+  void resume(CheckTimes times) {
+    long validity = validityNanos(check);
+    long criticalNanos = MILLISECONDS.toNanos(Math.max(0, times.criticalMillis()));
+    expireIn(Math.min(MILLISECONDS.toNanos(Math.max(0, times.validMillis())), validity));
+    storedExpiresAtNanos = expiresAtNanos;
+    criticalSinceNanos = timer.nanoTime() - criticalNanos;
+    if (!check.isTtl()) {
+      nextRun = timer.schedule(0, this::run);
+    }
+    if (state.status() == HealthStatus.CRITICAL && check.deregisterAfter().isPresent()) {
+      long after = check.deregisterAfter().get().toNanos();
+      // The service may have been repaired meanwhile, which only a run can show.
+      long earliest = check.isTtl() ? 0 : Math.min(after, validity);
+      reaper =
+          timer.schedule(Math.max(earliest, after - criticalNanos), this::onCriticalForTooLong);
+    }
   }
 
   void stop() {
     stopped = true;
     nextRun.cancel();
+    expiry.cancel();
     reaper.cancel();
     abandon();
   }
 
-  // TTL.
-
-  /** Applies a TTL report and restarts the TTL. */
+  /** Applies the result of a TTL or alias check, to which no thresholds apply. */
   void report(CheckResult result) {
-    nextRun.cancel();
-    nextRun = timer.schedule(check.interval().toNanos(), this::onNoReport);
     set(result);
+    renew();
   }
 
-  private void onNoReport() {
-    String last = state.record().output();
-    if (state.status() != HealthStatus.CRITICAL || !last.startsWith(EXPIRED)) {
-      set(
-          CheckResult.critical(
-              last.isEmpty()
-                  ? EXPIRED
-                  : EXPIRED + " (last output before timeout follows): " + last));
-    }
-  }
-
-  /** Applies a result regardless of thresholds. */
-  void set(CheckResult result) {
+  private void set(CheckResult result) {
+    HealthStatus before = state.status();
     if (state.set(result)) {
-      changed();
+      changed(before);
     }
+  }
+
+  // Expiry.
+
+  /** How long a result counts. Two intervals cover the jitter, and a run that was skipped. */
+  private static long validityNanos(HealthCheck check) {
+    Duration validity =
+        check.isTtl()
+            ? check.interval()
+            : check.interval().multipliedBy(2).plus(check.timeout()).plus(LATENESS_MAX);
+    return (validity.compareTo(VALIDITY_MAX) < 0 ? validity : VALIDITY_MAX).toNanos();
+  }
+
+  private void renew() {
+    long validity = validityNanos(check);
+    expireIn(validity);
+    long lagMax = check.isTtl() ? validity / 10 : STORE_PERIOD_NANOS;
+    if (state.status() != HealthStatus.CRITICAL && expiresAtNanos - storedExpiresAtNanos > lagMax) {
+      listener.onRenewed();
+    }
+  }
+
+  private void expireIn(long nanos) {
+    expiry.cancel();
+    expiresAtNanos = timer.nanoTime() + nanos;
+    expiry = timer.schedule(nanos, this::onExpired);
+  }
+
+  private void onExpired() {
+    String last = state.record().output();
+    boolean critical = state.status() == HealthStatus.CRITICAL;
+    if (check.isTtl()) {
+      if (!critical || !last.startsWith(EXPIRED)) {
+        set(CheckResult.critical(ttlExpired(last)));
+      }
+    } else if (!critical) {
+      set(CheckResult.critical("the check could not run in time"));
+    }
+  }
+
+  /** The output of a TTL check that has expired. */
+  static String ttlExpired(String lastOutput) {
+    return lastOutput.isEmpty()
+        ? EXPIRED
+        : EXPIRED + " (last output before timeout follows): " + lastOutput;
+  }
+
+  /** The times for a write that begins now. */
+  CheckTimes timesToStore(long epochMillis) {
+    long now = timer.nanoTime();
+    storedExpiresAtNanos = expiresAtNanos;
+    return times(check, epochMillis, expiresAtNanos - now, now - criticalSinceNanos);
+  }
+
+  /** The times of a check that starts after the write. */
+  static CheckTimes initialTimes(HealthCheck check, long epochMillis) {
+    return times(check, epochMillis, validityNanos(check), 0);
+  }
+
+  private static CheckTimes times(
+      HealthCheck check, long epochMillis, long validNanos, long criticalNanos) {
+    long allowance = check.isTtl() ? 0 : 2 * STORE_PERIOD_NANOS;
+    return new CheckTimes(
+        epochMillis,
+        NANOSECONDS.toMillis(validNanos + allowance),
+        NANOSECONDS.toMillis(criticalNanos));
   }
 
   // Probes and callbacks.
 
   private void run() {
-    long delayNanos = jittered();
+    nextRun = timer.schedule(jittered(), this::run); // first, so that no failure ends the check
     if (busy) {
       if (awaited == null) { // else it is still within a timeout that exceeds the interval
         onResult(CheckResult.critical("the previous run has not ended yet"));
       }
     } else if (source instanceof Probe probe) {
       startProbe(probe);
-    } else if (!startCallback()) {
-      delayNanos = random.nextLong(WORKER_RETRY_NANOS);
+    } else if (source instanceof CheckSource.Alias) {
+      listener.onAliasDue(this);
+    } else {
+      startCallback();
     }
-    nextRun = timer.schedule(delayNanos, this::run);
   }
 
   private long jittered() {
@@ -159,19 +260,14 @@ final class RunningCheck {
     run.whenComplete((result, failure) -> timer.execute(() -> onCameBack(run)));
   }
 
-  /** False if all workers are busy. */
-  private boolean startCallback() {
+  private void startCallback() {
     FutureTask<CheckResult> run = new FutureTask<>(check.callback().orElseThrow());
-    boolean started =
-        timer.block(
-            () -> {
-              run.run();
-              timer.execute(() -> onCameBack(run));
-            });
-    if (started) {
-      await(run);
-    }
-    return started;
+    timer.block(
+        () -> {
+          run.run();
+          timer.execute(() -> onCameBack(run));
+        });
+    await(run);
   }
 
   private void await(Future<CheckResult> run) {
@@ -181,10 +277,13 @@ final class RunningCheck {
   }
 
   /** The result of a run that has ended. Any failure is critical. */
-  private static CheckResult resultOf(Future<CheckResult> run) {
+  private CheckResult resultOf(Future<CheckResult> run) {
     try {
       return requireNonNullElse(run.get(), CheckResult.critical("the callback returned null"));
     } catch (ExecutionException | InterruptedException e) {
+      if (e.getCause() instanceof Error error) { // its message alone does not locate it
+        LOG.error("{} threw an error; it is critical", check, error);
+      }
       return CheckResult.critical(reason(requireNonNullElse(e.getCause(), e)));
     }
   }
@@ -226,14 +325,21 @@ final class RunningCheck {
   }
 
   private void onResult(CheckResult result) {
-    if (!stopped && state.on(result)) {
-      changed();
+    if (!stopped) {
+      HealthStatus before = state.status();
+      if (state.on(result)) {
+        changed(before);
+      }
+      renew();
     }
   }
 
   // Deregistration.
 
-  private void changed() {
+  private void changed(HealthStatus before) {
+    if (before != HealthStatus.CRITICAL) {
+      criticalSinceNanos = timer.nanoTime();
+    }
     awaitEnd();
     listener.onResult(state.record(), state.status() != announced);
     announced = state.status();

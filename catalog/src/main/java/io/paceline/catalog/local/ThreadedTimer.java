@@ -11,12 +11,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One timer thread and up to {@value #WORKERS_MAX} workers for callbacks; all are daemons and end
- * when they are idle for a while. Safe for use by many threads.
+ * One timer thread, and a worker for each callback that is running. A check runs one callback at a
+ * time, so the checks limit the workers. All threads are daemons and end when they are idle for a
+ * while. Safe for use by many threads.
  */
 final class ThreadedTimer implements CheckTimer {
-  static final int WORKERS_MAX = 32;
-
   private static final long IDLE_SECONDS = 30;
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -31,10 +30,16 @@ final class ThreadedTimer implements CheckTimer {
     timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    // no queue: behind hanging callbacks, the callback of a healthy service would time out
+    // no queue and no limit: behind hanging callbacks, the callback of a healthy service would time
+    // out
     workers =
         new ThreadPoolExecutor(
-            0, WORKERS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            threads);
   }
 
   @Override
@@ -63,8 +68,8 @@ final class ThreadedTimer implements CheckTimer {
   }
 
   @Override
-  public boolean block(Runnable task) {
-    return offer(workers, task);
+  public void block(Runnable task) {
+    offer(workers, task);
   }
 
   /** Interrupts callbacks; no thread is left when it returns, unless a callback ignores that. */

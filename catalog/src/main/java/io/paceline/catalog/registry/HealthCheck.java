@@ -29,7 +29,8 @@ import java.util.concurrent.Callable;
  * }</pre>
  *
  * <p>A check begins critical and stays so until its first run, at a random moment within the first
- * interval; {@link Builder#initially} changes that.
+ * interval; {@link Builder#initially} changes that. It is also critical if it has had no result for
+ * two intervals, its timeout and 5 s, for instance because the process was paused.
  */
 @AutoValue
 public abstract class HealthCheck {
@@ -106,8 +107,8 @@ public abstract class HealthCheck {
 
   /**
    * Runs a callback in this process. An exception is critical, with its message as the output. The
-   * callback runs on a thread pool shared by the node's checks. It is interrupted after the
-   * timeout, and is not called again until it returns.
+   * callback has a thread to itself while it runs. It is interrupted after the timeout, and is not
+   * called again until it returns.
    */
   public static Builder callback(Callable<CheckResult> callback) {
     return builder("callback", new CheckSource.Callback()).callback(callback);

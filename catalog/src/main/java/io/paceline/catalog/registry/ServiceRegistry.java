@@ -29,8 +29,9 @@ import java.util.function.UnaryOperator;
  * are applied in call order.
  *
  * <p>A data directory stores services, checks, their last results, maintenance and drain. After a
- * restart, each check keeps its last status and runs immediately; TTLs restart. A callback cannot
- * be stored, so its service is critical until it is registered again.
+ * restart, each check runs immediately, and keeps its last status unless that has expired. A TTL
+ * and {@link HealthCheck#deregisterAfter} also run while the process is down. A callback cannot be
+ * stored, so its service is critical until it is registered again.
  */
 public interface ServiceRegistry {
   /**

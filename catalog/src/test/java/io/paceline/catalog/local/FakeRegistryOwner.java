@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.WatchedCatalog;
-import io.paceline.catalog.registry.RegisteredService;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,8 @@ final class FakeRegistryOwner implements RegistryOwner {
   static final int ROOM = 20;
 
   final Map<String, ServiceInstance> shown = new LinkedHashMap<>();
-  Map<String, RegisteredService> disk = Map.of();
+  final List<ServiceInstance> history = new ArrayList<>();
+  Map<String, StoredService> disk = Map.of();
   boolean full;
   boolean reserved;
   int writes;
@@ -59,7 +60,7 @@ final class FakeRegistryOwner implements RegistryOwner {
   }
 
   @Override
-  public CompletableFuture<Void> store(Map<String, RegisteredService> services) {
+  public CompletableFuture<Void> store(Map<String, StoredService> services) {
     if (full) {
       return CompletableFuture.failedFuture(new IOException("the disk is full"));
     }
@@ -70,6 +71,7 @@ final class FakeRegistryOwner implements RegistryOwner {
 
   @Override
   public CompletableFuture<Void> publishStored(List<ServiceInstance> services) {
+    history.addAll(services);
     services.forEach(instance -> shown.put(instance.id(), instance));
     return CompletableFuture.completedFuture(null);
   }

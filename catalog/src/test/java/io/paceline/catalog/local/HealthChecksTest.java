@@ -13,6 +13,7 @@ import io.paceline.catalog.registry.HealthCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,10 @@ import org.junit.jupiter.api.Test;
 /** The scheduling of checks and the handling of their results, in virtual time. */
 class HealthChecksTest {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  /** A restored check runs at once. */
+  private static final Map<String, CheckTimes> RESTORED_TCP =
+      Map.of("tcp", new CheckTimes(0, 60_000, 0));
 
   /** Urgent results and deregistrations, one line each. */
   private final List<String> notifications = new ArrayList<>();
@@ -39,6 +44,9 @@ class HealthChecksTest {
         public void onCriticalForTooLong(String service, HealthCheck check) {
           notifications.add(service + " " + check.id() + " for too long");
         }
+
+        @Override
+        public void onRenewed() {}
       };
 
   private final long seed = Long.getLong("paceline.seed", new Random().nextLong());
@@ -77,7 +85,7 @@ class HealthChecksTest {
   }
 
   private void run(String service, HealthCheck... wanted) {
-    checks.run(service(service, wanted), false);
+    checks.run(service(service, wanted), Map.of());
   }
 
   private static LocalService service(String id, HealthCheck... wanted) {
@@ -241,14 +249,22 @@ class HealthChecksTest {
   // Time-outs.
 
   @Test
-  void waiting_for_a_worker_does_not_count_as_a_failure() {
-    timer.full = true;
-    run("web", passingFirst(callback));
-    timer.pass(INTERVAL.multipliedBy(3));
-    timer.full = false;
-    timer.pass(Duration.ofSeconds(1));
-    assertThat(runs).isEqualTo(1);
-    assertThat(notifications).isEmpty();
+  void a_result_expires_during_a_long_pause_and_not_during_a_short_one() {
+    run("web", passingFirst(callback).toBuilder().failuresBeforeCritical(3).build());
+    timer.pass(INTERVAL);
+    timer.holds = true;
+    timer.pause(INTERVAL);
+    timer.pass(Duration.ZERO);
+    timer.held.remove(0).run();
+    timer.pass(Duration.ZERO);
+    assertThat(notifications).as("seed %s", seed).isEmpty();
+
+    timer.pause(Duration.ofMinutes(1));
+    timer.pass(Duration.ZERO);
+    assertThat(notifications).containsExactly("web c CRITICAL the check could not run in time");
+    timer.held.remove(0).run();
+    timer.pass(Duration.ZERO);
+    assertThat(notifications).endsWith("web c PASSING ");
   }
 
   @Test
@@ -294,9 +310,8 @@ class HealthChecksTest {
   }
 
   @Test
-  void a_probe_needs_no_worker_and_is_cancelled_after_its_timeout() {
-    timer.full = true;
-    checks.run(service("web", passingFirst(HealthCheck.tcp("127.0.0.1", 1).build())), true);
+  void a_probe_is_cancelled_after_its_timeout() {
+    checks.run(service("web", passingFirst(HealthCheck.tcp("127.0.0.1", 1).build())), RESTORED_TCP);
     timer.pass(Duration.ofSeconds(2));
     assertThat(probes).singleElement().matches(CompletableFuture::isCancelled);
     assertThat(notifications).containsExactly("web tcp CRITICAL no response within 2 s");
@@ -304,7 +319,7 @@ class HealthChecksTest {
 
   @Test
   void a_probe_is_cancelled_when_its_check_stops() {
-    checks.run(service("web", HealthCheck.tcp("127.0.0.1", 1).build()), true);
+    checks.run(service("web", HealthCheck.tcp("127.0.0.1", 1).build()), RESTORED_TCP);
     timer.pass(Duration.ZERO);
     checks.stop("web");
     assertThat(probes).singleElement().matches(CompletableFuture::isCancelled);

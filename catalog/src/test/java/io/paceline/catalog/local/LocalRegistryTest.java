@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.CheckResult;
@@ -22,6 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -30,18 +33,37 @@ class LocalRegistryTest {
   private static final Duration TTL = Duration.ofMinutes(1);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  private final VirtualTimer timer = new VirtualTimer();
+  private VirtualTimer timer = new VirtualTimer();
+
+  /** The wall clock, less the time of the present process. */
+  private long wallMillis = 1_800_000_000_000L;
+
+  private CompletableFuture<CheckResult> probed =
+      CompletableFuture.failedFuture(new IOException("refused"));
   private FakeRegistryOwner owner = new FakeRegistryOwner();
   private LocalRegistry registry = start();
 
   private LocalRegistry start() {
-    Prober failing = (probe, timeout) -> CompletableFuture.failedFuture(new IOException("refused"));
-    return new LocalRegistry("a", owner, failing, timer, new Random(1), () -> 1L);
+    long started = timer.nanoTime();
+    return new LocalRegistry(
+        "a",
+        owner,
+        (probe, timeout) -> probed,
+        timer,
+        new Random(1),
+        () -> wallMillis + (timer.nanoTime() - started) / 1_000_000);
+  }
+
+  private void restart() {
+    restartAfter(Duration.ZERO);
   }
 
   /** The process is killed, and a new one finds what is on the disk. */
-  private void restart() {
-    Map<String, RegisteredService> disk = owner.disk;
+  private void restartAfter(Duration downtime) {
+    long uptimeNanos = timer.nanoTime() - new VirtualTimer().nanoTime();
+    wallMillis += downtime.plusNanos(uptimeNanos).toMillis();
+    timer = new VirtualTimer();
+    Map<String, StoredService> disk = owner.disk;
     owner = new FakeRegistryOwner();
     owner.disk = disk;
     registry = start();
@@ -166,11 +188,10 @@ class LocalRegistryTest {
   }
 
   @Test
-  void a_new_output_is_shown_here_at_once_and_published_and_stored_every_five_minutes() {
+  void a_new_output_is_shown_here_at_once_and_published_every_five_minutes() {
     register("web", ttl("a"));
     report("web", "a", CheckResult.passing("0"));
     timer.pass(INTERVAL);
-    int writes = owner.writes;
     List<String> published = new ArrayList<>();
     for (int i = 1; i <= 70; i++) {
       report("web", "a", CheckResult.passing("" + i));
@@ -179,22 +200,21 @@ class LocalRegistryTest {
       published.add(output(shown("web")));
     }
     assertThat(published.stream().distinct()).containsExactly("0", "30", "60");
-    assertThat(owner.writes).isEqualTo(writes + 2);
     registry.close();
     assertThat(owner.disk.values()).extracting(s -> output(s.instance())).containsExactly("70");
   }
 
   @Test
-  void a_repeated_registration_neither_publishes_an_output_nor_writes_and_restarts_the_ttl() {
+  void a_repeated_registration_publishes_no_output_and_restarts_the_ttl() {
     register("web", ttl("a"));
     report("web", "a", CheckResult.passing("first"));
     report("web", "a", CheckResult.passing("second"));
     timer.pass(TTL.minusSeconds(1));
-    int writes = owner.writes;
     register("web", ttl("a"));
     timer.pass(TTL.minusSeconds(1));
     assertThat(output(shown("web"))).isEqualTo("first");
-    assertThat(owner.writes).isEqualTo(writes);
+    restart();
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
   }
 
   // All or nothing.
@@ -372,18 +392,103 @@ class LocalRegistryTest {
   // Restarts.
 
   @Test
-  void after_a_restart_each_check_has_its_last_status_and_a_ttl_begins_again() {
+  void a_restart_within_the_ttl_leaves_no_gap_and_keeps_the_deadline() {
     register("web", ttl("a"));
-    report("web", "a", CheckResult.passing("ok"));
-    timer.pass(TTL.minusSeconds(1));
-    restart();
-    assertThat(shown("web").check("a").orElseThrow().output()).isEqualTo("ok");
-    timer.pass(TTL.minusSeconds(1));
+    for (int i = 0; i < 20; i++) {
+      report("web", "a", CheckResult.passing("ok"));
+      timer.pass(INTERVAL);
+    }
+    restartAfter(TTL.minus(INTERVAL).minusSeconds(2));
+    timer.pass(Duration.ofSeconds(1));
     assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
-    report("web", "a", CheckResult.warning("slow"));
-    assertThat(health("web")).isEqualTo(HealthStatus.WARNING);
-    timer.pass(TTL);
+    assertThat(output(shown("web"))).isEqualTo("ok");
+    timer.pass(Duration.ofSeconds(1));
     assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void a_ttl_that_expired_during_the_downtime_is_never_published_as_passing() {
+    registerPassing(ttl("a"));
+    restartAfter(TTL);
+    assertThat(owner.history)
+        .extracting(ServiceInstance::health)
+        .containsOnly(HealthStatus.CRITICAL);
+    assertThat(output(shown("web"))).startsWith("TTL expired").endsWith("ok");
+    report("web", "a", CheckResult.PASSING);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+  }
+
+  private void registerPassing(HealthCheck ttl) {
+    register("web", ttl);
+    report("web", ttl.id(), CheckResult.passing("ok"));
+    timer.pass(Duration.ofSeconds(2));
+  }
+
+  @Test
+  void the_time_until_a_deregistration_runs_during_every_downtime() {
+    registerPassing(ttl("a").toBuilder().deregisterAfter(TTL.multipliedBy(10)).build());
+    restartAfter(TTL.multipliedBy(5));
+    registry.close();
+    restartAfter(TTL.multipliedBy(5));
+    timer.pass(TTL.minusSeconds(3));
+    assertThat(owner.shown).containsOnlyKeys("web");
+    timer.pass(Duration.ofSeconds(1));
+    assertThat(owner.shown).isEmpty();
+  }
+
+  @Test
+  void a_clock_that_was_set_back_during_the_downtime_expires_a_ttl_and_deregisters_nothing() {
+    registerPassing(ttl("a").toBuilder().deregisterAfter(TTL).build());
+    restartAfter(Duration.ofDays(-365));
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void a_clock_that_jumps_while_the_process_runs_does_not_move_a_deadline() {
+    registerPassing(ttl("a"));
+    wallMillis += Duration.ofDays(1).toMillis();
+    timer.pass(INTERVAL);
+    registry.close();
+    restartAfter(INTERVAL);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  void frequent_reports_cost_about_one_write_in_a_tenth_of_the_ttl() {
+    registerPassing(ttl("a"));
+    int writes = owner.writes;
+    for (int i = 0; i < 600; i++) {
+      report("web", "a", CheckResult.passing("ok"));
+      timer.pass(TTL.dividedBy(600));
+    }
+    assertThat(owner.writes - writes).isBetween(5, 10);
+  }
+
+  @Test
+  void a_probe_keeps_its_status_over_a_short_downtime_only() {
+    probed = CompletableFuture.completedFuture(CheckResult.PASSING);
+    register("web", HealthCheck.tcp("127.0.0.1", 1).build());
+    timer.pass(Duration.ofHours(1));
+    assertThat(owner.writes).isLessThan(65);
+    probed = new CompletableFuture<>();
+
+    restartAfter(Duration.ofMinutes(1));
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+    restartAfter(Duration.ofMinutes(2));
+    assertThat(owner.history)
+        .extracting(ServiceInstance::health)
+        .containsOnly(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void a_probe_runs_before_its_service_is_deregistered_after_a_downtime() {
+    register("web", HealthCheck.tcp("127.0.0.1", 1).deregisterAfter(TTL).build());
+    probed = new CompletableFuture<>();
+    restartAfter(Duration.ofDays(1));
+    timer.pass(Duration.ofSeconds(1));
+    probed.complete(CheckResult.PASSING);
+    timer.pass(TTL);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
   }
 
   @Test
@@ -424,6 +529,47 @@ class LocalRegistryTest {
         .hasMessageContaining("the node has 25 checks, at most 24 are allowed");
     HealthCheck large = HealthCheck.http("http://a/", Map.of("X", "x".repeat(9_000))).build();
     assertThatThrownBy(() -> register("web", large)).hasMessageContaining("at most 8192");
+  }
+
+  @Test
+  void an_alias_of_another_node_passes_only_while_the_catalog_is_current() {
+    owner.catalog.put("db", 80);
+    register("web", HealthCheck.alias("n", "db").build());
+    timer.pass(TTL);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+
+    owner.catalog.freshness(Freshness.stale(0, "cut off"));
+    timer.pass(INTERVAL);
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+    timer.pass(TTL);
+    assertThat(health("web")).isEqualTo(HealthStatus.CRITICAL);
+
+    owner.catalog.freshness(Freshness.CURRENT);
+    timer.pass(Duration.ofSeconds(1));
+    assertThat(health("web")).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @Test
+  void blocking_callbacks_do_not_delay_each_other() throws InterruptedException {
+    CountDownLatch running = new CountDownLatch(2 * ROOM);
+    HealthCheck.Builder blocking =
+        HealthCheck.callback(
+                () -> {
+                  running.countDown();
+                  new CountDownLatch(1).await(); // until the registry closes
+                  return CheckResult.PASSING;
+                })
+            .interval(Duration.ofMillis(100))
+            .timeout(Duration.ofHours(1));
+    try (LocalRegistry threaded =
+        LocalRegistry.of("a", owner, (probe, timeout) -> new CompletableFuture<>())) {
+      for (int i = 0; i < ROOM; i++) {
+        threaded.register(
+            ServiceInstance.builder("s" + i).build(),
+            List.of(blocking.id("a").build(), blocking.id("b").build()));
+      }
+      assertThat(running.await(1, TimeUnit.MINUTES)).isTrue();
+    }
   }
 
   @Test

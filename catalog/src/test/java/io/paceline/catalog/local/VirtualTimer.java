@@ -33,21 +33,23 @@ final class VirtualTimer implements CheckTimer {
   /** Whether blocking tasks wait in {@link #held} instead of running. */
   boolean holds;
 
-  /** Whether all workers are busy. */
-  boolean full;
-
   final List<Runnable> held = new ArrayList<>();
 
   void pass(Duration time) {
     long end = now + time.toNanos();
     while (!tasks.isEmpty() && tasks.peek().at - end <= 0) {
       Task next = tasks.poll();
-      now = next.at;
+      now = next.at - now > 0 ? next.at : now;
       if (!next.cancelled) {
         next.action.run();
       }
     }
     now = end;
+  }
+
+  /** The process is paused: the time passes, but no task runs. */
+  void pause(Duration time) {
+    now += time.toNanos();
   }
 
   /** The number of scheduled tasks that are not cancelled. */
@@ -81,16 +83,12 @@ final class VirtualTimer implements CheckTimer {
   }
 
   @Override
-  public boolean block(Runnable task) {
-    if (full) {
-      return false;
-    }
+  public void block(Runnable task) {
     if (holds) {
       held.add(task);
     } else {
       task.run();
     }
-    return true;
   }
 
   @Override

@@ -9,10 +9,10 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.failover.LinkedCatalog;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.catalog.local.RegistryOwner;
+import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
-import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.ServiceChooser;
@@ -148,7 +148,7 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   }
 
   /** Restores the stored services; readers see them when the future completes. */
-  public CompletableFuture<Void> restore(Map<String, RegisteredService> kept) {
+  public CompletableFuture<Void> restore(Map<String, StoredService> kept) {
     return kept.isEmpty() ? CompletableFuture.completedFuture(null) : registry.restore(kept);
   }
 
@@ -168,7 +168,7 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> store(Map<String, RegisteredService> services) {
+    public CompletableFuture<Void> store(Map<String, StoredService> services) {
       return store.keepRegistrations(services.values());
     }
 

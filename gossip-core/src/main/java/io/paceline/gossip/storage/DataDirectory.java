@@ -1,6 +1,6 @@
 package io.paceline.gossip.storage;
 
-import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.local.StoredService;
 import io.paceline.files.AtomicFile;
 import io.paceline.files.FileProblem;
 import io.paceline.gossip.host.DataDirectoryException;
@@ -113,8 +113,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /** The services that the node registered, by key, with their checks and last results. */
-  Map<String, RegisteredService> registrations(String nodeName) throws IOException {
-    Map<String, RegisteredService> services = new LinkedHashMap<>();
+  Map<String, StoredService> registrations(String nodeName) throws IOException {
+    Map<String, StoredService> services = new LinkedHashMap<>();
     readLines(
             registrations, REGISTRATIONS_BYTES_MAX, line -> RegistrationLine.parse(nodeName, line))
         .forEach(service -> services.put(service.key(), service));
@@ -126,7 +126,7 @@ final class DataDirectory implements AutoCloseable {
    *
    * @throws IllegalArgumentException if they exceed the size limit for reading
    */
-  void writeRegistrations(Collection<RegisteredService> services) throws IOException {
+  void writeRegistrations(Collection<StoredService> services) throws IOException {
     byte[] content = CheckedLines.format(services.stream().map(RegistrationLine::format).toList());
     if (content.length > REGISTRATIONS_BYTES_MAX) {
       throw new IllegalArgumentException(

@@ -1,7 +1,7 @@
 package io.paceline.gossip.storage;
 
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.local.StoredService;
 import io.paceline.concurrent.LoggingScheduler;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.gossip.cluster.Member;
@@ -63,7 +63,7 @@ public final class NodeStore implements AutoCloseable {
     return directory == null ? 0 : directory.epoch();
   }
 
-  public Map<String, RegisteredService> lastRegistrations() throws IOException {
+  public Map<String, StoredService> lastRegistrations() throws IOException {
     return directory == null ? Map.of() : directory.registrations(nodeName);
   }
 
@@ -112,7 +112,7 @@ public final class NodeStore implements AutoCloseable {
    *
    * @return completes when the write is durable; on failure, the previous content remains
    */
-  public CompletableFuture<Void> keepRegistrations(Collection<RegisteredService> services) {
+  public CompletableFuture<Void> keepRegistrations(Collection<StoredService> services) {
     DataDirectory kept = directory;
     if (kept == null) {
       return CompletableFuture.completedFuture(null);

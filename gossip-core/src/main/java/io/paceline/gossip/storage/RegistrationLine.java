@@ -1,7 +1,8 @@
 package io.paceline.gossip.storage;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.local.LocalService;
+import io.paceline.catalog.local.CheckTimes;
+import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.gossip.replication.RecordCodec;
@@ -16,15 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Encodes a local service as one line of text: its key, its record in wire format, and its check
- * definitions.
+ * Encodes a local service as one line of text: its key, its record in wire format, its check
+ * definitions, and the times of its checks.
  */
 final class RegistrationLine {
   private static final String NODE_ID = "node";
+  private static final int TIMES_FIELDS = 4;
 
   private RegistrationLine() {}
 
-  static String format(RegisteredService service) {
+  static String format(StoredService service) {
     List<Map<String, String>> checks =
         service.checks().stream().map(HealthCheck::definition).flatMap(Optional::stream).toList();
     MsgpackWriter out =
@@ -36,6 +38,16 @@ final class RegistrationLine {
       out.mapHeader(check.size());
       check.forEach((key, value) -> out.string(key).string(value));
     }
+    out.arrayHeader(service.times().size());
+    service
+        .times()
+        .forEach(
+            (id, times) ->
+                out.arrayHeader(TIMES_FIELDS)
+                    .string(id)
+                    .int64(times.epochMillis())
+                    .int64(times.validMillis())
+                    .int64(times.criticalMillis()));
     return Base64.getEncoder().encodeToString(out.toByteArray());
   }
 
@@ -44,13 +56,13 @@ final class RegistrationLine {
    *
    * @throws IllegalArgumentException if the line is malformed
    */
-  static RegisteredService parse(String nodeName, String line) {
+  static StoredService parse(String nodeName, String line) {
     MsgpackReader in = new MsgpackReader(Base64.getDecoder().decode(line));
     try {
       String key = in.string();
       String id = key.equals(RegisteredService.NODE) ? NODE_ID : key;
       ServiceInstance instance = RecordCodec.decode(nodeName, id, in.bytes());
-      return LocalService.stored(key, instance, checks(in));
+      return new StoredService(key, instance, checks(in), times(in));
     } catch (WireFormatException e) {
       throw new IllegalArgumentException("not a registration", e);
     }
@@ -67,6 +79,17 @@ final class RegistrationLine {
       check(definition).ifPresent(checks::add);
     }
     return checks;
+  }
+
+  private static Map<String, CheckTimes> times(MsgpackReader in) throws WireFormatException {
+    Map<String, CheckTimes> times = new LinkedHashMap<>();
+    for (int left = in.arrayHeader(); left > 0; left--) {
+      if (in.arrayHeader() != TIMES_FIELDS) {
+        throw new IllegalArgumentException("not the times of a check");
+      }
+      times.put(in.string(), new CheckTimes(in.int64(), in.int64(), in.int64()));
+    }
+    return times;
   }
 
   /**

@@ -8,11 +8,11 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
-import io.paceline.catalog.local.LocalService;
+import io.paceline.catalog.local.CheckTimes;
+import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.CheckTls;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.testing.Interop;
@@ -41,15 +41,15 @@ final class DataDirectoryTest {
     return parent.resolve("data");
   }
 
-  private static RegisteredService instance(String id) {
+  private static StoredService instance(String id) {
     return kept(ServiceInstance.builder("web").id(id).node("a").port(80).build());
   }
 
-  private static RegisteredService kept(ServiceInstance instance) {
-    return LocalService.stored(instance.id(), instance, List.of());
+  private static StoredService kept(ServiceInstance instance) {
+    return new StoredService(instance.id(), instance, List.of(), Map.of());
   }
 
-  private static Collection<RegisteredService> registrations(DataDirectory directory)
+  private static Collection<StoredService> registrations(DataDirectory directory)
       throws IOException {
     return directory.registrations("a").values();
   }
@@ -130,9 +130,11 @@ final class DataDirectoryTest {
             HealthCheck.grpc("localhost", 81, "shop.Orders").build());
     List<HealthCheck> all = new ArrayList<>(checks);
     all.add(HealthCheck.callback(() -> CheckResult.PASSING).build());
+    Map<String, CheckTimes> times = Map.of("post", new CheckTimes(1_800_000_000_000L, -5, 7));
     ServiceInstance web = ServiceInstance.builder("web").node("a").build();
     try (DataDirectory directory = DataDirectory.open(path())) {
-      directory.writeRegistrations(List.of(LocalService.stored("web", web, all)));
+      directory.writeRegistrations(List.of(new StoredService("web", web, all, times)));
+      assertThat(registrations(directory)).extracting(StoredService::times).containsExactly(times);
       List<HealthCheck> read = registrations(directory).iterator().next().checks();
       assertThat(read)
           .extracting(HealthCheck::definition)
@@ -170,7 +172,7 @@ final class DataDirectoryTest {
   /** A flipped byte loses at most the lines that it touches, and never prevents a start. */
   @Test
   void a_corrupt_byte_loses_only_the_affected_lines() throws IOException {
-    List<RegisteredService> all = List.of(instance("one"), instance("two"), instance("three"));
+    List<StoredService> all = List.of(instance("one"), instance("two"), instance("three"));
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeRegistrations(all);
       Path file = path().resolve("registrations");
@@ -180,7 +182,7 @@ final class DataDirectoryTest {
         damaged[i] ^= 0x55;
         Files.write(file, damaged);
 
-        Collection<RegisteredService> read = registrations(directory);
+        Collection<StoredService> read = registrations(directory);
 
         assertThat(all).as("byte " + i).containsAll(read);
         assertThat(read).as("byte " + i).hasSizeBetween(1, 2);

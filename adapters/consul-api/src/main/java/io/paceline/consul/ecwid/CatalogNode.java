@@ -3,7 +3,7 @@ package io.paceline.consul.ecwid;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.local.RegistryOwner;
-import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.local.StoredService;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
@@ -60,7 +60,7 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
 
   /** Nothing is stored: the application registers again when it starts. */
   @Override
-  public CompletableFuture<Void> store(Map<String, RegisteredService> services) {
+  public CompletableFuture<Void> store(Map<String, StoredService> services) {
     return CompletableFuture.completedFuture(null);
   }
 
