@@ -27,8 +27,9 @@ public interface CatalogSnapshot {
    */
   default Freshness freshness(String service) {
     Freshness all = service(service).freshness().and(remotesFreshness());
-    for (RemoteDatacenter remote : remotes()) {
-      all = all.and(remote.catalog().service(service).freshness());
+    List<RemoteDatacenter> remotes = remotes();
+    for (int i = 0; i < remotes.size(); i++) { // an iterator would be a lookup's only allocation
+      all = all.and(remotes.get(i).catalog().service(service).freshness());
     }
     return all;
   }
@@ -74,8 +75,9 @@ public interface CatalogSnapshot {
     if (target != null) {
       return target.catalog().service(name);
     }
-    return Failover.hasUsable(local.entries(), filter)
+    Freshness all = freshness(name);
+    return all.isCurrent() || Failover.hasUsable(local.entries(), filter)
         ? local
-        : local.withFreshness(freshness(name));
+        : local.withFreshness(all);
   }
 }
