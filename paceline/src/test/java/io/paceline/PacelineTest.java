@@ -88,7 +88,7 @@ class PacelineTest {
       assertThat(a.node().member("b")).isEmpty();
 
       try (Paceline again = member(b).start()) {
-        eventually(again.node()::hasJoined);
+        eventually(() -> again.node().member("a").isPresent());
       }
     }
   }

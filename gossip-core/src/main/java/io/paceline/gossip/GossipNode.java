@@ -89,7 +89,7 @@ public final class GossipNode implements AutoCloseable {
     this.config = config;
     this.store = store;
     this.lastPeers = store.lastPeers(); // before the first state replaces them
-    this.events = new NodeEvents(store, config.seeds().isEmpty(), this::onNameLost);
+    this.events = new NodeEvents(store, this::onNameLost);
     Optional<StoredKeys> keys = store.keys(config.keys());
     this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
     this.wan = new NodeWan(config.wan(), driver, events);
@@ -129,12 +129,15 @@ public final class GossipNode implements AutoCloseable {
     @Nullable KeyManager keys = stored.orElse(null);
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
     driver.start((out, sizer) -> new LayeredEngine(engineConfig, sizer, random, keys, out));
+    boolean hasSeeds = !config.seeds().isEmpty();
+    driver.commands(List.of(new Command.ExpectCluster(hasSeeds, lastPeers.size()))).join();
     catalog.restore(store.lastRegistrations()).join(); // before any other request
   }
 
   /**
    * Binds the ports and starts gossiping. The seeds of the configuration are resolved and joined in
-   * the background, for as long as the node runs; {@link #hasJoined} tells whether one was reached.
+   * the background, for as long as the node runs; {@code catalog().ready()} completes when the
+   * catalog of the cluster has arrived.
    *
    * @throws IllegalArgumentException if a seed is on another host and the node is bound to loopback
    * @throws java.net.BindException if the port is in use; the message names it
@@ -192,6 +195,10 @@ public final class GossipNode implements AutoCloseable {
    * background: every 15 seconds, less often in a large cluster, and every few seconds while none
    * is reached.
    *
+   * <p>If this node was a cluster of one, its catalog is unknown until that of the joined cluster
+   * has arrived, or the attempt has failed. Wait for this future, then for {@code
+   * catalog().ready()}.
+   *
    * @throws IllegalArgumentException naming the seed, if one is malformed
    */
   public CompletableFuture<Integer> join(List<String> seeds) {
@@ -208,15 +215,6 @@ public final class GossipNode implements AutoCloseable {
           events.joins().add(result, withPort);
           return null;
         });
-  }
-
-  /**
-   * Whether this node has joined its cluster. True once it knows another member, if it has no
-   * seeds, or if all seeds resolve only to its own address (as for the first pod of a Kubernetes
-   * StatefulSet). It stays true even if all peers fail or leave.
-   */
-  public boolean hasJoined() {
-    return events.seeds().hasJoined();
   }
 
   /**
@@ -386,7 +384,10 @@ public final class GossipNode implements AutoCloseable {
    */
   public CompletableFuture<List<Metric>> metrics() {
     return WanMetrics.after(
-        driver.read(engine -> NodeMetrics.of(engine.metrics(), driver, members())), wan);
+        driver.read(
+            engine ->
+                NodeMetrics.of(engine.metrics(), driver, members(), engine.catalog().freshness())),
+        wan);
   }
 
   /**
@@ -442,6 +443,7 @@ public final class GossipNode implements AutoCloseable {
           addresses.close();
           catalog.close();
           wan.close();
+          driver.command(new Command.Stop(), () -> null);
           driver.close();
           events.close();
           store.close();

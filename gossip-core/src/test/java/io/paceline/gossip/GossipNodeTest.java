@@ -67,10 +67,10 @@ final class GossipNodeTest {
     gone.shutdown();
 
     GossipNode first = nodes.start(config("first").bind(free.address()).seeds(seedOf(free)));
-    await().atMost(PATIENCE).until(first::hasJoined);
+    assertThat(first.catalog().ready()).succeedsWithin(PATIENCE);
     assertThat(first.join(List.of(seedOf(first))).join()).isZero();
-    assertThat(nodes.start(config("other").seeds(seedOf(gone))).hasJoined()).isFalse();
-    assertThat(nodes.start(config("without")).hasJoined()).isTrue();
+    assertThat(nodes.start(config("other").seeds(seedOf(gone))).catalog().ready()).isNotDone();
+    assertThat(nodes.start(config("without")).catalog().ready()).isDone();
   }
 
   @Test

@@ -216,6 +216,36 @@ final class NodeCatalogTest {
   }
 
   @Test
+  void a_lookup_after_ready_finds_what_was_registered_before_the_join() throws IOException {
+    GossipNode owner = start("owner", Optional.empty());
+    owner.catalog().register(web()).join();
+    GossipCatalog catalog = peerOf(owner).catalog();
+    assertThat(catalog.ready()).succeedsWithin(PATIENCE);
+    assertThat(catalog.lookup("web").entries()).hasSize(1);
+  }
+
+  @Test
+  void load_waits_while_a_seed_is_tried_and_not_after_it_has_failed() throws IOException {
+    GossipCatalog catalog;
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String seed = "127.0.0.1:" + silent.getLocalPort();
+      nodes.add(GossipNode.start(GossipConfig.lan("a").bind("127.0.0.1", 0).seeds(seed).build()));
+      catalog = nodes.get(0).catalog();
+      await().atMost(PATIENCE).until(() -> !catalog.load("web").isDone());
+      assertThat(catalog.load("web")).succeedsWithin(PATIENCE);
+    }
+    await().atMost(PATIENCE).until(() -> catalog.load("web").isDone());
+    assertThat(catalog.lookup("web").isUnknown()).isTrue();
+  }
+
+  @Test
+  void the_catalog_of_a_stopped_node_denies_nothing() throws IOException {
+    GossipNode node = start("a", Optional.empty());
+    node.shutdown();
+    assertThat(node.catalog().lookup("web").freshness().isStale()).isTrue();
+  }
+
+  @Test
   void a_lookup_at_a_running_node_allocates_nothing() throws Exception {
     GossipNode owner = start("owner", Optional.empty());
     owner.catalog().register(web()).join();

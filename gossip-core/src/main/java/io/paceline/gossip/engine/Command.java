@@ -14,6 +14,17 @@ import java.util.Map;
  * IllegalArgumentException} before anything is changed.
  */
 public sealed interface Command {
+  /**
+   * Directly after the start: the node is not a cluster of one, so its catalog is unknown until
+   * that of its cluster has arrived. {@link Join} and {@link Rejoin} follow.
+   *
+   * @param rememberedPeers how many peers it had in its previous run
+   */
+  record ExpectCluster(boolean hasSeeds, int rememberedPeers) implements Command {}
+
+  /** The engine is about to be stopped, so its last catalog must not claim to be current. */
+  record Stop() implements Command {}
+
   /** Join through these seeds, {@code HOST} or {@code HOST:PORT} each, and keep trying. */
   record Join(List<String> seeds) implements Command {
     public Join {

@@ -14,6 +14,7 @@ import io.paceline.gossip.message.Message.IndirectPing;
 import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.replication.CatalogOutbox;
 import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.replication.CatalogProtocol;
@@ -67,6 +68,8 @@ public final class LayeredEngine implements GossipEngine {
   private final CatalogProtocol catalog;
   private final SeedJoiner seeds;
   private final Rejoiner rejoiner;
+  private final IsolationDetector isolation = new IsolationDetector();
+  private final CatalogFreshness freshness;
 
   // Metrics.
   private long userEvents;
@@ -118,6 +121,7 @@ public final class LayeredEngine implements GossipEngine {
             config.name(), config.catalog(), swim.timers(), random, new CatalogOutput());
     seeds = new SeedJoiner(serf, swim, random, out);
     rejoiner = new Rejoiner(serf, swim, random);
+    freshness = new CatalogFreshness(serf, catalog, seeds, isolation);
   }
 
   // ---- inputs ----
@@ -126,6 +130,7 @@ public final class LayeredEngine implements GossipEngine {
   private void input(long nowNanos, Runnable transition) {
     transition.run();
     swim.afterInput(nowNanos);
+    freshness.afterInput(nowNanos);
   }
 
   @Override
@@ -138,6 +143,7 @@ public final class LayeredEngine implements GossipEngine {
       catalog.preload(nowNanos, preloaded.catalog());
     }
     serf.start(nowNanos);
+    freshness.start(nowNanos);
     input(nowNanos, () -> swim.start(nowNanos, meta(config.tags())));
   }
 
@@ -186,6 +192,18 @@ public final class LayeredEngine implements GossipEngine {
         swim.onMessage(nowNanos, from, message);
       }
     }
+    onHeard(nowNanos, from);
+  }
+
+  private void onHeard(long nowNanos, PeerAddress from) {
+    SwimMember peer = isolation.isListening() ? swim.memberAt(from) : null;
+    if (peer != null && peer.state() == SwimState.ALIVE && !isLocal(peer)) {
+      isolation.onHeard(nowNanos, peer.name());
+    }
+  }
+
+  private boolean isLocal(SwimMember member) {
+    return member.name().equals(config.name());
   }
 
   private void onUserMessage(long nowNanos, @Nullable PeerAddress from, Bytes body) {
@@ -226,6 +244,7 @@ public final class LayeredEngine implements GossipEngine {
   @Override
   public void onDeadline(long nowNanos) {
     swim.onDeadline(nowNanos);
+    freshness.afterInput(nowNanos);
   }
 
   @Override
@@ -238,12 +257,17 @@ public final class LayeredEngine implements GossipEngine {
   @Override
   public void onCommand(long nowNanos, Command command) {
     input(nowNanos, () -> execute(nowNanos, command));
-    swim.onDeadline(nowNanos); // its broadcasts leave in the same batch
+    onDeadline(nowNanos); // its broadcasts leave in the same batch
   }
 
   private void execute(long nowNanos, Command command) {
     if (command instanceof Command.Join join) {
+      freshness.onJoin(nowNanos);
       seeds.join(nowNanos, join.seeds());
+    } else if (command instanceof Command.ExpectCluster expect) {
+      freshness.expectCluster(nowNanos, expect.hasSeeds(), expect.rememberedPeers());
+    } else if (command instanceof Command.Stop) {
+      freshness.onStopped();
     } else if (command instanceof Command.Rejoin rejoin) {
       rejoiner.rejoin(nowNanos, rejoin.peers());
     } else if (command instanceof Command.Leave) {
@@ -398,15 +422,36 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
+    public void onAckedOverTcp(long nowNanos, SwimMember peer) {
+      onHeard(nowNanos, peer.address());
+    }
+
+    @Override
     public void onJoined(long nowNanos, SwimMember member) {
       serf.onJoined(nowNanos, member);
+      trackState(nowNanos, member);
       catalog.onMemberUp(nowNanos, peer(member));
     }
 
     @Override
     public void onUpdated(long nowNanos, SwimMember before, SwimMember member) {
       serf.onUpdated(nowNanos, before, member);
+      if (before.state() != member.state()) {
+        trackState(nowNanos, member);
+      }
       catalog.onMemberUp(nowNanos, peer(member));
+    }
+
+    private void trackState(long nowNanos, SwimMember member) {
+      if (isLocal(member)) {
+        return;
+      }
+      switch (member.state()) {
+        case ALIVE -> isolation.onAlive(nowNanos, member.name());
+        case SUSPECT -> isolation.onSuspect(nowNanos, member.name());
+        case DEAD -> isolation.onDead(nowNanos, member.name());
+        case LEFT -> isolation.forget(member.name());
+      }
     }
 
     private CatalogPeer peer(SwimMember member) {
@@ -422,6 +467,7 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void onDown(long nowNanos, SwimMember member) {
+      trackState(nowNanos, member); // first, because the Serf layer may know that it left
       serf.onDown(nowNanos, member);
       catalog.onMemberDown(nowNanos, member.name());
     }
@@ -472,6 +518,9 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void membership(MembershipEvent event) {
+      if (event instanceof MembershipEvent.Left || event instanceof MembershipEvent.Reaped) {
+        isolation.forget(event.member().name());
+      }
       out.event(new EngineEvent.Membership(event));
     }
 
@@ -494,11 +543,13 @@ public final class LayeredEngine implements GossipEngine {
 
     @Override
     public void nameLost(PeerAddress winner) {
+      freshness.onStopped();
       out.event(new EngineEvent.NameLost(winner));
     }
 
     @Override
     public void leaveFinished() {
+      freshness.onStopped();
       out.event(new EngineEvent.LeaveFinished());
     }
   }

@@ -44,6 +44,10 @@ final class SeedJoiner {
     final boolean isIpAddress;
     List<PeerAddress> addresses = List.of();
     boolean resolving;
+
+    /** Whether the attempt that {@link #join} began has no result yet. */
+    boolean trying;
+
     long askedNanos;
     long resolvedNanos;
 
@@ -73,12 +77,32 @@ final class SeedJoiner {
   /** Tries the seeds at once, the known ones too. */
   void join(long nowNanos, List<String> names) {
     for (String name : names) {
-      resolve(nowNanos, name, seeds.computeIfAbsent(name, Seed::new));
+      Seed seed = seeds.computeIfAbsent(name, Seed::new);
+      seed.trying = true;
+      resolve(nowNanos, name, seed);
     }
     if (!ticking && !seeds.isEmpty()) {
       ticking = true;
       scheduleTick(nowNanos);
     }
+  }
+
+  /** Whether an attempt that {@link #join} began has no result yet. */
+  boolean isTrying() {
+    return seeds.values().stream().anyMatch(seed -> seed.trying);
+  }
+
+  /** Whether a seed has an address that leads to a peer. */
+  boolean leadToPeer(long nowNanos) {
+    return seeds.values().stream()
+        .flatMap(seed -> withoutLocal(seed.addresses).stream())
+        .anyMatch(address -> dialer.isPeer(nowNanos, address));
+  }
+
+  /** Whether there are seeds, and each lists the local address and no other. */
+  boolean listOnlyLocal() {
+    List<PeerAddress> local = List.of(swim.local().address());
+    return !seeds.isEmpty() && seeds.values().stream().allMatch(s -> s.addresses.equals(local));
   }
 
   private void resolve(long nowNanos, String name, Seed seed) {
@@ -140,6 +164,7 @@ final class SeedJoiner {
     seed.resolving = false;
     seed.resolvedNanos = nowNanos;
     if (addresses.isEmpty()) {
+      seed.trying = false;
       out.event(new EngineEvent.SeedUnresolved(name));
       return;
     }
@@ -155,6 +180,7 @@ final class SeedJoiner {
     } else {
       dial(nowNanos, name, seed, others);
     }
+    seed.trying &= others.stream().anyMatch(dialer::isAwaited);
   }
 
   private void dial(long nowNanos, String name, Seed seed, List<PeerAddress> others) {
@@ -190,6 +216,7 @@ final class SeedJoiner {
         (name, seed) -> {
           if (seed.addresses.contains(address)) {
             int pending = (int) seed.addresses.stream().filter(dialer::isAwaited).count();
+            seed.trying &= pending > 0;
             out.event(new EngineEvent.SeedTried(name, address, error, pending));
           }
         });

@@ -73,7 +73,11 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> load(String service) {
-    return linked.load(service);
+    CompletableFuture<Void> remote = linked.load(service);
+    CatalogSnapshot local = events.watches().snapshot();
+    return local.freshness().isCurrent() || !local.service(service).isEmpty()
+        ? remote
+        : CompletableFuture.allOf(remote, events.arrival().await());
   }
 
   @Override

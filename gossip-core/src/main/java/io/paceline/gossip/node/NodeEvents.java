@@ -40,7 +40,8 @@ public final class NodeEvents implements EngineOwner {
   private final CatalogWatches watches = new CatalogWatches();
   private final CoordinateWatches coordinates = new CoordinateWatches();
   private final JoinTracker joins = new JoinTracker();
-  private final SeedLog seeds;
+  private final SeedLog seeds = new SeedLog();
+  private final CatalogArrival arrival = new CatalogArrival();
   private final QueryTracker queries = new QueryTracker();
   private final List<ListenerFeed> feeds = new ArrayList<>();
   private final CompletableFuture<Void> left = new CompletableFuture<>();
@@ -54,13 +55,11 @@ public final class NodeEvents implements EngineOwner {
   private volatile @Nullable InetSocketAddress nameConflictWinner;
 
   /**
-   * @param alone whether the node starts without seeds
    * @param onNameLost gets the address of the process that keeps the node's name, on the engine's
    *     thread
    */
-  public NodeEvents(NodeStore store, boolean alone, Consumer<PeerAddress> onNameLost) {
+  public NodeEvents(NodeStore store, Consumer<PeerAddress> onNameLost) {
     this.store = store;
-    this.seeds = new SeedLog(alone);
     this.onNameLost = onNameLost;
   }
 
@@ -78,12 +77,10 @@ public final class NodeEvents implements EngineOwner {
     state = newState;
     if (watches.snapshot() != newState.catalog()) {
       watches.publish(newState.catalog());
+      arrival.onPublished(newState.catalog().freshness());
     }
     if (last == null || last.members() != newState.members()) {
       store.keepPeers(newState.members());
-      if (newState.members().size() > 1) {
-        seeds.onPeer();
-      }
     }
     EngineOwner fed = wan;
     if (fed != null) {
@@ -162,6 +159,10 @@ public final class NodeEvents implements EngineOwner {
 
   CatalogWatches watches() {
     return watches;
+  }
+
+  CatalogArrival arrival() {
+    return arrival;
   }
 
   public CoordinateWatches coordinates() {

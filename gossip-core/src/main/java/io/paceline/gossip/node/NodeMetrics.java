@@ -5,6 +5,7 @@ import static io.paceline.gossip.cluster.Metric.Kind.COUNTER;
 import static io.paceline.gossip.cluster.Metric.Kind.GAUGE;
 import static io.paceline.gossip.cluster.Metric.Kind.SUM_NANOS;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.cluster.Metric;
@@ -26,10 +27,12 @@ public final class NodeMetrics {
 
   private final List<Metric> metrics = new ArrayList<>();
 
-  public static List<Metric> of(EngineMetrics engine, NettyDriver driver, List<Member> members) {
+  public static List<Metric> of(
+      EngineMetrics engine, NettyDriver driver, List<Member> members, Freshness catalog) {
     NodeMetrics gathered = new NodeMetrics();
     gathered.addEngine(engine);
     gathered.addMembers(members);
+    gathered.addFreshness(catalog);
     gathered.addTraffic("in", driver.traffic().received());
     gathered.addTraffic("out", driver.traffic().sent());
     driver.faults().forEach((kind, count) -> gathered.count("faults", "kind", kind, count));
@@ -84,6 +87,14 @@ public final class NodeMetrics {
     counts.forEach(
         (status, count) -> add(GOSSIP + "members", Map.of("status", status.text()), GAUGE, count));
     add(GOSSIP + "members.suspect", Map.of(), GAUGE, suspect);
+  }
+
+  private void addFreshness(Freshness catalog) {
+    for (Freshness.State state : Freshness.State.values()) {
+      long value = state == catalog.state() ? 1 : 0;
+      add("paceline.catalog.freshness", Map.of("state", word(state)), GAUGE, value);
+    }
+    add("paceline.catalog.staleness.seconds", Map.of(), GAUGE, catalog.age().toSeconds());
   }
 
   private void addTraffic(String direction, TrafficCounters traffic) {

@@ -10,10 +10,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tracks and logs the state of each seed, and whether the node has joined. Confined to the engine's
- * thread, except {@link #hasJoined}.
- */
+/** Logs the state of each seed when it changes. Confined to the engine's thread. */
 public final class SeedLog {
   private static final Logger LOG = LoggerFactory.getLogger(SeedLog.class);
 
@@ -35,33 +32,10 @@ public final class SeedLog {
   }
 
   private final Map<String, Seed> seeds = new LinkedHashMap<>();
-  private volatile boolean joined;
-
-  /**
-   * For a node that starts.
-   *
-   * @param alone whether it has no seeds: then it is a cluster of one
-   */
-  SeedLog(boolean alone) {
-    joined = alone;
-  }
 
   /** Adds seeds that the engine is joining through. */
   public void add(List<String> names) {
     names.forEach(name -> seeds.putIfAbsent(name, new Seed()));
-  }
-
-  /** Another member is known. */
-  void onPeer() {
-    joined = true;
-  }
-
-  /**
-   * Whether the node has found its cluster: it has known another member, or it is a cluster of one
-   * because its seeds list no address but its own. It stays true.
-   */
-  public boolean hasJoined() {
-    return joined;
   }
 
   void onTried(SeedTried tried) {
@@ -102,13 +76,6 @@ public final class SeedLog {
     seed.errors.clear();
     boolean changed = seed.outcome != outcome;
     seed.outcome = outcome;
-    updateJoined();
     return changed;
-  }
-
-  private void updateJoined() {
-    joined |=
-        seeds.values().stream().anyMatch(seed -> seed.outcome == Outcome.REACHED)
-            || seeds.values().stream().allMatch(seed -> seed.outcome == Outcome.LOCAL);
   }
 }

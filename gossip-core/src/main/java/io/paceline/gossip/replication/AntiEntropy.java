@@ -1,6 +1,7 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.CatalogMessage.Request;
@@ -120,10 +121,26 @@ final class AntiEntropy {
     return log.isBehindFloor() ? LogState.none(log.owner()) : LogState.of(log);
   }
 
-  void onDigest(CatalogPeer sender, Digest digest) {
-    if (digest.asks()) {
-      remind(sender); // first, because the sender publishes on the first response
+  /** Responds to a digest that asks: one summary, even an empty one, lists all that may differ. */
+  void onAskingDigest(CatalogPeer sender, Digest digest, Completeness completeness) {
+    remind(sender); // first, because the sender publishes on the first response
+    HashRange range = digest.range();
+    List<Long> ours = replicas.folds(range);
+    List<HashRange> differing = new ArrayList<>();
+    for (int i = 0; i < HashRange.PARTS; i++) {
+      if (!ours.get(i).equals(digest.folds().get(i))) {
+        addJoined(differing, range.isTiny() ? range : range.part(i));
+      }
     }
+    List<LogState> logs =
+        differing.stream()
+            .flatMap(part -> replicas.shownIn(part).stream())
+            .map(LogState::of)
+            .toList();
+    transmitter.send(sender, new Summary(localName, differing, logs, completeness));
+  }
+
+  void onDigest(CatalogPeer sender, Digest digest) {
     HashRange range = digest.range();
     List<Long> ours = replicas.folds(range);
     List<HashRange> toList = new ArrayList<>();
@@ -209,12 +226,19 @@ final class AntiEntropy {
       long nowNanos, LogState theirs, List<LogState> wanted, List<LogState> ahead) {
     OwnerLog log = replicas.log(theirs.owner());
     LogState ours = log == null ? LogState.none(theirs.owner()) : LogState.of(log);
-    if (theirs.isAheadOf(ours) && isAcceptable(nowNanos, theirs.owner())) {
+    if (wants(nowNanos, theirs)) {
       wanted.add(log == null ? ours : wanted(log));
     }
     if (log != null && isUseful(log, theirs)) {
       ahead.add(ours);
     }
+  }
+
+  /** Whether a peer's copy of a log has something that this node lacks and would accept. */
+  boolean wants(long nowNanos, LogState theirs) {
+    OwnerLog log = replicas.log(theirs.owner());
+    LogState ours = log == null ? LogState.none(theirs.owner()) : LogState.of(log);
+    return theirs.isAheadOf(ours) && isAcceptable(nowNanos, theirs.owner());
   }
 
   /** Whether the log would be accepted. The local log is never accepted from a peer. */

@@ -2,6 +2,7 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
+import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
 import io.paceline.gossip.replication.CatalogMessage.Fragment;
 import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * array, so that a later version may add to both.
  */
 final class CatalogCodec {
-  private static final FieldNames FIELDS = FieldNames.of("s", "r", "f", "a", "l", "b");
+  private static final FieldNames FIELDS = FieldNames.of("s", "r", "f", "a", "c", "l", "b");
 
   private static final int HEADER_BYTES = 3;
   private static final int FOLD_BYTES = 8;
@@ -50,10 +51,7 @@ final class CatalogCodec {
     if (message instanceof Digest digest) {
       writeDigest(out, digest);
     } else if (message instanceof Summary summary) {
-      out.mapHeader(3).string("s").string(summary.sender());
-      out.string("r").arrayHeader(summary.ranges().size());
-      summary.ranges().forEach(range -> writeRange(out, range));
-      writeStates(out, summary.logs());
+      writeSummary(out, summary);
     } else if (message instanceof Request request) {
       out.mapHeader(2).string("s").string(request.sender());
       writeStates(out, request.logs());
@@ -66,6 +64,17 @@ final class CatalogCodec {
       writeFragment(out, ack);
     }
     return out.toBytes();
+  }
+
+  private static void writeSummary(MsgpackWriter out, Summary summary) {
+    boolean stated = summary.completeness() != Completeness.UNSTATED;
+    out.mapHeader(stated ? 4 : 3).string("s").string(summary.sender());
+    out.string("r").arrayHeader(summary.ranges().size());
+    summary.ranges().forEach(range -> writeRange(out, range));
+    writeStates(out, summary.logs());
+    if (stated) {
+      out.string("c").bool(summary.completeness() == Completeness.COMPLETE);
+    }
   }
 
   private static void writeDigest(MsgpackWriter out, Digest digest) {
@@ -186,6 +195,7 @@ final class CatalogCodec {
     private List<HashRange> ranges = List.of();
     private List<Long> folds = List.of();
     private boolean asks;
+    private Completeness completeness = Completeness.UNSTATED;
     private List<LogState> states = List.of();
     private List<LogBlock> blocks = List.of();
 
@@ -196,6 +206,7 @@ final class CatalogCodec {
           case "r" -> ranges = kind == Digest.KIND ? List.of(readRange(in)) : readRanges(in);
           case "f" -> folds = readFolds(in);
           case "a" -> asks = in.bool();
+          case "c" -> completeness = in.bool() ? Completeness.COMPLETE : Completeness.PARTIAL;
           case "l" -> states = readStates(in);
           case "b" -> blocks = readBlocks(in);
           default -> in.skip();
@@ -207,7 +218,7 @@ final class CatalogCodec {
     CatalogMessage message(int kind) throws WireFormatException {
       return switch (kind) {
         case Digest.KIND -> digest();
-        case Summary.KIND -> new Summary(sender, ranges, states);
+        case Summary.KIND -> new Summary(sender, ranges, states, completeness);
         case Request.KIND -> new Request(sender, states);
         default -> new Blocks(blocks, kind == Blocks.BROADCAST_KIND);
       };

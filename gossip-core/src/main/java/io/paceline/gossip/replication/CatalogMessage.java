@@ -18,8 +18,8 @@ sealed interface CatalogMessage {
    * differs, the receiver responds with a {@link Summary}, or with a digest of that part if it has
    * many logs.
    *
-   * @param asks whether to respond in any case: the sender has just started and needs the state of
-   *     its own log at the peer
+   * @param asks whether to respond in any case: the sender needs the state of its own log at the
+   *     peer, or is catching up
    */
   record Digest(String sender, HashRange range, List<Long> folds, boolean asks)
       implements CatalogMessage {
@@ -35,15 +35,32 @@ sealed interface CatalogMessage {
    * What the sender holds of some logs.
    *
    * @param ranges where the sender has no other logs than those listed
+   * @param completeness stated only in the response to a digest that asks; that summary lists every
+   *     log that may differ
    */
-  record Summary(String sender, List<HashRange> ranges, List<LogState> logs)
+  record Summary(
+      String sender, List<HashRange> ranges, List<LogState> logs, Completeness completeness)
       implements CatalogMessage {
     static final int KIND = 2;
+
+    Summary(String sender, List<HashRange> ranges, List<LogState> logs) {
+      this(sender, ranges, logs, Completeness.UNSTATED);
+    }
 
     @Override
     public int kind() {
       return KIND;
     }
+  }
+
+  /** What the sender of a summary says of its own catalog. */
+  enum Completeness {
+    /** Nothing: it has not found its cluster, is cut off from it, or holds back its own log. */
+    UNSTATED,
+    /** It is catching up itself. */
+    PARTIAL,
+    /** It has the logs of the whole cluster. */
+    COMPLETE
   }
 
   /** The sender holds this much of some logs and wants what is newer. */

@@ -2,10 +2,12 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
+import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
 import io.paceline.gossip.replication.CatalogMessage.Fragment;
 import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link CatalogBroadcasts}: outgoing changes and their retransmission
  *   <li>{@link BlockReceiver}: incoming changes
  *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
+ *   <li>{@link CatchUp}: whether all logs have arrived
  *   <li>{@link CatalogView}: what readers see
  * </ul>
  */
@@ -56,6 +59,7 @@ public final class CatalogProtocol {
   private final LocalLog local;
   private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
+  private final CatchUp catchUp;
   private final BlockReceiver blockReceiver;
   private final LogPublisher publication;
   private final DigestSchedule digests;
@@ -81,6 +85,7 @@ public final class CatalogProtocol {
     local = new LocalLog(config, localName);
     broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
     antiEntropy = new AntiEntropy(config, localName, replicas, peers, transmitter);
+    catchUp = new CatchUp(localName, timers, peers, antiEntropy);
 
     publication =
         new LogPublisher(
@@ -128,6 +133,7 @@ public final class CatalogProtocol {
     if (peer.isCapable()) {
       publication.onPeerAvailable(nowNanos);
       blockReceiver.onOwnerUp(nowNanos, peer.name());
+      catchUp.onPeerAvailable(nowNanos);
     }
   }
 
@@ -224,7 +230,36 @@ public final class CatalogProtocol {
     return removed;
   }
 
+  /** Changes may have been missed: {@link #isCatchingUp} is true until they have arrived. */
+  public void catchUp(long nowNanos) {
+    catchUp.begin(nowNanos);
+  }
+
+  /**
+   * Says whether the members that are up can be taken for the whole cluster. If not, this node does
+   * not vouch for its catalog, and catches up only with a peer whose catalog is complete. Call it
+   * after each input, never while a member list is half merged.
+   */
+  public void knowsMembers(boolean value) {
+    catchUp.knowsMembers(value);
+  }
+
+  /** Sets the freshness that readers see. */
+  public void freshness(Freshness value) {
+    view.freshness(value);
+  }
+
   // Accessors.
+
+  /** See {@link #catchUp}. */
+  public boolean isCatchingUp() {
+    return catchUp.isRunning();
+  }
+
+  /** Whether a peer with a catalog is alive or suspect. */
+  public boolean hasCapablePeer() {
+    return peers.capableCount() > 0;
+  }
 
   /** Whether there is anything to piggyback; if not, {@link #piggyback} need not be called. */
   public boolean wantsPiggyback(long nowNanos) {
@@ -276,11 +311,15 @@ public final class CatalogProtocol {
   private void onMessage(long nowNanos, @Nullable PeerAddress from, CatalogMessage message) {
     if (message instanceof Blocks blocks) {
       blockReceiver.onBlocks(nowNanos, peers.capableAt(from), blocks);
+      catchUp.onProgress(nowNanos);
       return;
     }
     CatalogPeer sender = peers.capable(message.sender());
     if (sender == null) {
       counters.increment(CatalogCounter.UNKNOWN_SENDER);
+    } else if (message instanceof Digest digest && digest.asks()) {
+      Completeness own = local.isPublished() ? catchUp.completeness() : Completeness.UNSTATED;
+      antiEntropy.onAskingDigest(sender, digest, own);
     } else if (message instanceof Digest digest) {
       antiEntropy.onDigest(sender, digest);
     } else if (message instanceof Summary summary) {
@@ -311,9 +350,11 @@ public final class CatalogProtocol {
       }
     }
     publication.publish(nowNanos);
-    if (antiEntropy.onSummary(nowNanos, sender, summary)) {
+    boolean requested = antiEntropy.onSummary(nowNanos, sender, summary);
+    if (requested) {
       digests.expedite(nowNanos);
     }
+    catchUp.onSummary(nowNanos, summary, requested);
   }
 
   // Transitions: time.

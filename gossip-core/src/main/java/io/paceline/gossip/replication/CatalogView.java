@@ -1,6 +1,7 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
@@ -71,6 +72,10 @@ final class CatalogView {
     if (after != null) {
       put(peer, after);
     }
+  }
+
+  void freshness(Freshness value) {
+    builder.freshness(value);
   }
 
   CatalogSnapshot snapshot() {

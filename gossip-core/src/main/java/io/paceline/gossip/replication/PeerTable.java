@@ -77,6 +77,10 @@ final class PeerTable {
     return index.capable.get(name);
   }
 
+  int capableCount() {
+    return index.capable.size();
+  }
+
   /** A member that is alive or suspect. */
   @Nullable CatalogPeer up(String name) {
     return index.get(name);

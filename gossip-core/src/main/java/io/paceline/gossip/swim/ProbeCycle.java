@@ -190,6 +190,7 @@ final class ProbeCycle {
   private void onAck(long nowNanos, Round of, @Nullable PeerAddress from, Ack ack) {
     if (from == null) {
       of.tcpAcked = true;
+      core.delegate.onAckedOverTcp(nowNanos, of.target);
       return;
     }
     finish(of);

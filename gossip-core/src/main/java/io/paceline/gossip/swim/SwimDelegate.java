@@ -28,6 +28,9 @@ public interface SwimDelegate {
   /** A direct ping was acked. */
   void onPingAcked(long nowNanos, SwimMember peer, long rttNanos, Bytes payload);
 
+  /** A probe was acked over TCP. Where UDP is blocked, this is the only sign of life. */
+  default void onAckedOverTcp(long nowNanos, SwimMember peer) {}
+
   /** A member is new, or back from dead or left. The local member is reported too, at the start. */
   void onJoined(long nowNanos, SwimMember member);
 

@@ -60,6 +60,8 @@ class CatalogCodecTest {
         List.of(
             new Digest("n1", HashRange.ALL, folds, true),
             new Digest("n1", HashRange.ALL.part(7), folds, false),
+            new Summary("n1", List.of(), List.of(), CatalogMessage.Completeness.PARTIAL),
+            new Summary("n1", List.of(), List.of(), CatalogMessage.Completeness.COMPLETE),
             new Summary("n1", List.of(HashRange.ALL, HashRange.ALL.part(3)), List.of(state)),
             new Request("n1", List.of(state, LogState.none("n2"))),
             new Blocks(List.of(log().block(0, 2), log().wholeBlock()), true),

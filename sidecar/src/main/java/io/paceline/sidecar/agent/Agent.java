@@ -150,7 +150,7 @@ public final class Agent implements AutoCloseable {
             .checkTargets(options.security.checkTargets())
             .gossip(node)
             .routes(new AgentProcessApi(AgentVersion.text(), this::reload, this::leave)::addTo)
-            .routes(new MetricsApi(node, this::otherMetrics)::addTo)
+            .routes(new MetricsApi(node, paceline.catalog(), this::otherMetrics)::addTo)
             .routes(new MonitorApi()::addTo)
             .routes(
                 new OverviewApi(paceline.catalog(), node.catalog(), options.dns.domain())::addTo)

@@ -1,5 +1,7 @@
 package io.paceline.sidecar.api;
 
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.http.routing.HttpCall;
@@ -20,11 +22,17 @@ import java.util.stream.Stream;
 public final class MetricsApi {
 
   private final GossipNode node;
+  private final ServiceCatalog catalog;
   private final Supplier<List<Metric>> others;
 
-  /** Shows the metrics of the node, and those of the other components. */
-  public MetricsApi(GossipNode node, Supplier<List<Metric>> others) {
+  /**
+   * Shows the metrics of the node, and those of the other components.
+   *
+   * @param catalog the one that clients read, with all its sources
+   */
+  public MetricsApi(GossipNode node, ServiceCatalog catalog, Supplier<List<Metric>> others) {
     this.node = node;
+    this.catalog = catalog;
     this.others = others;
   }
 
@@ -36,10 +44,14 @@ public final class MetricsApi {
         .get("/readyz", call -> done(readiness()));
   }
 
+  /** A stale agent stays ready: a partition must not take every agent out of service. */
   private HttpReply readiness() {
-    return node.hasJoined()
-        ? HttpReply.text(200, "ready\n")
-        : HttpReply.text(503, "no seed has answered yet\n");
+    Freshness freshness = catalog.snapshot().freshness();
+    return switch (freshness.state()) {
+      case CURRENT -> HttpReply.text(200, "ready\n");
+      case STALE -> HttpReply.text(200, "ready, but stale: " + freshness.reason() + "\n");
+      case UNKNOWN -> HttpReply.text(503, freshness.reason() + "\n");
+    };
   }
 
   private CompletionStage<List<Metric>> all() {

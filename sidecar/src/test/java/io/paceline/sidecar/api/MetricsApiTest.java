@@ -32,6 +32,9 @@ class MetricsApiTest {
   void an_agent_that_has_reached_no_seed_is_not_ready() throws IOException {
     try (GossipNode node = node(0, 1)) {
       assertThat(readiness(node)).isEqualTo(503);
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> get(node, "/readyz", "*/*").body().utf8().startsWith("no seed"));
     }
   }
 
@@ -58,7 +61,7 @@ class MetricsApiTest {
 
   private static HttpReply get(GossipNode node, String path, String accept) {
     Router.Builder routes = Router.builder();
-    new MetricsApi(node, List::of).addTo(routes);
+    new MetricsApi(node, node.catalog(), List::of).addTo(routes);
     HttpCaller caller = new HttpCaller(Map.of("Accept", accept)::get, token -> false);
     HttpCall call = HttpCall.of("GET", path, "", Map.of(), Bytes.EMPTY, caller);
     return routes.build().handle(call).toCompletableFuture().join();

@@ -23,6 +23,9 @@ public interface Checker {
   /** A node sends a packet. */
   default void onSent(VirtualNode node, List<Message> parts) {}
 
+  /** The node's next input is a packet or a message of a stream. */
+  default void onReceiving(VirtualNode node) {}
+
   /** The node's engine accepted a command; called before the resulting events. */
   default void onCommand(VirtualNode node, Command command) {}
 

@@ -333,6 +333,10 @@ public final class Simulation {
     checkers.forEach(checker -> checker.onStarted(node));
   }
 
+  void receiving(VirtualNode node) {
+    checkers.forEach(checker -> checker.onReceiving(node));
+  }
+
   void stopping(VirtualNode node) {
     checkers.forEach(checker -> checker.onStopping(node));
   }

@@ -159,6 +159,7 @@ public final class VirtualNode {
     process = started;
     started.start();
     if (!seeds.isEmpty()) {
+      command(new Command.ExpectCluster(true, 0));
       command(new Command.Join(seeds));
     }
   }

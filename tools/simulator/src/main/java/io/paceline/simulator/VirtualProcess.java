@@ -64,6 +64,7 @@ final class VirtualProcess implements Outbox {
   }
 
   void onPacket(PeerAddress from, List<Message> parts) {
+    simulation.receiving(node);
     engine.onPacket(begin(), from, parts);
     settle();
   }
@@ -74,6 +75,7 @@ final class VirtualProcess implements Outbox {
   }
 
   void onStream(StreamId id, Message message) {
+    simulation.receiving(node);
     engine.onStream(begin(), id, message);
     settle();
   }

@@ -189,7 +189,8 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   /** Null while this node could not serve as a gateway. */
   private @Nullable CatalogSnapshot exported() {
     boolean loaded = source != null || !config.externalSource();
-    return config.isCandidate() && loaded && events.seeds().hasJoined() ? local() : null;
+    boolean joined = !events.state().catalog().freshness().isUnknown();
+    return config.isCandidate() && loaded && joined ? local() : null;
   }
 
   private CatalogSnapshot local() {

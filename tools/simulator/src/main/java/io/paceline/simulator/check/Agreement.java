@@ -1,5 +1,6 @@
 package io.paceline.simulator.check;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
@@ -18,7 +19,8 @@ import java.util.Set;
 
 /**
  * Checks convergence. Every running node must see exactly the running nodes as alive, with their
- * current incarnation and tags, and exactly the services that they registered.
+ * current incarnation and tags, and exactly the services that they registered. Its catalog must be
+ * current, unless half of the nodes are down: the rest may then suspect their own network.
  */
 public final class Agreement {
   private static final Comparator<ServiceInstance> BY_OWNER_AND_ID =
@@ -48,7 +50,10 @@ public final class Agreement {
     services.sort(BY_OWNER_AND_ID);
     for (VirtualNode node : simulation.nodes()) {
       if (node.isUp()) {
-        Optional<String> difference = members(node, up).or(() -> services(node, services));
+        Optional<String> difference =
+            members(node, up)
+                .or(() -> services(node, services))
+                .or(() -> freshness(node, up.size()));
         if (difference.isPresent()) {
           return difference;
         }
@@ -72,6 +77,13 @@ public final class Agreement {
       }
     }
     return missing.stream().sorted().findFirst().map(name -> node.name() + " misses " + name);
+  }
+
+  private Optional<String> freshness(VirtualNode node, int nodesUp) {
+    Freshness freshness = node.catalog().freshness();
+    return freshness.isCurrent() || 2 * nodesUp <= simulation.nodes().size()
+        ? Optional.empty()
+        : Optional.of("the catalog of " + node.name() + " is " + freshness);
   }
 
   private static boolean agrees(Member seen, Member actual) {

@@ -17,6 +17,7 @@ public final class Checkers {
         new PacketsFit(simulation),
         new EventsMatchMembers(simulation),
         new ServicesNeverRegress(simulation),
+        new CutOffIsNotCurrent(simulation),
         new TrafficIsBounded(simulation),
         new UserEventsArriveOnce(simulation));
   }

@@ -13,6 +13,7 @@ final class Mutations {
   private static final String SWIM = "io.paceline.gossip.swim.";
   private static final String SERF = "io.paceline.gossip.serf.";
   private static final String CATALOG = "io.paceline.gossip.replication.";
+  private static final String ENGINE = "io.paceline.gossip.engine.";
 
   private Mutations() {}
 
@@ -70,6 +71,12 @@ final class Mutations {
             "an older record of a service counts", CATALOG + "OwnerLog", "isNewer", returns(1)),
         new Mutation(
             "services of a dead owner stay", CATALOG + "Replicas", "onDown", doesNothing()),
+        new Mutation(
+            "a member that is cut off stays current",
+            ENGINE + "IsolationDetector",
+            "isOutnumbered",
+            returns(0)),
+        new Mutation("a joiner never catches up", CATALOG + "CatchUp", "onSummary", doesNothing()),
         new Mutation(
             "a digest goes on saying what the logs once held",
             CATALOG + "RunningFolds",

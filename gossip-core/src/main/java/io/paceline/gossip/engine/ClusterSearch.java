@@ -1,0 +1,67 @@
+package io.paceline.gossip.engine;
+
+import java.time.Duration;
+
+/**
+ * Decides whether a node that starts is still looking for its cluster. Having a peer does not
+ * settle that: the peer may have joined through this node, and be just as cut off (ADR 69).
+ */
+final class ClusterSearch {
+  /** How long a node waits for remembered peers, and for its seeds once it has other peers. */
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final SeedJoiner seeds;
+
+  private boolean searching;
+  private boolean needsSeed;
+  private int rememberedPeers;
+  private long sinceNanos;
+
+  ClusterSearch(SeedJoiner seeds) {
+    this.seeds = seeds;
+  }
+
+  /**
+   * Starts a search. If there is neither a seed that it needs nor a remembered peer, it ends when
+   * the seeds have been tried once.
+   */
+  void begin(long nowNanos, boolean needsSeed, int rememberedPeers) {
+    this.searching = true;
+    this.needsSeed = needsSeed;
+    this.rememberedPeers = rememberedPeers;
+    this.sinceNanos = nowNanos;
+  }
+
+  boolean isSearching() {
+    return searching;
+  }
+
+  /** Whether the first attempts are still under way. */
+  boolean isPromising() {
+    return seeds.isTrying();
+  }
+
+  void end() {
+    searching = false;
+  }
+
+  /**
+   * Renews the verdict at the end of an input.
+   *
+   * @param peersUp how many peers are alive or suspect
+   */
+  void judge(long nowNanos, int peersUp) {
+    if (!searching) {
+      return;
+    }
+    boolean awaitsSeed = needsSeed && !seeds.listOnlyLocal();
+    if (awaitsSeed && peersUp == 0) {
+      sinceNanos = nowNanos; // alone, it waits for its seeds indefinitely
+    }
+    boolean found =
+        (peersUp > 0 && seeds.leadToPeer(nowNanos))
+            || (rememberedPeers > 0 && 2 * peersUp >= rememberedPeers);
+    boolean awaitsMore = awaitsSeed || rememberedPeers > 0 || seeds.isTrying();
+    searching = !found && awaitsMore && nowNanos - sinceNanos < PATIENCE.toNanos();
+  }
+}

@@ -1,0 +1,122 @@
+package io.paceline.gossip.engine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the local member is cut off from its cluster, rather than its peers dead (ADR
+ * 70). It sends nothing.
+ *
+ * <p>When a peer is declared dead, it looks at the time since that peer became suspect. The member
+ * is isolated if it has lost more peers in that time than it has heard from. Suspect peers count as
+ * lost, so the verdict comes with the first death. Peers that were not probed yet count for neither
+ * side: a member that is cut off from a thousand peers needs hours to probe them all.
+ */
+final class IsolationDetector {
+  /** After this time, members that still reach each other accept that the lost ones are dead. */
+  static final Duration HOLD = Duration.ofMinutes(5);
+
+  private record Death(String peer, long suspectedNanos) {}
+
+  /** Since when each peer is suspect, oldest first. */
+  private final Map<String, Long> suspects = new LinkedHashMap<>();
+
+  /** When each peer was declared dead, for as long as that can matter. */
+  private final Map<String, Long> dead = new HashMap<>();
+
+  /** When each peer was last heard from; only kept while a peer is lost. */
+  private final Map<String, Long> heard = new HashMap<>();
+
+  private final List<Death> unjudged = new ArrayList<>();
+  private @Nullable Long isolatedSinceNanos;
+
+  /** When the suspicion began that led to the isolation; null if the member is not isolated. */
+  @Nullable Long isolatedSinceNanos() {
+    return isolatedSinceNanos;
+  }
+
+  /** Whether {@link #onHeard} matters at the moment. */
+  boolean isListening() {
+    return lost() > 0;
+  }
+
+  void onHeard(long nowNanos, String peer) {
+    if (isListening() && !suspects.containsKey(peer) && !dead.containsKey(peer)) {
+      heard.put(peer, nowNanos);
+    }
+  }
+
+  /** A peer has joined, returned or refuted a suspicion. */
+  void onAlive(long nowNanos, String peer) {
+    forget(peer);
+    onHeard(nowNanos, peer);
+  }
+
+  void onSuspect(long nowNanos, String peer) {
+    heard.remove(peer);
+    suspects.putIfAbsent(peer, nowNanos);
+  }
+
+  void onDead(long nowNanos, String peer) {
+    unjudged.add(new Death(peer, suspects.getOrDefault(peer, nowNanos)));
+    forget(peer);
+    dead.put(peer, nowNanos);
+  }
+
+  /** A peer has left, was forced to leave, or was reaped: it is not lost. */
+  void forget(String peer) {
+    suspects.remove(peer);
+    dead.remove(peer);
+    heard.remove(peer);
+  }
+
+  /**
+   * Renews the verdict at the end of an input.
+   *
+   * @param peersUp how many peers are alive or suspect
+   */
+  void judge(long nowNanos, int peersUp) {
+    for (Death death : unjudged) {
+      if (isolatedSinceNanos == null && dead.containsKey(death.peer)) {
+        judgeSince(death.suspectedNanos, peersUp);
+      }
+    }
+    unjudged.clear();
+    if (isolatedSinceNanos != null && hasEnded(nowNanos - isolatedSinceNanos, peersUp)) {
+      isolatedSinceNanos = null;
+      dead.clear();
+    }
+    if (isolatedSinceNanos == null && suspects.isEmpty()) {
+      dead.clear();
+      heard.clear();
+    }
+  }
+
+  private void judgeSince(long sinceNanos, int peersUp) {
+    dead.values().removeIf(at -> at - sinceNanos < 0);
+    long heardSince = heard.values().stream().filter(at -> at - sinceNanos >= 0).count();
+    if (isOutnumbered(heardSince, peersUp)) {
+      isolatedSinceNanos = sinceNanos;
+      heard.values().removeIf(at -> at - sinceNanos < 0);
+    }
+  }
+
+  private boolean hasEnded(long elapsedNanos, int peersUp) {
+    return !isOutnumbered(heard.size(), peersUp)
+        || (elapsedNanos >= HOLD.toNanos() && !heard.isEmpty());
+  }
+
+  /** In a cluster of two, a cut looks like a crash, and a crash must remove the instances. */
+  private boolean isOutnumbered(long peersHeard, int peersUp) {
+    return lost() > peersHeard && dead.size() + peersUp > 1;
+  }
+
+  private int lost() {
+    return suspects.size() + dead.size();
+  }
+}

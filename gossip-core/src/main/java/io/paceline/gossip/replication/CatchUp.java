@@ -1,0 +1,172 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.gossip.replication.CatalogMessage.Completeness;
+import io.paceline.gossip.replication.CatalogMessage.LogState;
+import io.paceline.gossip.replication.CatalogMessage.Summary;
+import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.gossip.swim.DeadlineQueue.Timer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out when this node has all logs of its cluster, after a join, a partition or a pause.
+ *
+ * <p>It asks a random peer for the state of its logs, and waits until the local copies have reached
+ * that state; {@link AntiEntropy} transfers them. Equal digests would not do, because in a busy
+ * cluster two members are rarely equal. One peer with a complete catalog is enough. If the peers
+ * are catching up too, as when they start together, all of them count, or {@link #PARTIAL_PEERS} in
+ * a larger cluster.
+ */
+final class CatchUp {
+  private static final int PARTIAL_PEERS = 8;
+
+  /** A peer drops requests until it knows this member, so the first retries come soon. */
+  private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** How long to wait for an owner that only the peer considers alive. It may never be admitted. */
+  private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A peer's response, with the logs in which it is still ahead. */
+  private record Target(String peer, Completeness completeness, List<LogState> missing) {}
+
+  private final String localName;
+  private final DeadlineQueue timers;
+  private final PeerTable peers;
+  private final AntiEntropy antiEntropy;
+
+  /** Peers with a partial catalog, all of which has arrived. */
+  private final List<String> matched = new ArrayList<>();
+
+  private boolean running;
+  private boolean knowsMembers = true;
+  private @Nullable Target target;
+  private @Nullable Long firstResponseNanos;
+  private @Nullable Timer retry;
+  private long retryNanos;
+
+  CatchUp(String localName, DeadlineQueue timers, PeerTable peers, AntiEntropy antiEntropy) {
+    this.localName = localName;
+    this.timers = timers;
+    this.peers = peers;
+    this.antiEntropy = antiEntropy;
+  }
+
+  boolean isRunning() {
+    return running;
+  }
+
+  /** What this node tells a peer that catches up. */
+  Completeness completeness() {
+    if (!knowsMembers) {
+      return Completeness.UNSTATED;
+    }
+    return running ? Completeness.PARTIAL : Completeness.COMPLETE;
+  }
+
+  /** Starts, or starts again: earlier responses no longer count. */
+  void begin(long nowNanos) {
+    end();
+    running = true;
+    onPeerAvailable(nowNanos);
+  }
+
+  void onPeerAvailable(long nowNanos) {
+    if (running && retry == null) {
+      retryNanos = FIRST_RETRY_NANOS;
+      askAt(nowNanos + retryNanos);
+    }
+  }
+
+  /** See {@link CatalogProtocol#knowsMembers}. */
+  void knowsMembers(boolean value) {
+    knowsMembers = value;
+    if (running && knowsMembers) {
+      matched.removeIf(peer -> peers.capable(peer) == null);
+      if (matched.size() >= Math.min(PARTIAL_PEERS, peers.capableCount())) {
+        end();
+      }
+    }
+  }
+
+  /**
+   * A summary has arrived.
+   *
+   * @param requested whether logs were requested because of it
+   */
+  void onSummary(long nowNanos, Summary summary, boolean requested) {
+    if (!running || summary.completeness() == Completeness.UNSTATED) {
+      return;
+    }
+    if (firstResponseNanos == null) {
+      firstResponseNanos = nowNanos;
+    }
+    if (requested) {
+      askAt(nowNanos + RETRY_NANOS); // an earlier request would transfer them twice
+    }
+    target = new Target(summary.sender(), summary.completeness(), new ArrayList<>(summary.logs()));
+    onProgress(nowNanos);
+  }
+
+  /** Logs may have arrived. */
+  void onProgress(long nowNanos) {
+    Target pending = target;
+    if (pending == null) {
+      return;
+    }
+    pending.missing.removeIf(theirs -> !isAwaited(nowNanos, theirs));
+    if (!pending.missing.isEmpty()) {
+      return;
+    }
+    target = null;
+    if (pending.completeness == Completeness.COMPLETE) {
+      end();
+    } else if (!matched.contains(pending.peer) && matched.size() < PARTIAL_PEERS) {
+      matched.add(pending.peer);
+      askAt(nowNanos);
+    }
+  }
+
+  private boolean isAwaited(long nowNanos, LogState theirs) {
+    if (peers.capable(theirs.owner()) != null) {
+      return antiEntropy.wants(nowNanos, theirs);
+    }
+    return !theirs.owner().equals(localName)
+        && firstResponseNanos != null
+        && nowNanos - firstResponseNanos < OWNER_WAIT_NANOS;
+  }
+
+  private void ask(long nowNanos) {
+    retry = null;
+    CatalogPeer peer =
+        peers.random(1, matched).stream().findFirst().or(peers::randomOne).orElse(null);
+    if (peer != null) {
+      antiEntropy.compareWith(peer, true);
+      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS);
+      askAt(nowNanos + retryNanos);
+    }
+  }
+
+  private void askAt(long atNanos) {
+    cancelRetry();
+    retry = timers.at(atNanos, this::ask);
+  }
+
+  private void cancelRetry() {
+    if (retry != null) {
+      retry.cancel();
+      retry = null;
+    }
+  }
+
+  private void end() {
+    running = false;
+    matched.clear();
+    target = null;
+    firstResponseNanos = null;
+    cancelRetry();
+  }
+}

@@ -1,0 +1,64 @@
+package io.paceline.simulator.check;
+
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.cluster.MembershipEvent;
+import io.paceline.gossip.serf.Members;
+import io.paceline.simulator.Checker;
+import io.paceline.simulator.Simulation;
+import io.paceline.simulator.VirtualNode;
+import java.util.List;
+
+/**
+ * A node that receives nothing does not deny services. If it suspects a peer and declares it dead
+ * without a single message in between, and has other peers, its catalog must not be current.
+ */
+public final class CutOffIsNotCurrent implements Checker {
+  private static final class Silence {
+    boolean receiving;
+
+    /** The members after the last message. */
+    List<Member> members = List.of();
+  }
+
+  private final Simulation simulation;
+  private final PerNode<Silence> silences = new PerNode<>(Silence::new);
+
+  public CutOffIsNotCurrent(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  @Override
+  public void onStarted(VirtualNode node) {
+    silences.forget(node);
+  }
+
+  @Override
+  public void onReceiving(VirtualNode node) {
+    silences.of(node).receiving = true;
+  }
+
+  @Override
+  public void onSettled(VirtualNode node) {
+    Silence silence = silences.of(node);
+    if (silence.receiving) {
+      silence.receiving = false;
+      silence.members = node.members();
+    }
+  }
+
+  @Override
+  public void onMembership(VirtualNode node, MembershipEvent event) {
+    Silence silence = silences.of(node);
+    if (silence.receiving || !(event instanceof MembershipEvent.Failed)) {
+      return;
+    }
+    String peer = event.member().name();
+    boolean suspectedInSilence =
+        Members.find(silence.members, peer).filter(member -> !member.suspect()).isPresent();
+    long alive = node.members().stream().filter(m -> m.status() == MemberStatus.ALIVE).count();
+    if (suspectedInSilence && alive > 1 && node.catalog().freshness().isCurrent()) {
+      throw simulation.broken(node, "is cut off, declares " + peer + " dead, and stays current");
+    }
+  }
+}

@@ -1,0 +1,287 @@
+package io.paceline.simulator.scenario;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Transport;
+import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.engine.Command.LastPeer;
+import io.paceline.simulator.Checker;
+import io.paceline.simulator.Simulation;
+import io.paceline.simulator.SimulationOptions;
+import io.paceline.simulator.VirtualNode;
+import io.paceline.simulator.check.Agreement;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When a member's catalog is current, stale or unknown. Each member owns a service of its name. */
+class CatalogFreshnessTest {
+  private final Simulation simulation = new Simulation(1, SimulationOptions.lan());
+
+  // ---- the first catalog ----
+
+  @Test
+  void a_node_without_seeds_is_a_complete_cluster_of_one() {
+    assertThat(start("a").catalog().service("web").isAbsent()).isTrue();
+  }
+
+  @Test
+  void a_joiner_is_unknown_until_it_has_all_services() {
+    List<VirtualNode> cluster = cluster(40); // the response does not fit a datagram
+    VirtualNode joiner = start("joiner", "n0");
+    assertThat(freshness(joiner).isUnknown()).isTrue();
+    neverDenies(List.of(joiner), cluster);
+    awaitCurrent(List.of(joiner), ofSeconds(2));
+  }
+
+  @Test
+  void a_joiner_becomes_current_while_services_change_all_the_time() {
+    VirtualNode busy = cluster(3).get(1);
+    for (int i = 1; i < 2_000; i++) {
+      ServiceInstance changed = ServiceInstance.builder("busy").node("n1").port(i).build();
+      simulation.schedule(Duration.ofMillis(i), () -> busy.command(new Command.Register(changed)));
+    }
+    awaitCurrent(List.of(start("joiner", "n0")), ofSeconds(1));
+  }
+
+  @Test
+  void a_joiner_does_not_wait_indefinitely_for_an_owner_that_has_crashed() {
+    cluster(4).get(3).crash(false);
+    simulation.run(ofSeconds(3));
+    awaitCurrent(List.of(start("joiner", "n0")), ofSeconds(15));
+  }
+
+  @Test
+  void a_node_stays_unknown_while_no_seed_answers() {
+    simulation.addNode("seed");
+    VirtualNode node = start("a", "seed");
+    simulation.run(ofMinutes(10));
+    assertThat(freshness(node).isUnknown()).isTrue();
+  }
+
+  @Test
+  void members_that_start_together_complete_each_other() {
+    List<VirtualNode> all = List.of(add("a"), add("b"), add("c"));
+    all.forEach(node -> start(node, "a", "b", "c"));
+    neverDenies(all, all);
+    awaitCurrent(all, ofSeconds(2));
+  }
+
+  @Test
+  void joining_through_a_member_that_has_not_found_its_cluster_proves_nothing() {
+    List<VirtualNode> cluster = cluster(3);
+    List<VirtualNode> late = List.of(add("a"), add("b"));
+    simulation.split(List.of(cluster, late));
+    start(late.get(0), "n0");
+    start(late.get(1), "a");
+    neverDenies(late, cluster);
+    simulation.run(ofSeconds(15));
+    simulation.heal();
+    awaitCurrent(late, ofSeconds(30));
+  }
+
+  @Test
+  void members_whose_seed_is_gone_become_a_cluster_after_a_while() {
+    add("gone");
+    awaitCurrent(List.of(start("a", "gone"), start("b", "a")), ofSeconds(40));
+  }
+
+  @Test
+  void a_node_without_seeds_waits_for_its_remembered_peers() {
+    List<VirtualNode> cluster = cluster(3);
+    VirtualNode first = cluster.get(0);
+    first.crash(true);
+    simulation.split(List.of(List.of(first), cluster.subList(1, 3)));
+    restartRemembering(first, cluster.subList(1, 3));
+    neverDenies(List.of(first), cluster.subList(1, 3));
+    simulation.run(ofSeconds(10));
+    simulation.heal();
+    awaitCurrent(List.of(first), ofSeconds(15));
+  }
+
+  @Test
+  void remembered_peers_that_are_gone_do_not_keep_a_node_unknown() {
+    VirtualNode node = add("a");
+    restartRemembering(node, List.of(add("gone")));
+    assertThat(freshness(node).isUnknown()).isTrue();
+    awaitCurrent(List.of(node), ofSeconds(35));
+  }
+
+  @Test
+  void a_cluster_of_one_that_joins_another_is_unknown_until_that_catalog_arrives() {
+    VirtualNode owner = start("owner");
+    VirtualNode node = start("a");
+    node.command(new Command.Join(List.of("owner")));
+    assertThat(freshness(node).isUnknown()).isTrue();
+    neverDenies(List.of(node), List.of(owner));
+    awaitCurrent(List.of(node), ofSeconds(1));
+  }
+
+  @Test
+  void a_join_that_fails_leaves_a_complete_cluster_of_one() {
+    VirtualNode node = start("a");
+    node.command(new Command.Join(List.of("typo")));
+    awaitCurrent(List.of(node), ofSeconds(1));
+  }
+
+  // ---- lost peers ----
+
+  @ParameterizedTest
+  @CsvSource({"3, 1", "5, 2", "4, 2", "6, 3", "30, 1", "30, 8"})
+  void a_side_without_the_majority_denies_nothing_during_a_partition_or_after_it(
+      int size, int cutOff) {
+    List<VirtualNode> all = cluster(size);
+    List<VirtualNode> small = all.subList(size - cutOff, size);
+    List<VirtualNode> rest = all.subList(0, size - cutOff);
+    boolean even = small.size() == rest.size();
+    neverDenies(even ? all : small, all);
+    simulation.split(List.of(small, rest));
+    simulation.run(ofSeconds(90));
+    assertThat(small).allMatch(node -> freshness(node).isStale());
+    assertThat(rest).allMatch(node -> freshness(node).isCurrent() != even);
+    simulation.heal();
+    await(new Agreement(simulation)::holds, ofMinutes(3));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 1", "3, 1", "5, 2"})
+  void the_services_of_a_crashed_minority_or_only_peer_are_absent(int size, int crashed) {
+    List<VirtualNode> all = cluster(size);
+    always(all, Freshness::isCurrent);
+    all.subList(size - crashed, size).forEach(node -> node.crash(false));
+    await(() -> all.get(0).catalog().service("n" + (size - 1)).isAbsent(), ofSeconds(40));
+  }
+
+  @Test
+  void a_crash_is_no_isolation_where_only_tcp_gets_through() {
+    List<VirtualNode> all = cluster(3);
+    for (VirtualNode peer : all.subList(1, 3)) {
+      simulation.block(all.get(0), peer, Transport.UDP);
+      simulation.block(peer, all.get(0), Transport.UDP);
+    }
+    simulation.run(ofSeconds(20));
+    all.get(2).crash(false);
+    await(() -> all.get(0).catalog().service("n2").isAbsent(), ofSeconds(60));
+  }
+
+  @Test
+  void peers_that_crash_one_after_another_or_leave_are_no_isolation() {
+    List<VirtualNode> all = cluster(6);
+    always(all.subList(0, 1), Freshness::isCurrent);
+    all.subList(3, 6).forEach(node -> node.command(new Command.Leave()));
+    for (VirtualNode peer : all.subList(1, 3)) {
+      simulation.run(ofSeconds(40));
+      peer.crash(false);
+    }
+    await(() -> all.get(0).catalog().services().size() == 1, ofSeconds(40));
+  }
+
+  @Test
+  void the_survivors_of_a_mass_failure_accept_it_after_five_minutes() {
+    List<VirtualNode> all = cluster(6);
+    all.subList(2, 6).forEach(node -> node.crash(false));
+    simulation.run(ofMinutes(4));
+    assertThat(all.get(0).catalog().service("n5").isUnknown()).isTrue();
+    awaitCurrent(all.subList(0, 2), ofMinutes(2));
+  }
+
+  @Test
+  void a_member_that_hears_no_peer_stays_stale_until_they_are_forced_to_leave() {
+    List<VirtualNode> all = cluster(3);
+    all.subList(1, 3).forEach(node -> node.crash(false));
+    simulation.run(ofMinutes(20));
+    assertThat(freshness(all.get(0)).isStale()).isTrue();
+    all.get(0).command(new Command.ForceLeave("n1", false));
+    all.get(0).command(new Command.ForceLeave("n2", false));
+    assertThat(all.get(0).catalog().service("n1").isAbsent()).isTrue();
+  }
+
+  @Test
+  void a_process_that_was_paused_is_stale_until_it_has_caught_up() {
+    VirtualNode paused = cluster(3).get(2);
+    paused.pause();
+    simulation.run(ofSeconds(40));
+    VirtualNode newcomer = start("newcomer", "n0");
+    simulation.run(ofSeconds(5));
+    paused.resume();
+    assertThat(freshness(paused).isStale()).isTrue();
+    awaitCurrent(List.of(paused), ofSeconds(30));
+    assertThat(paused.catalog().service(newcomer.name()).entries()).hasSize(1);
+  }
+
+  private List<VirtualNode> cluster(int size) {
+    start("n0");
+    for (int i = 1; i < size; i++) {
+      start("n" + i, "n0");
+    }
+    await(new Agreement(simulation)::holds, ofMinutes(2));
+    return List.copyOf(simulation.nodes());
+  }
+
+  private VirtualNode add(String name) {
+    return simulation.addNode(name);
+  }
+
+  private VirtualNode start(String name, String... seeds) {
+    return start(add(name), seeds);
+  }
+
+  private static VirtualNode start(VirtualNode node, String... seeds) {
+    node.start(List.of(seeds));
+    node.command(
+        new Command.Register(ServiceInstance.builder(node.name()).node(node.name()).build()));
+    return node;
+  }
+
+  private static void restartRemembering(VirtualNode node, List<VirtualNode> peers) {
+    start(node);
+    node.command(new Command.ExpectCluster(false, peers.size()));
+    node.command(
+        new Command.Rejoin(peers.stream().map(p -> new LastPeer(p.name(), p.address())).toList()));
+  }
+
+  /** From now on, no catalog of the readers calls a service of the owners absent. */
+  private void neverDenies(List<VirtualNode> readers, List<VirtualNode> owners) {
+    eachCatalog(
+        readers,
+        catalog -> owners.stream().noneMatch(owner -> catalog.service(owner.name()).isAbsent()));
+  }
+
+  private void always(List<VirtualNode> readers, Predicate<Freshness> expected) {
+    eachCatalog(readers, catalog -> expected.test(catalog.freshness()));
+  }
+
+  private void eachCatalog(List<VirtualNode> readers, Predicate<CatalogSnapshot> expected) {
+    simulation.watch(
+        new Checker() {
+          @Override
+          public void onSettled(VirtualNode node) {
+            if (readers.contains(node) && !expected.test(node.catalog())) {
+              int services = node.catalog().services().size();
+              throw simulation.broken(node, "shows " + services + " services, " + freshness(node));
+            }
+          }
+        });
+  }
+
+  private void awaitCurrent(List<VirtualNode> nodes, Duration bound) {
+    await(() -> nodes.stream().allMatch(node -> freshness(node).isCurrent()), bound);
+  }
+
+  private void await(BooleanSupplier condition, Duration bound) {
+    assertThat(simulation.runUntil(condition, bound)).as("within %s", bound).isTrue();
+  }
+
+  private static Freshness freshness(VirtualNode node) {
+    return node.catalog().freshness();
+  }
+}
