@@ -89,6 +89,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   /** Calls that {@link #close} has to fail: the timer drops its queue. */
   private final Set<Call<?>> pending = ConcurrentHashMap.newKeySet();
 
+  /** Critical services whose removal is queued. While the disk hangs, it is not queued again. */
+  private final Set<String> deregistering = ConcurrentHashMap.newKeySet();
+
   /** Replaced by the timer's thread, read by any. */
   private volatile RegistryState state = RegistryState.EMPTY;
 
@@ -407,9 +410,10 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
     @Override
     public void onCriticalForTooLong(String id, HealthCheck check) {
-      if (!id.isEmpty()) {
+      if (!id.isEmpty() && deregistering.add(id)) {
         LOG.warn("deregistering service {}: its {} was critical for too long", id, check);
         deregister(id)
+            .whenComplete((existed, failure) -> deregistering.remove(id))
             .exceptionally(
                 failure -> {
                   LOG.warn("could not deregister service {}; retrying later", id, failure);

@@ -475,7 +475,6 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void onPurged(long nowNanos, SwimMember member) {
       serf.onPurged(nowNanos, member);
-      catalog.onMemberPurged(nowNanos, member.name());
     }
 
     @Override
@@ -570,6 +569,11 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public boolean isTcpBlocked(PeerAddress to) {
       return swim.isTcpBlocked(to);
+    }
+
+    @Override
+    public void limitReached(CatalogPeer peer, String detail) {
+      out.fault("catalog limit reached", peer.address(), detail);
     }
 
     @Override

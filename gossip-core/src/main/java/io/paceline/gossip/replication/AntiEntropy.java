@@ -8,10 +8,8 @@ import io.paceline.gossip.replication.CatalogMessage.Request;
 import io.paceline.gossip.replication.CatalogMessage.Summary;
 import io.paceline.ratelimit.TokenBucket;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +33,10 @@ final class AntiEntropy {
   private final String localName;
   private final Replicas replicas;
   private final PeerTable peers;
+  private final RefusedLogs refused;
   private final CatalogTransmitter transmitter;
 
   private final TokenBucket answers = new TokenBucket(CatalogLimits.ANSWER_BYTES);
-
-  /** Owners that exceed a limit, and the time until which their logs are not requested. */
-  private final Map<String, Long> refusedUntil = new HashMap<>();
 
   private @Nullable List<Long> encodedFolds;
   private Bytes encodedDigest = Bytes.EMPTY;
@@ -50,11 +46,13 @@ final class AntiEntropy {
       String localName,
       Replicas replicas,
       PeerTable peers,
+      RefusedLogs refused,
       CatalogTransmitter transmitter) {
     this.config = config;
     this.localName = localName;
     this.replicas = replicas;
     this.peers = peers;
+    this.refused = refused;
     this.transmitter = transmitter;
   }
 
@@ -88,15 +86,6 @@ final class AntiEntropy {
 
   private Digest digest(HashRange range, boolean asks) {
     return new Digest(localName, range, replicas.folds(range), asks);
-  }
-
-  /** This owner's log was rejected; backs off from requesting it. */
-  void onRefused(long nowNanos, String owner) {
-    refusedUntil.put(owner, nowNanos + CatalogLimits.REFUSAL_NANOS);
-  }
-
-  void onPurged(String owner) {
-    refusedUntil.remove(owner);
   }
 
   /** Sends a peer the state of the local replica of its own log. */
@@ -243,8 +232,7 @@ final class AntiEntropy {
 
   /** Whether the log would be accepted. The local log is never accepted from a peer. */
   private boolean isAcceptable(long nowNanos, String owner) {
-    Long refused = refusedUntil.get(owner);
-    return peers.capable(owner) != null && (refused == null || refused - nowNanos <= 0);
+    return peers.capable(owner) != null && !refused.isBackingOff(nowNanos, owner);
   }
 
   void onRequest(long nowNanos, CatalogPeer sender, Request request) {

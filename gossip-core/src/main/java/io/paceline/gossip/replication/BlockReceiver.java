@@ -1,5 +1,7 @@
 package io.paceline.gossip.replication;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.Replicas.Outcome;
 import io.paceline.gossip.swim.Counters;
@@ -23,6 +25,7 @@ final class BlockReceiver {
   private final String localName;
   private final Counters<CatalogCounter> counters;
   private final Replicas replicas;
+  private final RefusedLogs refused;
   private final LogPublisher publication;
   private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
@@ -39,6 +42,7 @@ final class BlockReceiver {
       String localName,
       Counters<CatalogCounter> counters,
       Replicas replicas,
+      RefusedLogs refused,
       LogPublisher publication,
       CatalogBroadcasts broadcasts,
       AntiEntropy antiEntropy,
@@ -47,6 +51,7 @@ final class BlockReceiver {
     this.localName = localName;
     this.counters = counters;
     this.replicas = replicas;
+    this.refused = refused;
     this.publication = publication;
     this.broadcasts = broadcasts;
     this.antiEntropy = antiEntropy;
@@ -83,7 +88,10 @@ final class BlockReceiver {
       long nowNanos, @Nullable CatalogPeer sender, LogBlock block, boolean broadcast) {
     Outcome outcome = replicas.merge(block);
     switch (outcome) {
-      case CHANGED -> detectGap(nowNanos, sender, block);
+      case CHANGED -> {
+        refused.onMerged(requireNonNull(replicas.log(block.owner())));
+        detectGap(nowNanos, sender, block);
+      }
       case KNOWN -> notifyIfStaleEpoch(sender, block);
       case NEEDS_WHOLE -> requestWhole(sender, block);
       case UNKNOWN_OWNER -> onUnknownOwner(block, broadcast);
@@ -118,7 +126,7 @@ final class BlockReceiver {
 
   private void onRefused(long nowNanos, LogBlock block) {
     counters.increment(CatalogCounter.REFUSED);
-    antiEntropy.onRefused(nowNanos, block.owner());
+    refused.onRefused(nowNanos, requireNonNull(peers.capable(block.owner())), block);
   }
 
   // ---- gaps ----

@@ -12,6 +12,12 @@ public enum CatalogCounter {
   UNKNOWN_OWNER,
   /** Blocks rejected because their owner, or all owners together, would exceed their limit. */
   REFUSED,
+  /** Attempts to change the services of this node that would have exceeded a limit. */
+  RESERVATIONS_REFUSED,
+  /**
+   * Messages not sent in fragments because too many transfers were running; a digest repairs it.
+   */
+  TRANSFERS_DROPPED,
   /** Records stored but hidden, because this version does not understand them. */
   NOT_UNDERSTOOD,
   /** Digests sent. */

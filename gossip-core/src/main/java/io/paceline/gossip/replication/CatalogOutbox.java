@@ -25,6 +25,9 @@ public interface CatalogOutbox {
   /** A peer sends fragments: its streams do not reach the local member. */
   default void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {}
 
+  /** A limit was reached in an exchange that concerns this member. To be logged. */
+  default void limitReached(CatalogPeer peer, String detail) {}
+
   /** The local log has started this epoch. A node with a data directory stores the number. */
   void epochChosen(long epoch);
 }

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link OwnerLog}: a copy of one owner's log, and the rules of its merge
  *   <li>{@link Replicas}: all logs, which of them are shown, and their limits
+ *   <li>{@link RefusedLogs}: the logs that exceed those limits
  *   <li>{@link LocalLog}: the local node's log; {@link LogPublisher}: its epoch and publication
  *   <li>{@link CatalogBroadcasts}: outgoing changes and their retransmission
  *   <li>{@link BlockReceiver}: incoming changes
@@ -56,6 +57,7 @@ public final class CatalogProtocol {
   private final CatalogView view;
   private final PeerTable peers;
   private final Replicas replicas;
+  private final RefusedLogs refused;
   private final LocalLog local;
   private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
@@ -82,9 +84,10 @@ public final class CatalogProtocol {
 
     view = new CatalogView(peers);
     replicas = new Replicas(config, peers, view, counters);
+    refused = new RefusedLogs(view, outbox);
     local = new LocalLog(config, localName);
     broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
-    antiEntropy = new AntiEntropy(config, localName, replicas, peers, transmitter);
+    antiEntropy = new AntiEntropy(config, localName, replicas, peers, refused, transmitter);
     catchUp = new CatchUp(localName, timers, peers, antiEntropy);
 
     publication =
@@ -92,7 +95,15 @@ public final class CatalogProtocol {
             config, outbox, timers, counters, peers, replicas, local, broadcasts, antiEntropy);
     blockReceiver =
         new BlockReceiver(
-            localName, counters, replicas, publication, broadcasts, antiEntropy, peers, timers);
+            localName,
+            counters,
+            replicas,
+            refused,
+            publication,
+            broadcasts,
+            antiEntropy,
+            peers,
+            timers);
     digests = new DigestSchedule(timers, random, config, this::sendStandaloneDigest);
     local.log().listener((before, after) -> view.change(localName, before, after));
   }
@@ -130,6 +141,9 @@ public final class CatalogProtocol {
     }
     peers.put(peer);
     replicas.onUp(peer);
+    if (!peer.isCapable()) {
+      refused.forget(peer.name());
+    }
     if (peer.isCapable()) {
       publication.onPeerAvailable(nowNanos);
       blockReceiver.onOwnerUp(nowNanos, peer.name());
@@ -137,7 +151,10 @@ public final class CatalogProtocol {
     }
   }
 
-  /** A member is dead or has left. */
+  /**
+   * A member is dead or has left. Its log is kept for longer than its entry in the member table, so
+   * that a partition that heals later neither transfers it again nor exposes an older copy.
+   */
   public void onMemberDown(long nowNanos, String name) {
     if (name.equals(localName)) {
       view.hide(name, local.registrations());
@@ -145,15 +162,7 @@ public final class CatalogProtocol {
     }
     peers.remove(name);
     replicas.onDown(nowNanos, name);
-  }
-
-  /**
-   * A dead or left member was purged from the member table, which happens within seconds. Its log
-   * is kept, so that a partition that heals later neither transfers it again nor exposes an older
-   * copy.
-   */
-  public void onMemberPurged(long nowNanos, String name) {
-    antiEntropy.onPurged(name);
+    refused.forget(name);
   }
 
   /**
@@ -206,7 +215,12 @@ public final class CatalogProtocol {
    * @throws IllegalArgumentException naming the limit that they would break
    */
   public void reserve(List<ServiceInstance> registered, List<String> deregistered) {
-    local.reserve(registered, deregistered);
+    try {
+      local.reserve(registered, deregistered);
+    } catch (IllegalArgumentException e) {
+      counters.increment(CatalogCounter.RESERVATIONS_REFUSED);
+      throw e;
+    }
   }
 
   /** Makes the reserved changes; the services are given again, with their latest results. */

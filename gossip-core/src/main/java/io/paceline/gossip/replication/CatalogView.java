@@ -21,6 +21,9 @@ final class CatalogView {
   /** The local member, which is not among the peers; null unless it is alive or suspect. */
   private @Nullable CatalogPeer local;
 
+  private Freshness replicated = Freshness.CURRENT;
+  private Freshness limited = Freshness.CURRENT;
+
   CatalogView(PeerTable peers) {
     this.peers = peers;
   }
@@ -74,8 +77,16 @@ final class CatalogView {
     }
   }
 
+  /** How current the catalog is, apart from its limits. */
   void freshness(Freshness value) {
-    builder.freshness(value);
+    replicated = value;
+    builder.freshness(replicated.and(limited));
+  }
+
+  /** Not current while records are missing because of a limit. */
+  void limitedFreshness(Freshness value) {
+    limited = value;
+    builder.freshness(replicated.and(limited));
   }
 
   CatalogSnapshot snapshot() {

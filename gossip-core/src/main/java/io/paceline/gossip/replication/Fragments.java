@@ -88,6 +88,9 @@ final class Fragments {
   void send(CatalogPeer to, Bytes message) {
     if (sending.size() >= CatalogLimits.TRANSFERS
         || bytesSending + message.size() > CatalogLimits.TRANSFER_BYTES) {
+      counters.increment(CatalogCounter.TRANSFERS_DROPPED);
+      outbox.limitReached(
+          to, "too many transfers in fragments; dropping one until the next digest");
       return;
     }
     long id = random.nextLong() >>> 2; // a number of the protocol has 62 bits

@@ -9,7 +9,6 @@ import io.paceline.gossip.wire.WireFormatException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -234,14 +233,12 @@ final class LocalLog {
   /** Forgets removals that are old, or too many, and raises the floor to the last of them. */
   void forgetTombstones(long nowNanos) {
     long keep = config.tombstoneKeep().toNanos();
-    while (!tombstones.isEmpty()) {
-      Tombstone oldest = Objects.requireNonNull(tombstones.peekFirst());
-      boolean old = nowNanos - oldest.atNanos() >= keep;
-      if (!old && tombstones.size() <= CatalogLimits.TOMBSTONES) {
-        return;
-      }
-      tombstones.removeFirst();
-      log.raiseFloor(oldest.version());
+    long floor = log.floor();
+    while (!tombstones.isEmpty()
+        && (tombstones.size() > CatalogLimits.TOMBSTONES
+            || nowNanos - tombstones.getFirst().atNanos() >= keep)) {
+      floor = tombstones.removeFirst().version();
     }
+    log.raiseFloor(floor); // once, because it visits every older record
   }
 }

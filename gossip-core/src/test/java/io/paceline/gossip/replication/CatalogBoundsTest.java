@@ -162,11 +162,54 @@ class CatalogBoundsTest {
     cluster.runFor(SETTLED);
     assertThat(small.showing()).isLessThan(4);
     assertThat(refused(small)).isBetween(1L, 3L);
+    assertThat(small.catalog.snapshot().service("n1-9").isAbsent()).isFalse();
     for (int i = 1; i < 10; i++) {
       node("n1").deregister("n1-" + i);
     }
     cluster.runFor(Duration.ofMinutes(3));
     assertThat(small.shown()).containsExactly("n1-0/n1/n1-0:0");
+    assertThat(small.catalog.snapshot().service("n1-9").isAbsent()).isTrue();
+  }
+
+  @Test
+  void the_catalog_is_stale_while_the_owner_of_a_rejected_log_is_up() {
+    cluster.startMany(1);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    cluster.announce(small);
+    registerBig(node("n1"), 10);
+    cluster.runFor(Duration.ofMinutes(3));
+    assertThat(small.catalog.snapshot().freshness().isStale()).isTrue();
+    assertThat(small.catalog.snapshot().freshness().reason()).contains("limit");
+
+    small.catalog.onMemberDown(cluster.now, "n1");
+    assertThat(small.catalog.snapshot().freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void a_reservation_beyond_a_limit_is_counted() {
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    assertThatThrownBy(() -> small.catalog.reserve(List.of(padded("big", THREE)), List.of()))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThat(small.catalog.counters().count(CatalogCounter.RESERVATIONS_REFUSED)).isOne();
+  }
+
+  @Test
+  void names_that_never_recur_leave_nothing_behind() {
+    cluster.startMany(2);
+    cluster.runFor(SETTLED);
+    for (int i = 0; i < 3 * CatalogLimits.TOMBSTONES; i++) {
+      node("n1").register("job-" + i, "job-" + i);
+      node("n1").deregister("job-" + i);
+      cluster.runFor(Duration.ofMillis(10));
+    }
+    cluster.runFor(SETTLED);
+    assertThat(node("n2").catalog.records()).isBetween(1, CatalogLimits.TOMBSTONES);
+
+    cluster.runFor(VirtualCatalogs.CONFIG.tombstoneKeep().plus(SETTLED));
+    for (Node node : cluster.running()) {
+      assertThat(node.catalog.records()).isZero();
+      assertThat(node.catalog.snapshot().services()).isEmpty();
+    }
   }
 
   @Test

@@ -190,7 +190,6 @@ class CatalogProtocolTest {
     node("n1").register("web", "w1");
     cluster.runFor(SETTLED);
     node("n2").catalog.onMemberDown(cluster.now, "n1");
-    node("n2").catalog.onMemberPurged(cluster.now, "n1");
     cluster.notifyUp(node("n2"), node("n1"), false);
     assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
   }
