@@ -16,7 +16,7 @@ interface CheckTimer extends AutoCloseable {
   /** Runs a task on the timer's thread. After {@link #close}, drops it and returns false. */
   boolean execute(Runnable task);
 
-  /** Runs a task on the timer's thread after a delay. */
+  /** Runs a task on the timer's thread after a delay. After {@link #close}, drops it. */
   Pending schedule(long delayNanos, Runnable task);
 
   /** Runs a blocking task on a worker immediately. After {@link #close}, drops it. */

@@ -229,19 +229,25 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
         // on the timer's thread, so that a late reservation stores nothing after close()
         .thenComposeAsync(reservation -> store(batch, reservation), timer::execute)
         .whenComplete(
-            (reservation, failure) ->
-                timer.execute(
-                    () -> {
-                      writing = false;
-                      if (failure == null) {
-                        commit(batch, reservation);
-                      } else {
-                        reject(batch, Futures.unwrap(failure));
-                      }
-                      if (!waiting.isEmpty()) {
-                        write();
-                      }
-                    }));
+            (reservation, failure) -> timer.execute(() -> onWritten(batch, reservation, failure)));
+  }
+
+  private void onWritten(Batch batch, Reservation reservation, @Nullable Throwable failure) {
+    writing = false;
+    try {
+      if (failure == null) {
+        commit(batch, reservation);
+      } else {
+        reject(batch, Futures.unwrap(failure));
+      }
+    } catch (RuntimeException | Error e) { // a bug must not leave the callers waiting
+      batch.calls.forEach(call -> call.fail(e));
+      throw e;
+    } finally {
+      if (!waiting.isEmpty()) {
+        write();
+      }
+    }
   }
 
   /** Applies each change on top of those before it. One that throws fails, and has no effect. */

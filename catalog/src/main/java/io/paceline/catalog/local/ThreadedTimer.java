@@ -63,8 +63,12 @@ final class ThreadedTimer implements CheckTimer {
 
   @Override
   public Pending schedule(long delayNanos, Runnable task) {
-    Future<?> future = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-    return () -> future.cancel(false);
+    try {
+      Future<?> future = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+      return () -> future.cancel(false);
+    } catch (RejectedExecutionException e) {
+      return () -> {}; // the caller was running when the timer was closed
+    }
   }
 
   @Override
