@@ -29,7 +29,10 @@ public interface CatalogSnapshot {
     Freshness all = service(service).freshness().and(remotesFreshness());
     List<RemoteDatacenter> remotes = remotes();
     for (int i = 0; i < remotes.size(); i++) { // an iterator would be a lookup's only allocation
-      all = all.and(remotes.get(i).catalog().service(service).freshness());
+      RemoteDatacenter remote = remotes.get(i);
+      if (remote.mayHave(service)) {
+        all = all.and(remote.catalog().service(service).freshness());
+      }
     }
     return all;
   }
@@ -51,7 +54,10 @@ public interface CatalogSnapshot {
     return List.of();
   }
 
-  /** Whether {@link #remotes} is complete. If it is not, a datacenter that it lacks may exist. */
+  /**
+   * Whether {@link #remotes} is complete. It is unknown for some seconds after a start, and for as
+   * long as no gateway or join address has responded. A datacenter that it lacks may then exist.
+   */
   default Freshness remotesFreshness() {
     return Freshness.CURRENT;
   }

@@ -72,7 +72,12 @@ public abstract class Freshness {
 
   /** How long ago stale data was last current, at the time of this call; otherwise zero. */
   public Duration age() {
-    return isStale() ? Duration.ofNanos(System.nanoTime() - sinceNanos()) : Duration.ZERO;
+    return ageAt(System.nanoTime());
+  }
+
+  /** The {@link #age} at a time of {@link System#nanoTime}, for code that is given its time. */
+  public Duration ageAt(long nowNanos) {
+    return isStale() ? Duration.ofNanos(nowNanos - sinceNanos()) : Duration.ZERO;
   }
 
   /**

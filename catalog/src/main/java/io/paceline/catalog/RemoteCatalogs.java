@@ -13,15 +13,22 @@ public interface RemoteCatalogs {
   String ALL = "*";
 
   /**
-   * The linked datacenters, without the local one, in failover order: those that are not stale
-   * first, then by the configured order, round trip and name. One volatile read, which returns the
-   * same object until something changes.
+   * The linked datacenters, without the local one, in failover order: the current ones first, then
+   * by the configured order, round trip and name. One volatile read, which returns the same object
+   * until something changes.
    */
   List<RemoteDatacenter> datacenters();
 
   /**
-   * Imports a service from now on. At 1,024 such names, an old one without instances is evicted.
-   * {@link #ALL} lasts for ten minutes after the last call. An invalid name is ignored.
+   * Whether {@link #datacenters} is complete: unknown after a start, until a gateway has found the
+   * linked datacenters. Read it before the list.
+   */
+  Freshness freshness();
+
+  /**
+   * Imports a service from now on, if a datacenter may have it. Beyond 1,024 such names, old ones
+   * without instances are evicted. {@link #ALL} lasts for ten minutes after the last call. An
+   * invalid name is ignored.
    *
    * @return completes when {@link #datacenters} shows the response of each reachable datacenter, or
    *     after a second; never fails
@@ -32,8 +39,9 @@ public interface RemoteCatalogs {
   Subscription retain(String service);
 
   /**
-   * Calls the listener once, and then after each change of {@link #datacenters}. Calls are
-   * coalesced and never concurrent. With a direct executor, the listener must not block.
+   * Calls the listener once, and then after each change of {@link #datacenters} or {@link
+   * #freshness}. Calls are coalesced and never concurrent. With a direct executor, the listener
+   * must not block.
    */
   Subscription watch(Runnable listener, Executor executor);
 }

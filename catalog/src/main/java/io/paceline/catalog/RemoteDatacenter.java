@@ -8,11 +8,23 @@ public interface RemoteDatacenter {
   /** Its name, in lower case. */
   String name();
 
-  /** The services that the local member imports from it, in any health, and their nodes. */
+  /**
+   * The services that the local member imports from it, in any health, and their nodes. A service
+   * that it may have is unknown until it is imported. The lists are unknown unless all are.
+   */
   CatalogSnapshot catalog();
 
-  /** Whether its changes do not arrive, so that the catalog is the last known state. */
-  boolean isStale();
+  /**
+   * Whether its changes arrive. A datacenter that is cut off is stale. After the stale time it is
+   * unknown, and its catalog has no instances.
+   */
+  Freshness freshness();
+
+  /**
+   * Whether it exported a service at the last contact; true if that is not known. A datacenter that
+   * is cut off makes only these names unknown in {@link CatalogSnapshot#freshness(String)}.
+   */
+  boolean mayHave(String service);
 
   /** The measured round trip between the gateways, summed over the path. */
   Duration roundTrip();

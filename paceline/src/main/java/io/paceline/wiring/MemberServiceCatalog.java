@@ -139,6 +139,11 @@ public final class MemberServiceCatalog implements ServiceCatalog {
       return registered.remotes();
     }
 
+    @Override
+    public Freshness remotesFreshness() {
+      return registered.remotesFreshness();
+    }
+
     private ServiceView view() {
       ServiceView known = view;
       if (known == null) {

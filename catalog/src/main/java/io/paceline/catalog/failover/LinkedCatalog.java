@@ -8,8 +8,8 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
-import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.concurrent.SharedThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,23 +17,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local catalog together with the linked datacenters. Until a datacenter is linked, its snapshots
- * are the local catalog's own. It has no thread: watches are woken by the thread that made a
- * change. Thread-safe.
+ * A local catalog together with the linked datacenters. While no datacenter can be linked, its
+ * snapshots are the local catalog's own. It has no thread: watches are woken by the thread that
+ * made a change. Thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // both sources replace their state only when it changes
 public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
+  private static final long LOAD_MILLIS = 1_000;
+
   private final ServiceCatalog local;
   private final RemoteCatalogs remotes;
   private final CatalogWatches watches = new CatalogWatches();
   private final List<Subscription> sources = new ArrayList<>();
 
-  /** Null until a datacenter is linked. */
+  /** Null as long as the snapshots are the local ones. */
   private final AtomicReference<@Nullable Snapshot> latest = new AtomicReference<>();
 
   private LinkedCatalog(ServiceCatalog local, RemoteCatalogs remotes) {
@@ -58,17 +61,18 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
     while (true) {
       Snapshot last = latest.get();
       CatalogSnapshot own = local.snapshot();
+      Freshness complete = remotes.freshness();
       List<RemoteDatacenter> linked = remotes.datacenters();
-      if (last == null && linked.isEmpty()) {
+      if (last == null && linked.isEmpty() && complete.isCurrent()) {
         return own;
       }
-      if (last != null && last.local == own && last.unmarked == linked) {
+      boolean sameRemotes =
+          last != null && last.remotes == linked && last.remotesFreshness == complete;
+      if (last != null && sameRemotes && last.local == own) {
         return last;
       }
-      Snapshot next =
-          last == null
-              ? new Snapshot(own, linked, marked(linked, List.of()), 1)
-              : last.next(own, linked);
+      long remoteChanges = (last == null ? 0 : last.remoteChanges) + (sameRemotes ? 0 : 1);
+      Snapshot next = new Snapshot(own, linked, complete, remoteChanges);
       if (latest.compareAndSet(last, next)) {
         return next;
       }
@@ -88,11 +92,13 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public CompletableFuture<Void> load(String service) {
     CompletableFuture<Void> here = local.load(service);
-    if (remotes.datacenters().isEmpty()) {
-      return here;
+    if (here.isDone()) {
+      return remotes.importService(service);
     }
-    CompletableFuture<Void> there = remotes.importService(service);
-    return here.isDone() ? there : CompletableFuture.allOf(here, there);
+    // A member that has not joined yet does not know whether its pool has gateways.
+    CompletableFuture<Void> both = here.thenCompose(loaded -> remotes.importService(service));
+    return both.completeOnTimeout(null, LOAD_MILLIS, TimeUnit.MILLISECONDS)
+        .thenApplyAsync(loaded -> null, SharedThreads.EXECUTOR);
   }
 
   @Override
@@ -120,25 +126,12 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
     watches.publish(snapshot());
   }
 
-  private static List<RemoteDatacenter> marked(
-      List<RemoteDatacenter> linked, List<RemoteDatacenter> before) {
-    return linked.stream()
-        .map(one -> one.isStale() ? StaleDatacenter.of(one, before) : one)
-        .toList();
-  }
-
   private record Snapshot(
       CatalogSnapshot local,
-      List<RemoteDatacenter> unmarked,
       List<RemoteDatacenter> remotes,
+      Freshness remotesFreshness,
       long remoteChanges)
       implements CatalogSnapshot {
-
-    Snapshot next(CatalogSnapshot own, List<RemoteDatacenter> linked) {
-      return linked == unmarked
-          ? new Snapshot(own, linked, remotes, remoteChanges)
-          : new Snapshot(own, linked, marked(linked, remotes), remoteChanges + 1);
-    }
 
     @Override
     public long version() {
@@ -168,62 +161,6 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
     @Override
     public Collection<NodeEntry> nodes() {
       return local.nodes();
-    }
-  }
-
-  /** A datacenter whose link is down, with every entry marked stale. Immutable. */
-  private record StaleDatacenter(RemoteDatacenter source, CatalogSnapshot catalog)
-      implements RemoteDatacenter {
-
-    /**
-     * Marks the entries of a datacenter.
-     *
-     * @param before an earlier result is reused if it is among these and has the same content
-     */
-    static StaleDatacenter of(RemoteDatacenter source, List<RemoteDatacenter> before) {
-      for (RemoteDatacenter one : before) {
-        if (one instanceof StaleDatacenter known && known.source.catalog() == source.catalog()) {
-          return new StaleDatacenter(source, known.catalog);
-        }
-      }
-      SnapshotBuilder marked = new SnapshotBuilder();
-      marked.freshness(
-          Freshness.stale(System.nanoTime(), "datacenter " + source.name() + " is unreachable"));
-      source.catalog().nodes().forEach(marked::putNode);
-      for (ServiceView view : source.catalog().services()) {
-        view.entries().forEach(entry -> marked.put(entry.asStale()));
-      }
-      return new StaleDatacenter(source, marked.snapshot());
-    }
-
-    @Override
-    public String name() {
-      return source.name();
-    }
-
-    @Override
-    public boolean isStale() {
-      return source.isStale();
-    }
-
-    @Override
-    public Duration roundTrip() {
-      return source.roundTrip();
-    }
-
-    @Override
-    public int members() {
-      return source.members();
-    }
-
-    @Override
-    public List<String> gateways() {
-      return source.gateways();
-    }
-
-    @Override
-    public List<String> via() {
-      return source.via();
     }
   }
 }

@@ -54,7 +54,7 @@ public final class DatacentersApi {
     static Linked of(RemoteDatacenter remote, Duration lag) {
       return new Linked(
           remote.name(),
-          remote.isStale() ? "stale" : "linked",
+          remote.freshness().isCurrent() ? "linked" : "stale",
           remote.members(),
           remote.gateways(),
           remote.roundTrip().toMillis(),

@@ -16,14 +16,20 @@ public interface Wan extends RemoteCatalogs {
 
   /**
    * Exports from this catalog instead of the gossip catalog. Call it once, when the catalog has
-   * loaded: the node does not serve as a gateway before. While it reports {@link
-   * ServiceCatalog#staleness}, other datacenters use the second gateway, or else mark this
-   * datacenter stale.
+   * loaded: the node does not serve as a gateway before. While it is not current, other datacenters
+   * use the second gateway, or else mark this datacenter stale.
    *
    * @throws IllegalStateException without {@link WanConfig.Builder#externalSource}, or on a second
    *     call
    */
   void exportFrom(ServiceCatalog source);
+
+  /**
+   * Whether the start is over: the node has joined its pool, knows the linked datacenters, and has
+   * the services of {@link WanConfig#imports}. Datacenters that do not respond delay it by 20
+   * seconds at most. Once true, it stays true.
+   */
+  boolean isReady();
 
   /** The gateways, links and problems. Fails with {@link IllegalStateException} once closed. */
   CompletableFuture<WanStatus> status();

@@ -30,6 +30,9 @@ public interface WanStatus {
    */
   Map<String, Duration> lag();
 
+  /** How often a limit has kept a datacenter, service or instance from being passed on. */
+  long limitsReached();
+
   /** The problems of the last minute, such as a failed join or a name conflict, as logged. */
   List<String> problems();
 

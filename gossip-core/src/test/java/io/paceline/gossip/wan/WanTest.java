@@ -70,6 +70,7 @@ final class WanTest {
     }
     origin.catalog().register(ServiceInstance.builder("private").build()).join();
 
+    await(() -> !plain.wan().datacenters().isEmpty());
     plain.wan().importService("private").join();
     plain.wan().importService("WEB").join();
     await(() -> imported(plain, "web") == 8);
@@ -183,7 +184,7 @@ final class WanTest {
     GossipNode plain = start(GossipConfig.lan("e2").bind(ip, 0).seeds(text(gateway.address())));
 
     origin.catalog().register(ServiceInstance.builder("web").build()).join();
-    plain.wan().importService("web").join();
+    plain.wan().retain("web");
 
     await(() -> imported(plain, "web") == 1);
   }

@@ -15,7 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Fills the subscribed topics of the local datacenter with the exported part of its catalog. */
+/**
+ * Fills the subscribed topics of the local datacenter with the exported part of its catalog. Only a
+ * current catalog removes anything: a gateway that is cut off from its pool sees all peers fail.
+ */
 final class Exports {
   private static final String BY_TAG = "tag:";
   private static final Bytes LISTED = Bytes.wrap(new byte[] {1});
@@ -31,6 +34,9 @@ final class Exports {
   private final Map<Topic, Source> topics = new LinkedHashMap<>();
   private CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
 
+  /** When the catalog was last current, while it is not. */
+  private long currentUntilNanos;
+
   Exports(WanState state) {
     this.state = state;
   }
@@ -44,8 +50,27 @@ final class Exports {
   }
 
   void onCatalog(CatalogSnapshot snapshot) {
+    Freshness freshness = snapshot.freshness();
+    if (freshness.isStale() || catalog.freshness().isCurrent()) {
+      currentUntilNanos = state.nowNanos - freshness.ageAt(state.nowNanos).toNanos();
+    }
+    boolean recovered = freshness.isCurrent() && !catalog.freshness().isCurrent();
     catalog = snapshot;
     topics.replaceAll(this::fill);
+    if (recovered) {
+      topics.keySet().forEach(this::respond);
+    }
+  }
+
+  /** A subscriber that has a copy keeps it until this catalog is current: it may be the newer. */
+  void respond(Topic topic) {
+    topic.subscribers.onRequest();
+    topic.subscribers.respondToAll(catalog.freshness().isCurrent(), 0);
+  }
+
+  /** How long the catalog has not been current; usually 0. */
+  long ageNanos() {
+    return catalog.freshness().isCurrent() ? 0 : Math.max(1, state.since(currentUntilNanos));
   }
 
   void onPatternsChanged() {
@@ -55,7 +80,7 @@ final class Exports {
   @SuppressWarnings("ReferenceEquality") // the catalog's contract
   private Source fill(Topic topic, Source last) {
     if (topic.name.isDirectory()) {
-      topic.export(directory());
+      export(topic, directory(), catalog.freshness());
       return last;
     }
     ServiceView view = catalog.service(topic.name.service());
@@ -71,13 +96,20 @@ final class Exports {
       if (TopicContent.bytes(key, value) <= WanLimits.ENTRY_BYTES) {
         content.put(key, value);
       } else {
-        state.problem(
+        state.limitReached(
             "not exporting instance %s of node %s: it exceeds %d bytes"
                 .formatted(entry.instance().id(), entry.node().name(), WanLimits.ENTRY_BYTES));
       }
     }
-    topic.export(content);
+    export(topic, content, view.freshness());
     return next;
+  }
+
+  private static void export(Topic topic, Map<String, Bytes> content, Freshness freshness) {
+    if (!freshness.isCurrent()) {
+      topic.entries.values().forEach(content::putIfAbsent);
+    }
+    topic.export(content);
   }
 
   private Map<String, Bytes> directory() {

@@ -27,7 +27,7 @@ record FailoverPolicy(long staleNanos, List<String> order) {
   }
 
   Comparator<RemoteDatacenter> comparator() {
-    return Comparator.comparing(RemoteDatacenter::isStale)
+    return Comparator.comparing((RemoteDatacenter each) -> each.freshness().state())
         .thenComparingInt(this::rank)
         .thenComparing(RemoteDatacenter::roundTrip)
         .thenComparing(RemoteDatacenter::name);

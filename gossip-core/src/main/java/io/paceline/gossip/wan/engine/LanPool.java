@@ -42,6 +42,7 @@ public final class LanPool {
   /** Sums over the members of the datacenter. Only alive candidates can be elected. */
   private record Totals(
       int up,
+      int candidates,
       Multiset<Long> candidateIds,
       SortedTree<Long, Candidate> electable,
       SortedTree<Long, Candidate> electableExternal,
@@ -49,6 +50,7 @@ public final class LanPool {
       Multiset<String> exports) {
     static final Totals ZERO =
         new Totals(
+            0,
             0,
             Multiset.empty(),
             SortedTree.empty(),
@@ -62,6 +64,9 @@ public final class LanPool {
       Optional<Candidate> candidate = alive ? candidate(member) : Optional.empty();
       return new Totals(
           member.status().isUp() ? up + sign : up,
+          isCandidate(member) && member.status() != MemberStatus.LEFT
+              ? candidates + sign
+              : candidates,
           isCandidate(member) ? candidateIds.plus(id(member), sign) : candidateIds,
           plusCandidate(electable, candidate, sign),
           plusCandidate(electableExternal, candidate.filter(Candidate::external), sign),
@@ -227,6 +232,11 @@ public final class LanPool {
     return totals.up();
   }
 
+  /** Whether a member that has not left is a candidate. */
+  boolean hasCandidate() {
+    return totals.candidates() > 0;
+  }
+
   List<Candidate> elected() {
     return elected;
   }
@@ -255,6 +265,6 @@ public final class LanPool {
   /** The status of a member that runs no engine. */
   public WanStatus idleStatus() {
     return new StatusReport(
-        datacenter, members(), List.of(), false, List.of(), 0, Map.of(), List.of());
+        datacenter, members(), List.of(), false, List.of(), 0, Map.of(), 0, List.of());
   }
 }

@@ -40,6 +40,9 @@ final class Link {
   /** The dialer's {@link Hello#nonce}. */
   long nonce;
 
+  /** Whether the peer has been sent {@link WanMessage.EndOfRoutes}. */
+  boolean hasAllRoutes;
+
   private final WanState state;
   private final long[] samples = new long[SAMPLES];
   private @Nullable Hello peer;

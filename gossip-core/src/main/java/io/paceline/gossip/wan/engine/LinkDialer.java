@@ -39,6 +39,7 @@ final class LinkDialer {
   private static final class Attempt {
     @Nullable Link link;
     @Nullable Hello response;
+    boolean refused;
     long startedNanos;
     long backoffNanos;
   }
@@ -149,9 +150,25 @@ final class LinkDialer {
         .anyMatch(link -> !link.inPool && link.peer().datacenter().equals(datacenter));
   }
 
+  /** Whether a join address may lead to a datacenter: it is not the pool's own, nor refused. */
+  boolean expectsLink() {
+    return state.pool.joins().stream()
+        .map(join -> attempts.get(new Target(join, false)))
+        .anyMatch(attempt -> attempt == null || !(attempt.refused || isOwn(attempt.response)));
+  }
+
+  private boolean isOwn(@Nullable Hello response) {
+    return response != null && response.datacenter().equals(state.pool.datacenter());
+  }
+
+  /** One side has refused a link. */
+  void onRefused(Link link) {
+    attempts.values().forEach(attempt -> attempt.refused |= link.equals(attempt.link));
+  }
+
   /** A dialled peer has responded. If it is no gateway, its gateways are dialled instead. */
   void onHello(Link link, Hello hello) {
-    boolean own = hello.datacenter().equals(state.pool.datacenter());
+    boolean own = isOwn(hello);
     for (Attempt attempt : attempts.values()) {
       if (link.equals(attempt.link) && !link.inPool) {
         attempt.response = hello;

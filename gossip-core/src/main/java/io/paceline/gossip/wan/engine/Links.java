@@ -43,6 +43,11 @@ final class Links {
     dialer.dial();
   }
 
+  /** Whether a join address may lead to a datacenter. */
+  boolean expectsLink() {
+    return dialer.expectsLink();
+  }
+
   private void learnGateways() {
     routes.reachable().forEach(route -> dialer.learn(route.datacenter(), route.gateways()));
   }
@@ -165,6 +170,7 @@ final class Links {
     state.problem(
         "refused the link to %s of %s: %s".formatted(peer.name(), peer.datacenter(), reason));
     link.send(new Refusal(reason));
+    dialer.onRefused(link);
     close(link, null);
   }
 
@@ -173,6 +179,7 @@ final class Links {
         link.stream
             + " refused the link: "
             + reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
+    dialer.onRefused(link);
     close(link, null);
   }
 

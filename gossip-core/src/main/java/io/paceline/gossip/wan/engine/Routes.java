@@ -2,6 +2,7 @@ package io.paceline.gossip.wan.engine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * each gateway announces its best routes, and ignores those that already pass through it.
  */
 final class Routes {
-  /** A remote datacenter, reachable or within the stale time. */
+  /** A remote datacenter, reachable or not. */
   static final class Destination {
     /** The last chosen route, with the local member as its first hop. */
     Route route;
@@ -36,12 +37,14 @@ final class Routes {
   }
 
   private final WanState state;
+  private final Exports exports;
   private final Runnable onChanged;
   private final Map<String, Destination> destinations = new TreeMap<>();
 
   /** {@code onChanged} runs when a datacenter is new, removed, or has another route. */
-  Routes(WanState state, Runnable onChanged) {
+  Routes(WanState state, Exports exports, Runnable onChanged) {
     this.state = state;
+    this.exports = exports;
     this.onChanged = onChanged;
   }
 
@@ -67,9 +70,8 @@ final class Routes {
   void onRoute(Link link, Route route) {
     String name = route.datacenter();
     boolean usable = isUsable(route);
-    boolean stale =
-        route.isWithdrawn() && !state.serving && !state.policy.expires(route.ageNanos());
-    if (!destinations.containsKey(name) && !((usable || stale) && add(route))) {
+    // The pool shares what it knows of unreachable datacenters, too.
+    if (!destinations.containsKey(name) && !((usable || link.inPool) && add(route))) {
       return;
     }
     if (usable) {
@@ -96,7 +98,7 @@ final class Routes {
 
   private boolean add(Route route) {
     if (destinations.size() >= WanLimits.DATACENTERS) {
-      state.problem("ignoring further datacenters: the limit is " + WanLimits.DATACENTERS);
+      state.limitReached("ignoring further datacenters: the limit is " + WanLimits.DATACENTERS);
       return false;
     }
     Destination destination = new Destination(route);
@@ -134,7 +136,7 @@ final class Routes {
   /**
    * The route with the fewest datacenters, then the fewest hops; among equals the current one. A
    * gateway that sees only a small part of its pool comes last, because it exports only that part.
-   * So does one that has lost its external source.
+   * So does one whose catalog is not current.
    */
   private @Nullable Link best(String name, @Nullable Link current) {
     List<Link> links =
@@ -187,15 +189,6 @@ final class Routes {
     return new Hop(state.pool.localId(), state.pool.datacenter());
   }
 
-  /** Removes the datacenters whose stale time is over. */
-  void expire() {
-    for (Destination each : List.copyOf(destinations.values())) {
-      if (each.link == null && state.policy.expires(state.since(each.lostNanos))) {
-        remove(each.route.datacenter());
-      }
-    }
-  }
-
   /** Removes an unreachable datacenter, if it is known. */
   void remove(String name) {
     Destination removed = destinations.remove(name);
@@ -237,6 +230,10 @@ final class Routes {
     if (heartbeat && !minor.isEmpty()) {
       send(link, minor.get(state.random.nextInt(minor.size())));
     }
+    if (link.inPool && state.knowsDatacenters && !link.hasAllRoutes) {
+      link.hasAllRoutes = true;
+      link.send(new EndOfRoutes());
+    }
   }
 
   private List<Route> routesFor(Link link) {
@@ -250,7 +247,7 @@ final class Routes {
               0,
               pool.members(),
               pool.gateways(),
-              state.sourceAgeNanos,
+              exports.ageNanos(),
               state.alone));
     }
     for (Destination each : destinations.values()) {

@@ -14,6 +14,7 @@ record StatusReport(
     List<WanStatus.Link> links,
     int subscribers,
     Map<String, Duration> lag,
+    long limitsReached,
     List<String> problems)
     implements WanStatus {
 

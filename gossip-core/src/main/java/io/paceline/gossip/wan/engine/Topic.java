@@ -62,15 +62,24 @@ final class Topic {
     this.state = state;
     this.budget = budget;
     this.subscribers = new Subscribers(name, entries);
-    this.currentUntilNanos = state.nowNanos;
+    this.currentUntilNanos = state.nowNanos - WanLimits.AGE_NANOS;
   }
 
-  /** 0 while the origin's changes arrive. */
+  /** 0 while the origin's changes arrive; at least {@link WanLimits#AGE_NANOS} without a copy. */
   long ageNanos() {
     return current ? 0 : Math.max(1, state.since(currentUntilNanos));
   }
 
-  /** Whether there is a copy, or no response to wait for. */
+  boolean hasCopy() {
+    return ageNanos() < WanLimits.AGE_NANOS;
+  }
+
+  /** Whether the copy would exceed the {@link ImportBudget}. */
+  boolean isRejected() {
+    return rejectedNanos.isPresent();
+  }
+
+  /** Whether there has been a response, or there is none to wait for. */
   boolean isSettled() {
     return hadCopy || !pending;
   }
@@ -165,18 +174,23 @@ final class Topic {
     if (!changes.isEmpty() || !current || !wasCurrent) {
       subscribers.forward(changes, ageNanos);
     }
+    notifyImporter(changes);
+  }
+
+  private void notifyImporter(Map<String, Bytes> changes) {
     if (importer != null) {
       importer.accept(changes);
     }
   }
 
   private void reject() {
-    state.problem(
+    state.limitReached(
         "could not import %s from %s; retrying in a minute: %s"
             .formatted(name.service(), name.datacenter(), ImportBudget.RULE));
     rejectedNanos = OptionalLong.of(state.nowNanos);
     unsubscribe();
     request();
+    notifyImporter(Map.of());
   }
 
   void onTick() {
@@ -190,8 +204,12 @@ final class Topic {
     expire();
   }
 
+  /** A directory is kept: it says which names an unreachable datacenter may have. */
   private void expire() {
-    if (!current && entries.bytes() > 0 && state.policy.expires(ageNanos())) {
+    if (!current
+        && !name.isDirectory()
+        && entries.bytes() > 0
+        && state.policy.expires(ageNanos())) {
       subscribers.suspend();
       apply(entries.changesTo(Map.of()), ageNanos());
       request();

@@ -25,11 +25,16 @@ final class Topics {
 
   /** The topic, which the caller must use or {@link #release}; null at the limit. */
   @Nullable Topic open(TopicName name) {
-    if (topics.size() >= WanLimits.TOPICS && !topics.containsKey(name)) {
-      state.problem("ignoring further imports: the limit is " + WanLimits.TOPICS + " services");
+    if (!hasRoom() && !topics.containsKey(name)) {
+      state.limitReached(
+          "ignoring further imports: the limit is " + WanLimits.TOPICS + " services");
       return null;
     }
     return topics.computeIfAbsent(name, key -> new Topic(name, state, budget));
+  }
+
+  boolean hasRoom() {
+    return topics.size() < WanLimits.TOPICS;
   }
 
   void release(Topic topic) {
@@ -48,7 +53,7 @@ final class Topics {
     topic.subscribers.add(link, request);
     if (isLocal(topic)) {
       exports.add(topic);
-      topic.subscribers.respond(link, 0);
+      exports.respond(topic);
     } else {
       route(topic);
       topic.onSubscribe(link, request.fresh());
@@ -59,7 +64,7 @@ final class Topics {
     if (subscribers < WanLimits.SUBSCRIBERS && link.subscriptions.add(topic)) {
       subscribers++;
     } else if (!link.subscriptions.contains(topic)) {
-      state.problem("ignoring further subscriptions: the limit is " + WanLimits.SUBSCRIBERS);
+      state.limitReached("ignoring further subscriptions: the limit is " + WanLimits.SUBSCRIBERS);
       release(topic);
       return false;
     }

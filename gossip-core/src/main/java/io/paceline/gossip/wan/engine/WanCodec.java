@@ -1,6 +1,7 @@
 package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
@@ -34,6 +35,7 @@ final class WanCodec {
   private static final int SUBSCRIBE = 5;
   private static final int UNSUBSCRIBE = 6;
   private static final int UPDATE = 7;
+  private static final int END_OF_ROUTES = 8;
 
   /** Gateways in a list; more than this release elects. */
   private static final int GATEWAYS_MAX = 4;
@@ -60,6 +62,8 @@ final class WanCodec {
       out.int64(request.serial()).bool(request.fresh()).int64(request.digest());
     } else if (message instanceof Unsubscribe request) {
       writeTopic(out.rawByte(UNSUBSCRIBE), request.topic());
+    } else if (message instanceof EndOfRoutes) {
+      out.rawByte(END_OF_ROUTES);
     } else {
       writeUpdate(out.rawByte(UPDATE), (Update) message);
     }
@@ -123,6 +127,7 @@ final class WanCodec {
       case UNSUBSCRIBE -> new Unsubscribe(topic(in));
       case UPDATE ->
           new Update(topic(in), in.int64(), in.bool(), in.bool(), nanos(in), entries(in));
+      case END_OF_ROUTES -> new EndOfRoutes();
       default -> null;
     };
   }

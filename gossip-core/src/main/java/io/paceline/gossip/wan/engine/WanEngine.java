@@ -2,11 +2,13 @@ package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.WanStatus;
+import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
@@ -18,9 +20,8 @@ import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.gossip.wan.limits.WanNames;
 import io.paceline.gossip.wire.WireFormatException;
-import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,18 @@ import org.jspecify.annotations.Nullable;
  * the left, from {@link Exports} to {@link Imports}.
  */
 public final class WanEngine {
+  /** The freshness of what is about to arrive, so that a query may wait for it. */
+  public static final Freshness PENDING = Freshness.unknown("waiting for linked datacenters");
+
+  private static final Freshness UNLINKED =
+      Freshness.unknown("no gateway has reached the linked datacenters yet");
+
+  /** A new gateway waits this long to be dialled. Its peers retry every 3 s. */
+  private static final long DIAL_BACK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** By then, a start without faults has found the linked datacenters. */
+  private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   /** A member that has just joined is still fetching the catalog, and would export only a part. */
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -57,6 +70,8 @@ public final class WanEngine {
   private final Links links;
   private final DeadlineQueue timers = new DeadlineQueue();
 
+  private long startedNanos;
+  private long servingSinceNanos;
   private boolean hasCatalog;
   private boolean ready;
   private boolean roundScheduled;
@@ -65,8 +80,10 @@ public final class WanEngine {
   public WanEngine(
       long nowNanos, WanConfig config, LanPool pool, RandomGenerator random, WanOutbox out) {
     state = new WanState(config, pool, random, out);
-    routes = new Routes(state, this::onTopologyChanged);
+    state.nowNanos = nowNanos;
+    startedNanos = nowNanos;
     exports = new Exports(state);
+    routes = new Routes(state, exports, this::onTopologyChanged);
     topics = new Topics(state, routes, exports);
     imports = new Imports(state, routes, topics);
     links = new Links(state, routes, topics, this::onTopologyChanged);
@@ -88,20 +105,18 @@ public final class WanEngine {
   public void onCatalog(long nowNanos, CatalogSnapshot catalog) {
     if (!hasCatalog) {
       hasCatalog = true;
+      startedNanos = nowNanos;
       timers.at(nowNanos + WARM_UP_NANOS, now -> onReady());
     }
-    input(nowNanos, () -> exports.onCatalog(catalog));
+    input(nowNanos, () -> changeCatalog(catalog));
   }
 
-  /** That catalog has been without its external source for this long; zero once it is in sync. */
-  public void onSourceAge(long nowNanos, Duration age) {
-    state.sourceAgeNanos = age.toNanos();
-    input(nowNanos, this::onTopologyChanged);
-  }
-
-  /** Replaces the imported services: valid and folded {@link WanNames}, or {@code *}. */
-  public void onImports(long nowNanos, Set<String> services) {
-    input(nowNanos, () -> imports.select(services));
+  /**
+   * Starts (true) or ends (false) the import of services: valid and folded {@link WanNames}, or
+   * {@code *}.
+   */
+  public void onImports(long nowNanos, Map<String, Boolean> changes) {
+    input(nowNanos, () -> changes.forEach(imports::select));
   }
 
   /** Runs the timers that are due. */
@@ -144,9 +159,12 @@ public final class WanEngine {
     return imports.datacenters();
   }
 
-  /** Whether no first response for an imported service is outstanding. */
-  public boolean isSettled(String service) {
-    return imports.isSettled(service);
+  /** Whether {@link #datacenters} is complete. */
+  public Freshness freshness() {
+    if (state.knowsDatacenters || !state.pool.hasCandidate()) {
+      return Freshness.CURRENT;
+    }
+    return state.since(startedNanos) < STARTING_NANOS ? PENDING : UNLINKED;
   }
 
   /** The state as of the last input. */
@@ -159,6 +177,7 @@ public final class WanEngine {
         state.gatewayLinks.stream().map(Link::report).toList(),
         state.memberLinks.size(),
         imports.lag(),
+        state.limitsReached,
         state.problems());
   }
 
@@ -192,6 +211,8 @@ public final class WanEngine {
       onHeartbeat(link, heartbeat);
     } else if (message instanceof Route route && link.peer().serving()) {
       onRoute(link, route);
+    } else if (message instanceof EndOfRoutes && link.inPool && link.peer().serving()) {
+      onDatacentersKnown();
     } else if (message instanceof Subscribe request && state.serving) {
       topics.onSubscribe(link, request);
     } else if (message instanceof Unsubscribe request) {
@@ -219,6 +240,29 @@ public final class WanEngine {
       }
     } else if (!route.isWithdrawn() && links.isConflict(route.origin())) {
       links.refuseConflict(link, link.peer());
+    }
+  }
+
+  private void onDatacentersKnown() {
+    state.knowsDatacenters = true;
+    onTopologyChanged();
+  }
+
+  /**
+   * One link brings the routes of all datacenters that are connected, so a further join address
+   * that stays silent is not waited for.
+   */
+  private boolean hasFoundDatacenters() {
+    return state.serving
+        && state.since(servingSinceNanos) >= DIAL_BACK_NANOS
+        && (!routes.destinations().isEmpty() || !links.expectsLink());
+  }
+
+  private void changeCatalog(CatalogSnapshot catalog) {
+    boolean wasCurrent = exports.ageNanos() == 0;
+    exports.onCatalog(catalog);
+    if (wasCurrent != (exports.ageNanos() == 0)) {
+      onTopologyChanged();
     }
   }
 
@@ -256,6 +300,7 @@ public final class WanEngine {
       state.serving = false; // the routes that are lost now are not worth a log line
       links.closeAll();
       state.serving = serving;
+      servingSinceNanos = state.nowNanos;
       state.out.info(
           (serving ? "now" : "no longer") + " a gateway of datacenter " + state.pool.datacenter());
       onTopologyChanged();
@@ -283,7 +328,9 @@ public final class WanEngine {
     links.onTick();
     topics.onTick();
     imports.onTick();
-    routes.expire();
+    if (!state.knowsDatacenters && hasFoundDatacenters()) {
+      onDatacentersKnown();
+    }
     links.dial();
   }
 }

@@ -42,8 +42,8 @@ sealed interface WanMessage {
    * How the sender reaches a datacenter; replaces its earlier route.
    *
    * @param path from the sender to a gateway of that datacenter; empty withdraws the route
-   * @param ageNanos how long the origin has been without its external source, such as Consul; in a
-   *     withdrawal, the time since the last contact
+   * @param ageNanos how long the origin's catalog has not been current; in a withdrawal, the time
+   *     since the last contact
    * @param alone whether the origin has just started, and may not have found its pool yet
    */
   record Route(
@@ -75,6 +75,12 @@ sealed interface WanMessage {
       return path.get(path.size() - 1);
     }
   }
+
+  /**
+   * The sender knows which datacenters are linked, and has sent a route for each (BGP: End-of-RIB,
+   * RFC 4724 section 2). Sent once, within a pool only.
+   */
+  record EndOfRoutes() implements WanMessage {}
 
   /**
    * Asks for a topic and its changes; replaces an earlier subscription to it on this link.

@@ -37,8 +37,11 @@ final class WanState {
   /** Whether the local member has just started, and may not have found its pool yet. */
   boolean alone;
 
-  /** How long the exported catalog has been without its external source; usually 0. */
-  long sourceAgeNanos;
+  /** Whether the local member has learned which datacenters are linked. It stays true. */
+  boolean knowsDatacenters;
+
+  /** How often a limit has kept something from being imported or exported. */
+  long limitsReached;
 
   private final Map<String, Long> problemLoggedNanos = new LinkedHashMap<>();
 
@@ -61,6 +64,12 @@ final class WanState {
         && problemLoggedNanos.putIfAbsent(line, nowNanos) == null) {
       out.warn(line);
     }
+  }
+
+  /** Counts and logs that a limit is reached. */
+  void limitReached(String text) {
+    limitsReached++;
+    problem(text);
   }
 
   List<String> problems() {

@@ -3,11 +3,13 @@ package io.paceline.gossip.wan.node;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ListenException;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.EngineEvent;
@@ -25,9 +27,8 @@ import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,21 +50,20 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   private final ImportedNames names;
   private final Set<CoalescedTask> watches = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean feedDue = new AtomicBoolean();
-  private final AtomicBoolean namesChanged = new AtomicBoolean();
 
   private volatile @Nullable WanDriver driver;
   private volatile Optional<InetSocketAddress> address = Optional.empty();
   private volatile List<RemoteDatacenter> datacenters = List.of();
+  private volatile Freshness freshness;
   private volatile @Nullable ServiceCatalog source;
   private volatile @Nullable Subscription sourceWatch;
   private volatile boolean started;
+  private volatile boolean ready;
   private volatile boolean closed;
 
   // What the engine was last given; written by its thread.
   private volatile @Nullable List<Member> members;
   private @Nullable CatalogSnapshot catalog;
-  private Set<String> imports = Set.of();
-  private Duration sourceAge = Duration.ZERO;
 
   /** Kept, so that a status reads only the members that have changed since the last one. */
   private volatile @Nullable LanPool idlePool;
@@ -73,7 +73,9 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
 
     this.node = node;
     this.events = events;
-    this.names = new ImportedNames(this::hasInstances, System::nanoTime, this::onNamesChanged);
+    this.freshness = config.isCandidate() ? WanEngine.PENDING : Freshness.CURRENT;
+    this.names =
+        new ImportedNames(this::hasInstances, this::isPending, System::nanoTime, this::feedSoon);
     for (String service : config.imports()) {
       names.retain(service);
     }
@@ -132,6 +134,8 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
     if (driver == null
         && event instanceof EngineEvent.Membership change
         && LanPool.isCandidate(change.event().member())) {
+      freshness = WanEngine.PENDING;
+      watches.forEach(CoalescedTask::wake);
       driver = new WanDriver(node, Optional.empty(), this::publish);
       feedSoon();
     }
@@ -143,11 +147,6 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
     if (config.isCandidate() || state.members() != members) {
       feedSoon();
     }
-  }
-
-  private void onNamesChanged() {
-    namesChanged.set(true);
-    feedSoon();
   }
 
   /** An input of the engine has changed. */
@@ -172,12 +171,8 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
       catalog = exported;
       running.input((engine, now) -> engine.onCatalog(now, exported));
     }
-    if (!sourceAge.equals(readSourceAge())) {
-      sourceAge = readSourceAge();
-      running.input((engine, now) -> engine.onSourceAge(now, sourceAge));
-    }
-    if (namesChanged.getAndSet(false)) {
-      imports = names.all();
+    Map<String, Boolean> imports = names.takeChanges();
+    if (!imports.isEmpty()) {
       running.input((engine, now) -> engine.onImports(now, imports));
     }
   }
@@ -188,9 +183,12 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
 
   /** Null while this node could not serve as a gateway. */
   private @Nullable CatalogSnapshot exported() {
-    boolean loaded = source != null || !config.externalSource();
-    boolean joined = !events.state().catalog().freshness().isUnknown();
-    return config.isCandidate() && loaded && joined ? local() : null;
+    if (!config.isCandidate() || (config.externalSource() && source == null)) {
+      return null;
+    }
+    CatalogSnapshot local = local();
+    boolean loaded = events.seeds().hasJoined() && !local.freshness().isUnknown();
+    return loaded || catalog != null ? local : null;
   }
 
   private CatalogSnapshot local() {
@@ -198,27 +196,60 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
     return external == null ? events.state().catalog() : external.snapshot();
   }
 
-  /** In whole seconds, so that it is one input per second. */
-  private Duration readSourceAge() {
-    ServiceCatalog external = source;
-    return external == null ? Duration.ZERO : external.staleness().truncatedTo(ChronoUnit.SECONDS);
-  }
-
   private void publish(WanEngine engine) {
-    if (engine.datacenters() != datacenters) {
+    if (engine.datacenters() != datacenters || engine.freshness() != freshness) {
       datacenters = engine.datacenters();
+      freshness = engine.freshness(); // after the list: readers take them in the other order
       watches.forEach(CoalescedTask::wake);
+      names.settle();
     }
-    names.settle(name -> imports.contains(name) && engine.isSettled(name));
-    // There is no event when the first member of a pool joins, or when a source ages.
-    if ((catalog == null && exported() != null) || !sourceAge.equals(readSourceAge())) {
+    names.expire();
+    if (catalog == null && exported() != null) { // the first member of a pool joins without event
       feedSoon();
     }
   }
 
   private boolean hasInstances(String service) {
-    return !local().service(service).isEmpty()
-        || datacenters.stream().anyMatch(each -> !each.catalog().service(service).isEmpty());
+    return datacenters.stream().anyMatch(each -> !each.catalog().service(service).isEmpty());
+  }
+
+  // The next two methods run in every lookup, and do not allocate.
+
+  private boolean mayExist(String service) {
+    boolean may = !freshness.isCurrent() || service.equals(ALL);
+    List<RemoteDatacenter> all = datacenters;
+    for (int i = 0; i < all.size() && !may; i++) {
+      may = all.get(i).mayHave(service);
+    }
+    return may;
+  }
+
+  private boolean isPending(String service) {
+    boolean pending = freshness == WanEngine.PENDING;
+    List<RemoteDatacenter> all = datacenters;
+    for (int i = 0; i < all.size() && !pending; i++) {
+      RemoteDatacenter one = all.get(i);
+      pending =
+          service.equals(ALL)
+              ? one.catalog().freshness() == WanEngine.PENDING
+              : one.mayHave(service)
+                  && one.catalog().service(service).freshness() == WanEngine.PENDING;
+    }
+    return pending;
+  }
+
+  @Override
+  public boolean isReady() {
+    if (!ready && !events.state().catalog().freshness().isUnknown()) {
+      ready =
+          freshness != WanEngine.PENDING && config.imports().stream().noneMatch(this::isPending);
+    }
+    return ready;
+  }
+
+  @Override
+  public Freshness freshness() {
+    return freshness;
   }
 
   @Override
@@ -228,7 +259,7 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> importService(String service) {
-    return names.query(service, !datacenters.isEmpty());
+    return mayExist(service) ? names.query(service) : Futures.DONE;
   }
 
   @Override

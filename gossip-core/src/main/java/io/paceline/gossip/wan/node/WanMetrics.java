@@ -24,18 +24,22 @@ public final class WanMetrics {
       CompletableFuture<List<Metric>> others, Wan wan) {
     return others.thenCombine(
         wan.status(),
-        (first, status) ->
-            Stream.concat(first.stream(), of(status, wan.datacenters()).stream()).toList());
+        (first, status) -> Stream.concat(first.stream(), of(status, wan).stream()).toList());
   }
 
   /** None while the node knows neither a gateway nor another datacenter. */
-  private static List<Metric> of(WanStatus status, List<RemoteDatacenter> remotes) {
-    if (status.gateways().isEmpty() && remotes.isEmpty()) {
+  private static List<Metric> of(WanStatus status, Wan wan) {
+    boolean known = wan.freshness().isCurrent();
+    List<RemoteDatacenter> remotes = wan.datacenters();
+    if (known && status.gateways().isEmpty() && remotes.isEmpty()) {
       return List.of();
     }
     WanMetrics gathered = new WanMetrics();
     gathered.gauge("gateway", Map.of(), status.isGateway() ? 1 : 0);
     gathered.gauge("subscribers", Map.of(), status.subscribers());
+    gathered.gauge("datacenters.unknown", Map.of(), known ? 0 : 1);
+    gathered.metrics.add(
+        Metric.of(WAN + "limits.reached", Map.of(), Metric.Kind.COUNTER, status.limitsReached()));
     gathered.addSize(status.datacenter(), status.members(), status.gateways());
     remotes.forEach(
         one -> gathered.addRemote(one, status.lag().getOrDefault(one.name(), Duration.ZERO)));
@@ -52,7 +56,7 @@ public final class WanMetrics {
   private void addRemote(RemoteDatacenter remote, Duration lag) {
     addSize(remote.name(), remote.members(), remote.gateways());
     Map<String, String> tags = Map.of("datacenter", remote.name());
-    gauge("stale", tags, remote.isStale() ? 1 : 0);
+    gauge("stale", tags, remote.freshness().isCurrent() ? 0 : 1);
     gauge("imported.services", tags, remote.catalog().services().size());
     metrics.add(Metric.of(WAN + "lag", tags, Metric.Kind.GAUGE_NANOS, lag.toNanos()));
     metrics.add(

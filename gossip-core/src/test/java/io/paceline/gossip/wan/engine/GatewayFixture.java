@@ -19,12 +19,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 
 /** The only gateway of the datacenter "east", which imports "web". The test plays its peers. */
 final class GatewayFixture implements WanOutbox {
   static final TopicName WEB = new TopicName("west", "web");
+
+  static final TopicName DIRECTORY = new TopicName("west", TopicName.DIRECTORY);
 
   final WanEngine engine;
   final List<String> warnings = new ArrayList<>();
@@ -37,7 +38,7 @@ final class GatewayFixture implements WanOutbox {
     engine =
         new WanEngine(0, config, new LanPool(local, List.of(local)), new SplittableRandom(1), this);
     engine.onCatalog(0, new SnapshotBuilder().snapshot());
-    engine.onImports(0, Set.of("web"));
+    engine.onImports(0, Map.of("web", true));
     advance(Duration.ofSeconds(2));
   }
 
@@ -65,6 +66,13 @@ final class GatewayFixture implements WanOutbox {
     peer.deliver(
         new Route(datacenter, List.of(new Hop(ids, datacenter)), 0, 1, List.of(), 0, false));
     return peer;
+  }
+
+  /** Links to the datacenter "west", which exports "web". */
+  Peer linkToWest() {
+    Peer west = linkTo("west");
+    west.update(DIRECTORY, false, Map.of("web", Bytes.utf8("1")));
+    return west;
   }
 
   Peer open(String datacenter, boolean gateway) {

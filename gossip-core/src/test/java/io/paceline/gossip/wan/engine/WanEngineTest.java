@@ -1,10 +1,13 @@
 package io.paceline.gossip.wan.engine;
 
+import static io.paceline.gossip.wan.engine.GatewayFixture.DIRECTORY;
 import static io.paceline.gossip.wan.engine.GatewayFixture.WEB;
 import static io.paceline.gossip.wan.engine.GatewayFixture.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
@@ -26,13 +29,12 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class WanEngineTest {
   private final GatewayFixture gateway = new GatewayFixture();
-  private final Peer west = gateway.linkTo("west");
+  private final Peer west = gateway.linkToWest();
 
   @Test
   void a_subscriber_with_a_copy_waits_for_a_request_that_was_sent_after_its_own() {
@@ -54,17 +56,80 @@ final class WanEngineTest {
   void the_parts_of_an_update_take_effect_together() {
     west.update(WEB, true, encoded("web", "a"));
     assertThat(shown()).isEmpty();
-    assertThat(gateway.engine.isSettled("web")).isFalse();
+    assertThat(imports().service("web").freshness()).isEqualTo(WanEngine.PENDING);
 
     west.update(WEB, false, encoded("web", "b"));
     assertThat(shown()).containsExactly("a", "b");
-    assertThat(gateway.engine.isSettled("web")).isTrue();
+    assertThat(imports().service("web").freshness()).isEqualTo(Freshness.CURRENT);
+  }
+
+  @Test
+  void a_name_that_is_not_exported_is_absent_without_a_subscription() {
+    for (int i = 0; i < 20_000; i++) {
+      gateway.engine.onImports(gateway.nowNanos, Map.of("local" + i, true));
+    }
+
+    assertThat(imports().service("local7").isAbsent()).isTrue();
+    assertThat(west.received(Subscribe.class))
+        .extracting(Subscribe::topic)
+        .containsExactly(DIRECTORY, WEB);
+  }
+
+  @Test
+  void an_exported_service_and_the_lists_are_unknown_until_they_are_imported() {
+    west.update(WEB, false, encoded("web", "a"));
+    west.update(DIRECTORY, false, Map.of("db", Bytes.utf8("1")));
+    assertThat(imports().service("db").isUnknown()).isTrue();
+    assertThat(imports().freshness().isUnknown()).isTrue();
+
+    gateway.engine.onImports(gateway.nowNanos, Map.of("*", true));
+    assertThat(imports().freshness().isUnknown()).isTrue();
+
+    west.update(new TopicName("west", "db"), false, encoded("db", "b"));
+    assertThat(imports().freshness()).isEqualTo(Freshness.CURRENT);
+
+    west.update(DIRECTORY, false, Map.of("new", Bytes.utf8("1")));
+    assertThat(imports().freshness()).as("a change in transit").isEqualTo(Freshness.CURRENT);
+  }
+
+  @Test
+  void a_service_beyond_the_limit_is_unknown_and_counted() {
+    sendEndlessUpdate();
+
+    assertThat(imports().service("web").isUnknown()).isTrue();
+    assertThat(imports().service("web").freshness().reason()).contains("limit");
+    assertThat(gateway.engine.status().limitsReached()).isEqualTo(1);
+  }
+
+  @Test
+  void a_catalog_that_is_not_current_removes_nothing_and_replaces_no_copy() {
+    TopicName exported = new TopicName("east", "web");
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    catalog.put(entry("east", "web", "a"));
+    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
+    west.deliver(new Subscribe(exported, 1, false, 0));
+
+    catalog.remove("web", "node", "a");
+    catalog.freshness(Freshness.stale(gateway.nowNanos, "cut off"));
+    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
+    Peer south = gateway.linkTo("south");
+    south.deliver(new Subscribe(exported, 1, true, 7));
+    gateway.advance(Duration.ofSeconds(1));
+    assertThat(west.received(Update.class)).hasSize(1);
+    assertThat(south.received(Update.class)).isEmpty();
+    assertThat(west.received(Route.class))
+        .anyMatch(route -> route.datacenter().equals("east") && route.isStale());
+
+    catalog.freshness(Freshness.CURRENT);
+    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
+    assertThat(west.received(Update.class).get(1).entries()).containsEntry("node\na", Bytes.EMPTY);
+    assertThat(south.received(Update.class)).hasSize(1);
   }
 
   @Test
   void the_last_user_of_a_topic_ends_its_subscription() {
     Peer member = subscriber(false);
-    gateway.engine.onImports(gateway.nowNanos, Set.of());
+    gateway.engine.onImports(gateway.nowNanos, Map.of("web", false));
     assertThat(west.received(Unsubscribe.class)).isEmpty();
 
     gateway.engine.onClosed(gateway.nowNanos, member, "reset");
@@ -73,12 +138,12 @@ final class WanEngineTest {
 
   @Test
   void a_service_stays_subscribed_when_the_directory_drops_it() {
-    TopicName directory = new TopicName("west", "*");
-    gateway.engine.onImports(gateway.nowNanos, Set.of("*"));
-    west.update(directory, false, Map.of("db", Bytes.utf8("1")));
+
+    gateway.engine.onImports(gateway.nowNanos, Map.of("*", true));
+    west.update(DIRECTORY, false, Map.of("db", Bytes.utf8("1")));
     west.update(new TopicName("west", "db"), false, encoded("db", "a"));
 
-    west.update(directory, false, Map.of("db", Bytes.EMPTY));
+    west.update(DIRECTORY, false, Map.of("db", Bytes.EMPTY));
 
     assertThat(shown()).as("only its own topic removes an instance").containsExactly("a");
   }
@@ -86,7 +151,7 @@ final class WanEngineTest {
   @Test
   void a_peer_cannot_inject_another_service_or_update_another_links_topic() {
     west.update(WEB, false, encoded("db", "a"));
-    long serial = west.received(Subscribe.class).get(0).serial();
+    long serial = west.received(Subscribe.class).get(1).serial();
     gateway.linkTo("south").deliver(new Update(WEB, serial, true, false, 0, encoded("web", "b")));
 
     assertThat(shown()).isEmpty();
@@ -96,10 +161,7 @@ final class WanEngineTest {
   @Test
   void an_endless_update_is_rejected_and_the_copy_stays() {
     west.update(WEB, false, encoded("web", "a"));
-    Bytes large = Bytes.wrap(new byte[40_000]);
-    for (int i = 0; i <= WanLimits.DATACENTER_BYTES / large.size(); i++) {
-      west.update(WEB, true, Map.of("key" + i, large));
-    }
+    sendEndlessUpdate();
 
     assertThat(west.received(Unsubscribe.class)).hasSize(1);
     assertThat(gateway.warnings).singleElement().asString().contains("16 MiB per datacenter");
@@ -125,7 +187,8 @@ final class WanEngineTest {
     assertThat(gateway.engine.datacenters()).hasSize(WanLimits.DATACENTERS);
     assertThat(gateway.engine.status().links()).hasSize(WanLimits.GATEWAY_LINKS);
     assertThat(west.received(Update.class).size())
-        .isEqualTo(WanLimits.TOPICS - WanLimits.DATACENTERS);
+        .isEqualTo(WanLimits.TOPICS - WanLimits.DATACENTERS - 1); // the directories and "web"
+
     assertThat(gateway.warnings).hasSize(3);
   }
 
@@ -223,6 +286,17 @@ final class WanEngineTest {
     assertThat(
             HexFormat.of().formatHex(WanCodec.encode(new Subscribe(WEB, 7, true, 0)).toByteArray()))
         .isEqualTo("05a477657374a377656207c300");
+  }
+
+  private void sendEndlessUpdate() {
+    Bytes large = Bytes.wrap(new byte[40_000]);
+    for (int i = 0; i <= WanLimits.DATACENTER_BYTES / large.size(); i++) {
+      west.update(WEB, true, Map.of("key" + i, large));
+    }
+  }
+
+  private CatalogSnapshot imports() {
+    return gateway.engine.datacenters().get(0).catalog();
   }
 
   private Peer subscriber(boolean fresh) {

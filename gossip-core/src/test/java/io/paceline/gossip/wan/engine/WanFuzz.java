@@ -17,7 +17,7 @@ public final class WanFuzz {
     if (message != null) {
       FuzzRules.same(message, FuzzRules.decodeOwn(() -> WanCodec.decode(WanCodec.encode(message))));
       GatewayFixture gateway = new GatewayFixture();
-      GatewayFixture.Peer peer = gateway.linkTo("west");
+      GatewayFixture.Peer peer = gateway.linkToWest();
       if (message instanceof Update update) {
         peer.update(GatewayFixture.WEB, update.more(), update.entries());
       }

@@ -3,24 +3,56 @@ package io.paceline.gossip.wan.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.Futures;
 import io.paceline.gossip.wan.Wan;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 final class ImportedNamesTest {
   private long nowNanos;
-  private final ImportedNames names = new ImportedNames("web"::equals, () -> nowNanos, () -> {});
+  private final Set<String> pending = ConcurrentHashMap.newKeySet();
+  private final Set<String> wanted = new HashSet<>();
+  private final ImportedNames names =
+      new ImportedNames(
+          name -> name.startsWith("web"), pending::contains, () -> nowNanos, () -> {});
 
   @Test
   void random_names_evict_neither_a_service_with_instances_nor_a_retained_one() {
-    names.query("WEB", false).join();
+    names.query("WEB");
     names.retain("watched");
+    names.query("watched");
     for (int i = 0; i < 3_000; i++) {
-      names.query("random" + i, false).join();
+      names.query("random" + i);
     }
 
-    assertThat(names.all())
-        .hasSize(ImportedNames.QUERIED_MAX + 1)
+    assertThat(wanted())
+        .hasSize(ImportedNames.EVICTION_SIZE + 1)
         .contains("web", "watched", "random2999");
+  }
+
+  @Test
+  void no_number_of_imported_services_keeps_a_further_one_out() {
+    for (int i = 0; i < 20_000; i++) {
+      names.query("web" + i);
+    }
+    names.query("db");
+
+    assertThat(wanted()).hasSize(20_001).contains("db");
+  }
+
+  @Test
+  void a_query_waits_only_while_a_response_is_pending() {
+    pending.add("db");
+    CompletableFuture<Void> first = names.query("db");
+    assertThat(first).isNotSameAs(Futures.DONE);
+
+    pending.clear();
+    names.settle();
+    first.join();
+    assertThat(names.query("db")).isSameAs(Futures.DONE);
   }
 
   @Test
@@ -29,43 +61,39 @@ final class ImportedNamesTest {
     Subscription second = names.retain("DB");
     first.close();
     first.close();
-    assertThat(names.all()).containsExactly("db");
+    assertThat(wanted()).containsExactly("db");
 
     second.close();
-    assertThat(names.all()).isEmpty();
+    assertThat(wanted()).isEmpty();
   }
 
   @Test
   void an_import_of_all_ends_when_it_is_no_longer_queried() {
-    names.query("*", false).join();
+    names.query(Wan.ALL);
     nowNanos += ImportedNames.ALL_NANOS;
-    names.query("*", false).join();
+    names.query(Wan.ALL);
     nowNanos += ImportedNames.ALL_NANOS;
-    names.settle(name -> true);
-    assertThat(names.all()).containsExactly("*");
+    names.expire();
+    assertThat(wanted()).containsExactly(Wan.ALL);
 
     nowNanos++;
-    names.settle(name -> true);
-    assertThat(names.all()).isEmpty();
-  }
-
-  @Test
-  void a_full_table_rejects_a_further_name_but_not_the_import_of_all() {
-    ImportedNames full = new ImportedNames(name -> true, () -> 0, () -> {});
-    for (int i = 0; i <= ImportedNames.QUERIED_MAX; i++) {
-      full.query("service" + i, false).join();
-    }
-    assertThat(full.all()).hasSize(ImportedNames.QUERIED_MAX);
-
-    full.query(Wan.ALL, false).join();
-
-    assertThat(full.all()).contains(Wan.ALL);
+    names.expire();
+    assertThat(wanted()).isEmpty();
   }
 
   @Test
   void invalid_names_are_ignored() {
-    assertThat(names.query("", true)).isDone();
-    assertThat(names.query("x".repeat(256), true)).isDone();
-    assertThat(names.all()).isEmpty();
+    assertThat(names.query("")).isDone();
+    assertThat(names.query("x".repeat(256))).isDone();
+    assertThat(wanted()).isEmpty();
+  }
+
+  /** What an engine would import now. */
+  private Set<String> wanted() {
+    names
+        .takeChanges()
+        .forEach(
+            (name, added) -> assertThat(added ? wanted.add(name) : wanted.remove(name)).isTrue());
+    return wanted;
   }
 }

@@ -2,6 +2,7 @@ package io.paceline.testing.fakes;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteCatalogs;
@@ -9,13 +10,13 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.failover.LinkedCatalog;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,12 +34,17 @@ public final class FakeDatacenters implements RemoteCatalogs {
   private record Remote(
       String name,
       CatalogSnapshot catalog,
-      boolean isStale,
+      Freshness freshness,
       Duration roundTrip,
       int members,
       List<String> gateways,
       List<String> via)
-      implements RemoteDatacenter {}
+      implements RemoteDatacenter {
+    @Override
+    public boolean mayHave(String service) {
+      return !catalog.service(service).isEmpty();
+    }
+  }
 
   /** The names of all imports so far. */
   public final Set<String> imported = ConcurrentHashMap.newKeySet();
@@ -47,10 +53,11 @@ public final class FakeDatacenters implements RemoteCatalogs {
   public final List<String> retained = new CopyOnWriteArrayList<>();
 
   private final Map<String, SnapshotBuilder> builders = new TreeMap<>();
-  private final Set<String> stale = new HashSet<>();
+
   private final List<Runnable> listeners = new ArrayList<>();
   private final CatalogWatches local = new CatalogWatches();
   private volatile List<RemoteDatacenter> remotes = List.of();
+  private volatile Freshness freshness = Freshness.CURRENT;
   private volatile CompletableFuture<Void> imports = CompletableFuture.completedFuture(null);
 
   /** The production catalog over these sources. */
@@ -78,12 +85,23 @@ public final class FakeDatacenters implements RemoteCatalogs {
   }
 
   public FakeDatacenters cut(String datacenter) {
-    stale.add(datacenter);
+    SnapshotBuilder builder = builder(datacenter);
+    for (ServiceView view : builder.snapshot().services()) {
+      view.entries().forEach(entry -> builder.put(entry.asStale()));
+    }
+    builder.freshness(
+        Freshness.stale(System.nanoTime(), "datacenter " + datacenter + " is unreachable"));
     return publish();
   }
 
   public FakeDatacenters expire(String datacenter) {
     builders.remove(datacenter);
+    return publish();
+  }
+
+  /** Sets whether the linked datacenters are known. */
+  public FakeDatacenters freshness(Freshness value) {
+    freshness = value;
     return publish();
   }
 
@@ -110,11 +128,16 @@ public final class FakeDatacenters implements RemoteCatalogs {
     return new Remote(
         name,
         builder(name).snapshot(),
-        stale.contains(name),
+        builder(name).snapshot().freshness(),
         Duration.ZERO,
         1,
         List.of(),
         List.of());
+  }
+
+  @Override
+  public Freshness freshness() {
+    return freshness;
   }
 
   @Override
@@ -124,7 +147,9 @@ public final class FakeDatacenters implements RemoteCatalogs {
 
   @Override
   public CompletableFuture<Void> importService(String service) {
-    imported.add(service);
+    if (!remotes.isEmpty() || !freshness.isCurrent()) {
+      imported.add(service);
+    }
     return imports;
   }
 

@@ -6,6 +6,7 @@ import static io.paceline.testing.fakes.FakeDatacenters.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.CatalogEvent;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
@@ -72,6 +73,24 @@ class LinkedCatalogTest {
   }
 
   @Test
+  void a_service_is_unknown_until_the_linked_datacenters_are_known() {
+    world.put("dc1", web(PASSING)).freshness(Freshness.unknown("starting"));
+    assertThat(catalog.lookup("db").isUnknown()).isTrue();
+    assertThat(catalog.lookup("web").freshness()).isEqualTo(Freshness.CURRENT);
+
+    world.freshness(Freshness.CURRENT);
+    assertThat(catalog.lookup("db").isAbsent()).isTrue();
+  }
+
+  @Test
+  void a_cut_datacenter_affects_only_the_names_that_it_may_have() {
+    world.put("dc2", web(CRITICAL)).cut("dc2");
+
+    assertThat(catalog.lookup("web").isUnknown()).isTrue();
+    assertThat(catalog.lookup("typo").isAbsent()).isTrue();
+  }
+
+  @Test
   void imports_are_not_among_the_local_services_and_nodes() {
     world.put("dc2", web(PASSING));
 
@@ -111,13 +130,15 @@ class LinkedCatalogTest {
             event -> {
               if (event instanceof CatalogEvent.Change change) {
                 seen.add(change.entry());
+              } else if (event instanceof CatalogEvent.Current current) {
+                seen.addAll(current.view().entries());
               }
             },
             Runnable::run);
 
     world.put("dc2", web(PASSING)).remove("dc1", "web").cut("dc2").put("dc1", web(PASSING));
 
-    assertThat(places(seen)).containsExactly("dc2", "dc2 stale", "dc1");
+    assertThat(places(seen)).containsExactly("dc1", "dc2", "dc2 stale", "dc1");
     assertThat(world.retained).containsExactly("web");
     watch.close();
     assertThat(world.retained).isEmpty();

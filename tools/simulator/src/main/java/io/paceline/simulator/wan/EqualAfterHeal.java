@@ -57,7 +57,7 @@ final class EqualAfterHeal implements WanChecker {
     }
     return member
         .view(site)
-        .filter(remote -> !remote.isStale())
+        .filter(remote -> remote.freshness().isCurrent())
         .map(remote -> text(Federation.instances(remote.catalog())));
   }
 

@@ -88,14 +88,20 @@ final class NothingReturns implements WanChecker {
       List<String> shown = ids(remote.catalog());
       shown.forEach(id -> check(member, remote, id, removed.remove(id)));
       before.stream()
-          .filter(earlier -> earlier.name().equals(remote.name()) && !remote.isStale())
+          .filter(earlier -> earlier.name().equals(remote.name()) && remote.freshness().isCurrent())
           .flatMap(earlier -> ids(earlier.catalog()).stream())
           .filter(id -> !shown.contains(id))
           .forEach(id -> removed.put(id, federation.simulation.now()));
     }
-    if (member.datacenters().size() < before.size()) { // it has expired, and starts from nothing
-      removed.keySet().removeIf(id -> member.view(requireNonNull(origins.get(id))).isEmpty());
-    }
+    // A datacenter that has expired starts from nothing.
+    removed
+        .keySet()
+        .removeIf(
+            id ->
+                member
+                    .view(requireNonNull(origins.get(id)))
+                    .filter(remote -> !remote.freshness().isUnknown())
+                    .isEmpty());
   }
 
   private void check(

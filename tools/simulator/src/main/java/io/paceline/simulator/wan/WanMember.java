@@ -3,6 +3,7 @@ package io.paceline.simulator.wan;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.gossip.cluster.Member;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +69,9 @@ final class WanMember implements WanOutbox {
               new LanPool(local, all),
               federation.random.split(),
               this);
-      input((started, now) -> started.onImports(now, new TreeSet<>(config.imports())));
+      Map<String, Boolean> imports = new LinkedHashMap<>();
+      config.imports().forEach(service -> imports.put(service, true));
+      input((started, now) -> started.onImports(now, imports));
     } else if (all != members) {
       input((running, now) -> running.onMembers(now, local, all));
     }
@@ -126,6 +128,11 @@ final class WanMember implements WanOutbox {
 
   WanStatus status() {
     return requireNonNull(engine).status();
+  }
+
+  /** Whether {@link #datacenters} is complete. */
+  Freshness freshness() {
+    return requireNonNull(engine).freshness();
   }
 
   List<RemoteDatacenter> datacenters() {

@@ -2,9 +2,11 @@ package io.paceline.simulator.wan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.WanStatus;
@@ -109,13 +111,13 @@ final class LinkedPoolsTest {
     register(web("b"));
     run(600);
     assertThat(imported()).containsExactly("a");
-    assertThat(view(WEST).isStale()).isTrue();
+    assertThat(view(WEST).freshness().isStale()).isTrue();
     assertThat(plain(EAST).status().lag().get("west")).isGreaterThan(Duration.ofSeconds(599));
 
     federation.network.heal();
     run(5);
     assertThat(imported()).containsExactly("b");
-    assertThat(view(WEST).isStale()).isFalse();
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
   }
 
   @Test
@@ -136,7 +138,64 @@ final class LinkedPoolsTest {
     run(4);
     assertThat(plain(EAST).datacenters()).allMatch(each -> each.catalog().nodes().isEmpty());
     run(10);
-    assertThat(plain(EAST).datacenters()).isEmpty();
+    assertThat(view(WEST).freshness().isUnknown()).isTrue();
+  }
+
+  @Test
+  void after_the_stale_time_only_the_names_that_a_datacenter_exported_are_unknown() {
+    pool(WEST, config -> config);
+    register(web("a"));
+    pool(EAST, config -> joining(WEST).apply(config).staleTime(Duration.ofSeconds(10)));
+    federation.network.cut(EAST::has, WEST::has);
+    run(30);
+    federation.crash(plain(EAST), true);
+    federation.start(plain(EAST));
+    run(5);
+
+    assertThat(view(WEST).freshness().reason()).isEqualTo("datacenter west is unreachable");
+    assertThat(view(WEST).catalog().service("web").isUnknown()).isTrue();
+    assertThat(view(WEST).mayHave("web")).isTrue();
+    assertThat(view(WEST).mayHave("typo")).isFalse();
+    assertThat(view(WEST).catalog().service("typo").isUnknown()).isTrue();
+  }
+
+  @Test
+  void a_pool_that_restarts_denies_nothing_whichever_side_has_the_join_address() {
+    link();
+    federation
+        .node(plain(EAST))
+        .command(new Command.Register(web("e").node(plain(EAST).name).build()));
+    for (Site site : List.of(EAST, WEST)) {
+      Site other = site.equals(EAST) ? WEST : EAST;
+      federation.members(site).forEach(member -> federation.crash(member, true));
+      run(3);
+      federation.members(site).forEach(federation::start);
+      federation
+          .node(plain(site))
+          .command(new Command.Register(web("new").node(plain(site).name).build()));
+      for (int step = 0; step < 2_000; step++) {
+        simulation.run(Duration.ofMillis(10));
+        if (plain(site).status().gateways().size() > 0 && plain(site).freshness().isCurrent()) {
+          assertThat(plain(site).view(other).orElseThrow().catalog().service("web").isAbsent())
+              .isFalse();
+        }
+      }
+      assertThat(plain(site).freshness().isCurrent()).isTrue();
+    }
+  }
+
+  @Test
+  void the_datacenters_are_unknown_until_a_join_address_has_responded() {
+    pool(WEST, config -> config);
+    assertThat(plain(WEST).freshness().isCurrent()).isTrue();
+    federation.network.cut(EAST::has, WEST::has);
+    pool(EAST, joining(WEST));
+    run(30);
+    assertThat(plain(EAST).freshness().reason()).contains("no gateway has reached");
+
+    federation.network.heal();
+    run(10);
+    assertThat(plain(EAST).freshness().isCurrent()).isTrue();
   }
 
   @Test
@@ -149,7 +208,7 @@ final class LinkedPoolsTest {
 
     assertThat(imported()).containsExactly("a", "b");
     assertThat(view(WEST).via()).containsExactly("far");
-    assertThat(view(WEST).isStale()).isFalse();
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
   }
 
   @Test
@@ -166,6 +225,7 @@ final class LinkedPoolsTest {
   @Test
   void a_gateway_that_has_lost_its_pool_is_not_used() {
     link();
+    requireImported("a");
     for (WanMember gateway : members(WEST, true)) {
       cutFromItsPool(gateway);
       run(120);
@@ -180,7 +240,7 @@ final class LinkedPoolsTest {
     restartWithoutPool();
     requireImported("a");
     run(20);
-    assertThat(view(WEST).isStale()).isTrue();
+    assertThat(view(WEST).freshness().isStale()).isTrue();
 
     simulation.heal();
     WanMember gateway = members(WEST, true).get(0);
@@ -188,7 +248,7 @@ final class LinkedPoolsTest {
     register(web("b"));
     run(5);
     assertThat(imported()).containsExactly("a", "b");
-    assertThat(view(WEST).isStale()).isFalse();
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
   }
 
   @Test
@@ -197,7 +257,7 @@ final class LinkedPoolsTest {
     run(62);
 
     assertThat(imported()).isEmpty();
-    assertThat(view(WEST).isStale()).isFalse();
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
   }
 
   @Test
@@ -205,7 +265,7 @@ final class LinkedPoolsTest {
     link();
     for (WanMember gateway : members(WEST, true)) {
       ageSource(List.of(gateway), Duration.ofMinutes(1));
-      assertThat(view(WEST).isStale()).isFalse();
+      assertThat(view(WEST).freshness().isCurrent()).isTrue();
       ageSource(List.of(gateway), Duration.ZERO);
     }
   }
@@ -214,19 +274,19 @@ final class LinkedPoolsTest {
   void a_datacenter_that_has_lost_its_source_is_stale_and_then_expires() {
     link();
     register(web("b"));
+    run(1);
     ageSource(members(WEST, true), Duration.ofMinutes(1));
     assertThat(imported()).containsExactly("a", "b");
-    assertThat(view(WEST).isStale()).isTrue();
+    assertThat(view(WEST).freshness().isStale()).isTrue();
     assertThat(plain(EAST).status().lag().get("west")).isGreaterThan(Duration.ofMinutes(1));
 
-    for (int seconds = 65; seconds <= 15 * 60 + 10; seconds += 5) {
-      ageSource(members(WEST, true), Duration.ofSeconds(seconds));
-    }
-    assertThat(plain(EAST).datacenters()).isEmpty();
+    run(14 * 60 + 5);
+    assertThat(imported()).isEmpty();
+    assertThat(view(WEST).freshness().isUnknown()).isTrue();
 
     ageSource(members(WEST, true), Duration.ZERO);
     assertThat(imported()).containsExactly("a", "b");
-    assertThat(view(WEST).isStale()).isFalse();
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
   }
 
   @Test
@@ -297,7 +357,20 @@ final class LinkedPoolsTest {
   }
 
   private void ageSource(List<WanMember> gateways, Duration age) {
-    gateways.forEach(gateway -> gateway.input((engine, now) -> engine.onSourceAge(now, age)));
+    for (WanMember gateway : gateways) {
+      SnapshotBuilder copy = new SnapshotBuilder();
+      federation
+          .node(gateway)
+          .catalog()
+          .services()
+          .forEach(view -> view.entries().forEach(copy::put));
+      gateway.input(
+          (engine, now) -> {
+            copy.freshness(
+                age.isZero() ? Freshness.CURRENT : Freshness.stale(now - age.toNanos(), "cut"));
+            engine.onCatalog(now, copy.snapshot());
+          });
+    }
     run(5);
   }
 

@@ -1,0 +1,408 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.collect.AsciiTrie;
+import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.gossip.wire.WireFormatException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the local member imports from one datacenter, decoded into a catalog (ADR 72). It follows
+ * the datacenter's directory, and subscribes to the wanted services that are listed there. So a
+ * name that the datacenter does not export costs nothing, and is known to be absent.
+ */
+final class ImportedCatalog {
+  /**
+   * Services that stay subscribed after the directory has dropped them. A new subscription could
+   * get an older copy than the last one has seen.
+   */
+  private static final int UNLISTED_MAX = 1_024;
+
+  private static final Freshness AT_LIMIT = Freshness.unknown("the limit of imports is reached");
+
+  /** The subscription to one topic. */
+  private static final class Import {
+    final Topic topic;
+    final long openedNanos;
+
+    /** Whether the service has just been listed. Its first copy is then a change in transit. */
+    final boolean isNew;
+
+    Freshness freshness = WanEngine.PENDING;
+
+    Import(Topic topic, long openedNanos, boolean isNew) {
+      this.topic = topic;
+      this.openedNanos = openedNanos;
+      this.isNew = isNew;
+    }
+  }
+
+  private final WanState state;
+  private final Topics topics;
+  private final String datacenter;
+  private final Set<String> wanted;
+  private final String silence;
+
+  private final Map<String, Import> imported = new LinkedHashMap<>();
+  private final Set<String> unlisted = new LinkedHashSet<>();
+  private final Set<String> overLimit = new LinkedHashSet<>();
+  private @Nullable Import directory;
+
+  /** The services whose subscription or freshness may have to change. */
+  private final Set<String> dirty = new LinkedHashSet<>();
+
+  /** The number of imports with each freshness. */
+  private final Map<Freshness, Integer> counts = new LinkedHashMap<>();
+
+  /** The service and id of the shown instances, by node. A node is shown while it has one. */
+  private final Map<String, Set<List<String>>> shownByNode = new HashMap<>(); // looked up only
+
+  private final SnapshotBuilder builder = new SnapshotBuilder();
+  private final Runnable onChanged;
+  private AsciiTrie<Boolean> offered = AsciiTrie.empty();
+  private Freshness contact = Freshness.CURRENT;
+  private Snapshot shown;
+
+  /** {@code wanted} is a live view; call {@link #onWanted} after a change. */
+  ImportedCatalog(
+      WanState state, Topics topics, String datacenter, Set<String> wanted, Runnable onChanged) {
+    this.state = state;
+    this.topics = topics;
+    this.datacenter = datacenter;
+    this.wanted = wanted;
+    this.onChanged = onChanged;
+    this.silence = "datacenter " + datacenter + " does not respond";
+    this.shown = new Snapshot(0, builder.snapshot(), null, contact, WanEngine.PENDING);
+  }
+
+  /** A service has been added to the wanted ones, or removed. */
+  void onWanted(String service) {
+    if (service.equals(TopicName.DIRECTORY)) {
+      reconsiderAll();
+    } else {
+      dirty.add(service);
+    }
+  }
+
+  /** Copies age with time alone. */
+  void onTick() {
+    imported.forEach(
+        (service, each) -> {
+          if (each.topic.ageNanos() > 0) {
+            dirty.add(service);
+          }
+        });
+    if (topics.hasRoom()) {
+      dirty.addAll(overLimit);
+    }
+  }
+
+  /**
+   * Subscribes and unsubscribes as required, and shows the result.
+   *
+   * @param route the freshness of the route to the datacenter
+   */
+  Snapshot refresh(Freshness route) {
+    // A gateway has the directory ready for members that first need it during a cut.
+    if (directory == null && (state.serving || !wanted.isEmpty())) {
+      directory = open(TopicName.DIRECTORY, false);
+    }
+    boolean wasCurrent = shown.offered != null && contact.isCurrent();
+    Freshness now =
+        route.isCurrent() && directory != null && hasDirectory() ? byAge(directory.topic) : route;
+    if (now.state() != contact.state() || !now.reason().equals(contact.reason())) {
+      contact = now;
+      reconsiderAll();
+    }
+    while (!dirty.isEmpty()) {
+      String service = dirty.iterator().next();
+      dirty.remove(service);
+      reconcile(service, wasCurrent);
+    }
+    return show();
+  }
+
+  /** Ends all subscriptions. */
+  void close() {
+    imported.values().forEach(this::release);
+    if (directory != null) {
+      release(directory);
+    }
+  }
+
+  /** The age of the oldest copy; 0 while all changes arrive. */
+  long ageNanos() {
+    return imported.values().stream()
+        .filter(each -> each.topic.hasCopy())
+        .mapToLong(each -> each.topic.ageNanos())
+        .max()
+        .orElse(0);
+  }
+
+  // Subscriptions.
+
+  private void reconsiderAll() {
+    dirty.addAll(imported.keySet());
+    dirty.addAll(overLimit);
+    if (directory != null) {
+      onListed(directory.topic.entries.values());
+    }
+  }
+
+  private void onListed(Map<String, Bytes> changes) {
+    changes.keySet().stream()
+        .filter(key -> WanNames.isValid(key) && key.equals(WanNames.fold(key)))
+        .filter(key -> !key.equals(TopicName.DIRECTORY))
+        .forEach(dirty::add);
+  }
+
+  private void reconcile(String service, boolean isNew) {
+    boolean listed = directory != null && directory.topic.entries.values().containsKey(service);
+    boolean needed =
+        !contact.isUnknown() && (wanted.contains(service) || wanted.contains(TopicName.DIRECTORY));
+    if (overLimit.remove(service)) {
+      builder.resetFreshness(service);
+    }
+    if (!needed) {
+      remove(service);
+    } else if (listed && !imported.containsKey(service)) {
+      add(service, isNew && offered.get(service) == null);
+    }
+
+    Import one = imported.get(service);
+    if (one != null) {
+      setFreshness(one, freshnessOf(one));
+    }
+    if (listed || (one != null && one.topic.entries.bytes() > 0)) {
+      offered = offered.get(service) == null ? offered.with(service, true) : offered;
+      unlisted.remove(service);
+    } else {
+      offered = offered.without(service);
+      if (one != null && unlisted.add(service) && unlisted.size() > UNLISTED_MAX) {
+        remove(unlisted.iterator().next());
+      }
+    }
+  }
+
+  private void add(String service, boolean isNew) {
+    Import one = open(service, isNew);
+    if (one == null) {
+      overLimit.add(service);
+      builder.freshness(service, AT_LIMIT);
+    } else {
+      imported.put(service, one);
+      count(one.freshness, 1);
+    }
+  }
+
+  private @Nullable Import open(String service, boolean isNew) {
+    Topic topic = topics.open(new TopicName(datacenter, service));
+    if (topic == null) {
+      return null;
+    }
+    Import one = new Import(topic, state.nowNanos, isNew);
+    topic.importer = changes -> onUpdate(one, changes);
+    onUpdate(one, topic.entries.values());
+    topics.route(topic);
+    return one;
+  }
+
+  private void remove(String service) {
+    Import one = imported.remove(service);
+    if (one != null) {
+      unlisted.remove(service);
+      count(one.freshness, -1);
+      decode(one, one.topic.entries.changesTo(Map.of()));
+      builder.resetFreshness(service);
+      release(one);
+    }
+  }
+
+  private void release(Import one) {
+    one.topic.importer = null;
+    topics.release(one.topic);
+  }
+
+  private void onUpdate(Import one, Map<String, Bytes> changes) {
+    if (one.topic.name.isDirectory()) {
+      onListed(changes);
+    } else {
+      decode(one, changes);
+      dirty.add(one.topic.name.service());
+    }
+    onChanged.run();
+  }
+
+  // Freshness.
+
+  private boolean hasDirectory() {
+    return directory != null && directory.topic.hasCopy();
+  }
+
+  private Freshness freshnessOf(Import one) {
+    if (isAwaited(one)) {
+      return one.isNew ? contact : WanEngine.PENDING;
+    }
+    return state.policy.expires(one.topic.ageNanos())
+        ? missing(one.topic)
+        : contact.and(byAge(one.topic));
+  }
+
+  private boolean isAwaited(Import one) {
+    return !one.topic.isSettled() && state.since(one.openedNanos) < WanLimits.TIMEOUT_NANOS;
+  }
+
+  /** A change of route takes a round trip, and must not send clients to another datacenter. */
+  private Freshness byAge(Topic topic) {
+    long age = topic.ageNanos();
+    return age < WanLimits.TIMEOUT_NANOS
+        ? Freshness.CURRENT
+        : Freshness.stale(state.nowNanos - age, silence);
+  }
+
+  private Freshness missing(Topic topic) {
+    return topic.isRejected() ? AT_LIMIT : Freshness.unknown(silence);
+  }
+
+  /** Of a service that may be exported, and has no subscription. */
+  private Freshness notImported() {
+    if (contact.isUnknown()) {
+      return contact;
+    }
+    return directory == null || hasDirectory() || isAwaited(directory)
+        ? WanEngine.PENDING
+        : missing(directory.topic);
+  }
+
+  /** Of the lists of services and nodes. They are complete only if everything is imported. */
+  private Freshness ofLists() {
+    if (contact.isUnknown() || !hasDirectory() || !wanted.contains(TopicName.DIRECTORY)) {
+      return notImported();
+    }
+    return counts.keySet().stream()
+        .reduce(overLimit.isEmpty() ? contact : AT_LIMIT, Freshness::and);
+  }
+
+  private void setFreshness(Import one, Freshness value) {
+    Freshness before = one.freshness;
+    one.freshness = value;
+    count(before, -1);
+    count(value, 1);
+    builder.freshness(one.topic.name.service(), value);
+    if (before.isStale() != value.isStale()) {
+      decode(one, one.topic.entries.values());
+    }
+  }
+
+  private void count(Freshness freshness, int change) {
+    counts.merge(freshness, change, Integer::sum);
+    counts.remove(freshness, 0);
+  }
+
+  // The catalog.
+
+  private void decode(Import one, Map<String, Bytes> changes) {
+    changes.forEach(
+        (key, value) -> {
+          if (value.isEmpty() || !put(one, key, value)) {
+            hide(one.topic.name.service(), EntryCodec.node(key), EntryCodec.id(key));
+          }
+        });
+  }
+
+  private boolean put(Import one, String key, Bytes value) {
+    TopicName topic = one.topic.name;
+    try {
+      ServiceEntry entry = EntryCodec.decode(topic, key, value);
+      builder.put(one.freshness.isStale() ? entry.asStale() : entry);
+      builder.putNode(entry.node());
+      shownByNode
+          .computeIfAbsent(entry.node().name(), node -> new HashSet<>())
+          .add(List.of(topic.service(), entry.instance().id()));
+      return true;
+    } catch (WireFormatException e) {
+      state.problem(
+          "ignoring an instance of %s from %s: %s"
+              .formatted(topic.service(), datacenter, e.getMessage()));
+      return false;
+    }
+  }
+
+  private void hide(String service, String node, String id) {
+    builder.remove(service, node, id);
+    Set<List<String>> instances = shownByNode.get(node);
+    if (instances != null && instances.remove(List.of(service, id)) && instances.isEmpty()) {
+      shownByNode.remove(node);
+      builder.removeNode(node);
+    }
+  }
+
+  private Snapshot show() {
+    builder.freshness(notImported());
+    Snapshot next = snapshot(shown.version);
+    if (!next.equals(shown)) {
+      shown = snapshot(shown.version + 1);
+    }
+    return shown;
+  }
+
+  private Snapshot snapshot(long version) {
+    return new Snapshot(
+        version, builder.snapshot(), hasDirectory() ? offered : null, contact, ofLists());
+  }
+
+  /**
+   * The imports at one moment.
+   *
+   * @param offered the names that the datacenter has; null without a directory
+   * @param contact whether its changes arrive
+   */
+  record Snapshot(
+      long version,
+      CatalogSnapshot imported,
+      @Nullable AsciiTrie<Boolean> offered,
+      Freshness contact,
+      Freshness freshness)
+      implements CatalogSnapshot {
+
+    boolean mayHave(String service) {
+      return offered == null || offered.get(service) != null;
+    }
+
+    @Override
+    public ServiceView service(String name) {
+      return mayHave(name) ? imported.service(name) : ServiceView.of(name, List.of(), contact);
+    }
+
+    @Override
+    public Collection<ServiceView> services() {
+      return imported.services();
+    }
+
+    @Override
+    public Optional<NodeEntry> node(String name) {
+      return imported.node(name);
+    }
+
+    @Override
+    public Collection<NodeEntry> nodes() {
+      return imported.nodes();
+    }
+  }
+}
