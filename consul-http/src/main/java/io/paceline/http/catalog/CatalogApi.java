@@ -78,6 +78,7 @@ public final class CatalogApi {
     if (agent.catalog().freshness().isUnknown()) {
       CatalogRead.requireCurrent(agent.catalog().freshness());
     }
+    CatalogRead.requireCurrent(agent.catalog().remotesFreshness());
     TreeSet<String> others = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     others.addAll(agent.poolDatacenters().of(agent.catalog()));
     others.remove(agent.datacenter());

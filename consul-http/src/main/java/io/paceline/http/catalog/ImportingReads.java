@@ -49,7 +49,7 @@ public final class ImportingReads {
   }
 
   private boolean asksForLinked(HttpCall call) {
-    return Datacenters.linked(call, agent, agent.catalog()).isPresent();
+    return Datacenters.mayBeLinked(call, agent, agent.catalog());
   }
 
   private CompletionStage<HttpReply> local(

@@ -1,6 +1,7 @@
 package io.paceline.http.local;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
@@ -11,6 +12,8 @@ import java.util.Optional;
  * or else a linked one.
  */
 public final class Datacenters {
+  private static final String NO_PATH = "No path to datacenter"; // Consul's message
+
   private Datacenters() {}
 
   /** The datacenter of the pool that a read asks for; rejects one without nodes. */
@@ -19,8 +22,10 @@ public final class Datacenters {
     if (isLocal(name, agent)) {
       return agent.datacenter();
     }
-    if (!isInPool(name, agent, agent.catalog())) {
-      throw noPath();
+    CatalogSnapshot catalog = agent.catalog();
+    if (!isInPool(name, agent, catalog)) {
+      Freshness known = catalog.remotesFreshness();
+      throw known.isCurrent() ? noPath() : new HttpProblem(500, NO_PATH + ": " + known.reason());
     }
     return name;
   }
@@ -31,6 +36,14 @@ public final class Datacenters {
     return call.parameter("dc")
         .flatMap(catalog::remote)
         .filter(remote -> !isInPool(remote.name(), agent, catalog));
+  }
+
+  /** Whether a read asks for a linked datacenter, or for one that may turn out to be linked. */
+  public static boolean mayBeLinked(HttpCall call, LocalAgent agent, CatalogSnapshot catalog) {
+    String name = call.parameter("dc").orElse("");
+    return !isLocal(name, agent)
+        && (!catalog.remotesFreshness().isCurrent() || catalog.remote(name).isPresent())
+        && !isInPool(name, agent, catalog);
   }
 
   /** Whether a read leaves the choice of the datacenter to the agent. */
@@ -58,6 +71,6 @@ public final class Datacenters {
   }
 
   private static HttpProblem noPath() {
-    return new HttpProblem(500, "No path to datacenter"); // Consul's status and message
+    return new HttpProblem(500, NO_PATH);
   }
 }

@@ -70,7 +70,7 @@ class LinkedReadsTest {
     world.cut("dc2");
     assertThat(agent.get("/v1/" + path + "?dc=DC2").headers())
         .containsEntry("X-Paceline-Stale", "true");
-    world.expire("dc2");
+    world.unlink("dc2");
     assertThat(get(path + "?dc=DC2")).contains("No path to datacenter");
   }
 

@@ -60,6 +60,10 @@ final class ConsulZone implements Zone {
         && hosts.linked(name, lookup) == null) {
       lookup.dependOnLists();
       lookup.read().add(lookup.catalog().remotesFreshness());
+      if (name.kind() == ConsulName.Kind.SERVICE
+          && !lookup.catalog().remotesFreshness().isCurrent()) {
+        service(name, lookup); // waits for the datacenter and its response
+      }
       return null;
     }
     return switch (name.kind()) {
@@ -130,7 +134,7 @@ final class ConsulZone implements Zone {
     CatalogSnapshot catalog = lookup.catalog();
     RemoteDatacenter remote = hosts.linked(name, lookup);
     List<ServiceEntry> entries = List.of();
-    if (remote != null) {
+    if (!hosts.isDatacenter(name.datacenter(), lookup.index())) {
       lookup.loads().start(service, true);
     } else {
       entries =

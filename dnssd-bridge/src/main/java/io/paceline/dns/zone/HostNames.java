@@ -1,6 +1,5 @@
 package io.paceline.dns.zone;
 
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.RemoteDatacenter;
@@ -127,15 +126,15 @@ final class HostNames {
    */
   private @Nullable NameRecords remoteNode(
       String name, RemoteDatacenter remote, Zone.Lookup lookup) {
-    Freshness freshness = remote.catalog().freshness();
+
     Optional<NodeEntry> node = remote.catalog().node(name);
     if (node.isPresent()) {
       // The list of nodes is unknown unless all services are imported, but this node is not.
-      lookup.read().add(freshness.isStale() ? freshness : Freshness.CURRENT);
+      lookup.read().add(remote.freshness());
       return new NodeRecords(
           lookup.name(), node.get(), ttl, nodeMetaTxt, CacheDependency.of(remote));
     }
-    lookup.read().add(freshness);
+    lookup.read().add(remote.catalog().freshness());
     lookup.loads().start(RemoteCatalogs.ALL, true);
     String suffix = "." + Labels.lowerCase(name);
     boolean above =

@@ -1,5 +1,6 @@
 package io.paceline.dns.zone;
 
+import io.paceline.catalog.Freshness;
 import static io.paceline.catalog.HealthStatus.CRITICAL;
 import static io.paceline.catalog.HealthStatus.PASSING;
 import static io.paceline.testing.fakes.FakeDatacenters.web;
@@ -75,6 +76,18 @@ class DatacenterFailoverTest {
   }
 
   @Test
+  void nothing_is_denied_until_the_linked_datacenters_are_known() {
+    world.put("dc1", ServiceInstance.builder("db")).freshness(Freshness.unknown("starting"));
+    List<String> names = List.of("web.service", "web.service.dc2", "n.node.dc2");
+    assertThat(names).allMatch(name -> resolve(name, Type.A).getRcode() == Rcode.SERVFAIL);
+    assertThat(data(resolve("db.service", Type.A))).containsExactly("10.0.0.1");
+    assertThat(resolve("web.service.dc1", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+
+    world.freshness(Freshness.CURRENT);
+    assertThat(names).allMatch(name -> resolve(name, Type.A).getRcode() == Rcode.NXDOMAIN);
+  }
+
+  @Test
   void tag_fails_over_by_itself_and_its_target_resolves() {
     world.put("dc1", web(PASSING)).put("dc2", web(PASSING).tags(List.of("v2")));
 
@@ -84,7 +97,7 @@ class DatacenterFailoverTest {
   }
 
   @Test
-  void cut_marks_only_remote_responses_until_they_expire() {
+  void cut_marks_only_remote_responses_until_the_datacenter_is_removed() {
     world.put("dc1", web(PASSING)).put("dc2", web(PASSING));
     List<String> remote = List.of("web.service.dc2", "n.node.dc2");
     assertThat(remote).noneMatch(this::isStale);
@@ -93,7 +106,7 @@ class DatacenterFailoverTest {
     assertThat(remote).allMatch(this::isStale);
     assertThat(isStale("web.service")).isFalse();
 
-    world.expire("dc2");
+    world.unlink("dc2");
     assertThat(remote).allMatch(name -> resolve(name, Type.A).getRcode() == Rcode.NXDOMAIN);
   }
 

@@ -94,7 +94,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
     return publish();
   }
 
-  public FakeDatacenters expire(String datacenter) {
+  public FakeDatacenters unlink(String datacenter) {
     builders.remove(datacenter);
     return publish();
   }

@@ -101,11 +101,11 @@ class LinkedCatalogTest {
   }
 
   @Test
-  void version_grows_even_when_the_last_link_expires() {
+  void version_grows_even_when_the_last_link_is_removed() {
     List<Long> versions = new ArrayList<>();
     catalog.watchAll(snapshot -> versions.add(snapshot.version()), Runnable::run);
 
-    world.put("dc1", web(PASSING)).put("dc2", web(PASSING)).cut("dc2").expire("dc2");
+    world.put("dc1", web(PASSING)).put("dc2", web(PASSING)).cut("dc2").unlink("dc2");
 
     assertThat(versions).hasSize(5).isSorted().doesNotHaveDuplicates();
   }
