@@ -1,12 +1,12 @@
 package io.paceline.dns.zone;
 
-import io.paceline.catalog.Freshness;
 import static io.paceline.catalog.HealthStatus.CRITICAL;
 import static io.paceline.catalog.HealthStatus.PASSING;
 import static io.paceline.testing.fakes.FakeDatacenters.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;

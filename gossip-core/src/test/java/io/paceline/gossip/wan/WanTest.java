@@ -164,11 +164,13 @@ final class WanTest {
   }
 
   @Test
-  void a_join_to_the_gossip_port_is_explained() throws Exception {
+  void a_join_to_the_gossip_port_is_explained_and_denies_nothing() throws Exception {
     List<String> gossip = List.of("127.0.0.1:" + start(member("west", "w")).address().getPort());
 
-    awaitProblem(
-        start(member("east", "e").wan(candidate().join(gossip).build())), "not the gossip port");
+    GossipNode east = start(member("east", "e").wan(candidate().join(gossip).build()));
+    assertThat(east.catalog().lookup("web").isUnknown()).isTrue();
+
+    awaitProblem(east, "not the gossip port");
   }
 
   /** Linux connects to 127.0.0.2 from 127.0.0.1, unless the client binds its own address. */
@@ -271,6 +273,7 @@ final class WanTest {
 
     assertThat(node.wan().importService("web")).isDone();
     assertThat(node.wan().address()).isEmpty();
+    await(node.wan()::isReady);
     assertThat(status(node).datacenter()).isEqualTo("west");
     node.shutdown();
     assertThat(node.wan().status()).isCompletedExceptionally();

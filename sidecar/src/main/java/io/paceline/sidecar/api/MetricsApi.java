@@ -47,6 +47,9 @@ public final class MetricsApi {
   /** A stale agent stays ready: a partition must not take every agent out of service. */
   private HttpReply readiness() {
     Freshness freshness = catalog.snapshot().freshness();
+    if (!freshness.isUnknown() && !node.wan().isReady()) {
+      return HttpReply.text(503, "waiting for the gossip pool and its linked datacenters\n");
+    }
     return switch (freshness.state()) {
       case CURRENT -> HttpReply.text(200, "ready\n");
       case STALE -> HttpReply.text(200, "ready, but stale: " + freshness.reason() + "\n");

@@ -187,8 +187,12 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
       return null;
     }
     CatalogSnapshot local = local();
-    boolean loaded = events.seeds().hasJoined() && !local.freshness().isUnknown();
+    boolean loaded = isJoined() && !local.freshness().isUnknown();
     return loaded || catalog != null ? local : null;
+  }
+
+  private boolean isJoined() {
+    return !events.state().catalog().freshness().isUnknown();
   }
 
   private CatalogSnapshot local() {
@@ -204,9 +208,6 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
       names.settle();
     }
     names.expire();
-    if (catalog == null && exported() != null) { // the first member of a pool joins without event
-      feedSoon();
-    }
   }
 
   private boolean hasInstances(String service) {
@@ -240,7 +241,7 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
 
   @Override
   public boolean isReady() {
-    if (!ready && !events.state().catalog().freshness().isUnknown()) {
+    if (!ready && isJoined()) {
       ready =
           freshness != WanEngine.PENDING && config.imports().stream().noneMatch(this::isPending);
     }

@@ -190,7 +190,7 @@ final class LinkedPoolsTest {
     assertThat(plain(WEST).freshness().isCurrent()).isTrue();
     federation.network.cut(EAST::has, WEST::has);
     pool(EAST, joining(WEST));
-    run(30);
+    run(2);
     assertThat(plain(EAST).freshness().reason()).contains("no gateway has reached");
 
     federation.network.heal();
