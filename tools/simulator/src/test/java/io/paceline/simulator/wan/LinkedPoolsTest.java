@@ -351,7 +351,13 @@ final class LinkedPoolsTest {
   private void restartWithoutPool() {
     link();
     WanMember gateway = members(WEST, true).get(0);
-    federation.members(WEST).subList(0, 4).forEach(member -> federation.crash(member, true));
+    for (WanMember other : federation.members(WEST).subList(0, 4)) {
+      if (!other.equals(gateway)) {
+        federation.crash(other, true);
+        run(20); // after the loss of a majority at once, the rest would doubt its own network
+      }
+    }
+    federation.crash(gateway, true);
     cutFromItsPool(gateway);
     federation.start(gateway, List.of());
   }
