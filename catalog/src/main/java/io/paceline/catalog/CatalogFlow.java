@@ -40,6 +40,8 @@ final class CatalogFlow implements Flow.Subscription {
   /** The state delivered to the subscriber; accessed only by the running task. */
   private @Nullable List<ServiceEntry> known;
 
+  private Freshness knownFreshness = Freshness.CURRENT;
+
   CatalogFlow(
       ServiceCatalog catalog,
       String service,
@@ -116,7 +118,8 @@ final class CatalogFlow implements Flow.Subscription {
 
   private void signal(ServiceView view, Flow.Subscriber<? super CatalogEvent> to) {
     List<ServiceEntry> before = known;
-    if (before == null) {
+    if (before == null || !knownFreshness.equals(view.freshness())) {
+      knownFreshness = view.freshness();
       known = view.entries();
       take();
       to.onNext(Current.of(service, view));

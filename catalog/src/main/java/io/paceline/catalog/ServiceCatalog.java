@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -82,12 +81,14 @@ public interface ServiceCatalog {
     return snapshot().preferred(service, Failover.ANY);
   }
 
-  /** The instances of one service that pass a filter; see {@link ServiceFilter}. */
-  default List<ServiceEntry> lookup(String service, Predicate<? super ServiceEntry> filter) {
-    ServiceView view = lookup(service);
-    CatalogSnapshot now = snapshot();
-    // the instances that pass the filter may be in another datacenter than the others
-    return (now.remotes().isEmpty() ? view : now.preferred(service, filter)).select(filter);
+  /**
+   * The instances of one service that pass a filter; see {@link ServiceFilter}. The view is absent
+   * if no instance passes it, and unknown if one might.
+   */
+  default ServiceView lookup(String service, Predicate<? super ServiceEntry> filter) {
+    load(service);
+    ServiceView view = snapshot().preferred(service, filter);
+    return ServiceView.of(view.service(), view.select(filter), view.freshness());
   }
 
   /**

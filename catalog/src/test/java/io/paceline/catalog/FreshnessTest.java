@@ -2,10 +2,15 @@ package io.paceline.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.selection.ServiceChooser;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class FreshnessTest {
@@ -78,5 +83,71 @@ class FreshnessTest {
     assertThat(ready).isNotDone();
     catalog.freshness(Freshness.CURRENT);
     assertThat(ready).succeedsWithin(Duration.ofSeconds(30));
+  }
+
+  @Test
+  void a_filter_that_matches_nothing_proves_absence_only_in_a_current_catalog() {
+    catalog.put("w1", 80);
+    assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isAbsent()).isTrue();
+    catalog.freshness(CUT_OFF);
+    assertThat(catalog.lookup("web", ServiceFilter.tag("v2")).isUnknown()).isTrue();
+  }
+
+  @Test
+  void a_subscriber_gets_the_full_state_again_when_the_freshness_changes() throws Exception {
+    BlockingQueue<CatalogEvent> events = new LinkedBlockingQueue<>();
+    catalog.freshness(STARTING);
+    catalog
+        .publisher("web")
+        .subscribe(
+            new Flow.Subscriber<>() {
+              @Override
+              public void onSubscribe(Flow.Subscription subscription) {
+                subscription.request(2);
+              }
+
+              @Override
+              public void onNext(CatalogEvent event) {
+                events.add(event);
+              }
+
+              @Override
+              public void onError(Throwable failure) {}
+
+              @Override
+              public void onComplete() {}
+            });
+    assertThat(events.poll(1, TimeUnit.MINUTES))
+        .isEqualTo(CatalogEvent.Current.of("web", catalog.lookup("web")));
+    catalog.freshness(Freshness.CURRENT);
+    assertThat(events.poll(1, TimeUnit.MINUTES))
+        .isEqualTo(CatalogEvent.Current.of("web", catalog.lookup("web")));
+  }
+
+  @Test
+  void a_chooser_tells_unknown_from_absent() {
+    ServiceChooser chooser = ServiceChooser.builder(catalog, "web").build();
+    assertThat(chooser.selection().isUnknown()).isFalse();
+    catalog.freshness(STARTING);
+    assertThat(chooser.selection().isUnknown()).isTrue();
+    catalog.freshness(Freshness.CURRENT);
+    assertThat(chooser.selection().isUnknown()).isFalse();
+  }
+
+  @Test
+  void a_chooser_keeps_its_instances_until_the_service_is_known_to_be_absent() {
+    catalog.put("w1", 80);
+    ServiceChooser chooser = ServiceChooser.builder(catalog, "web").build();
+    assertThat(chooser.choose()).isPresent();
+
+    catalog.freshness(STARTING);
+    catalog.remove("w1");
+    assertThat(chooser.choose()).isPresent();
+    assertThat(chooser.selection().freshness()).isEqualTo(STARTING);
+
+    catalog.freshness(Freshness.CURRENT);
+    assertThat(chooser.choose()).isEmpty();
+    catalog.freshness(STARTING);
+    assertThat(chooser.choose()).isEmpty();
   }
 }

@@ -110,7 +110,8 @@ final class FailoverInteropTest {
       kill(first, catalog, 1);
       registerAll(registration, 2);
       awaitTrue(() -> shown(catalog, 2) == WATCHES);
-      awaitTrue(() -> single.lookup("s0", entry -> entry.instance().port() == 2).size() == 1);
+      awaitTrue(
+          () -> single.lookup("s0", entry -> entry.instance().port() == 2).entries().size() == 1);
 
       // no quorum: nothing can be written, all that was known is served on
       kill(cluster.get(first.equals(cluster.get(0)) ? 1 : 0), catalog, 2);

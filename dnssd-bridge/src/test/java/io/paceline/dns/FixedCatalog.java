@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -54,6 +55,14 @@ public final class FixedCatalog implements ServiceCatalog {
   }
 
   private volatile Snapshot snapshot = new Snapshot(0, ordered(), ordered(), Freshness.CURRENT);
+
+  /** What a load waits for. */
+  public volatile CompletableFuture<Void> loaded = CompletableFuture.completedFuture(null);
+
+  @Override
+  public CompletableFuture<Void> load(String service) {
+    return loaded;
+  }
 
   private static <T> Map<String, T> ordered() {
     return new TreeMap<>(Comparator.comparing(Labels::lowerCase));

@@ -2,9 +2,9 @@ package io.paceline.examples;
 
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.HealthStatus;
-import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
@@ -78,10 +78,13 @@ public final class CatalogExample {
 
   private static void read(GossipCatalog catalog) {
     // region read
-    List<ServiceEntry> passing =
+    ServiceView passing =
         catalog.lookup(
             "billing", ServiceFilter.atLeast(HealthStatus.PASSING).and(ServiceFilter.tag("v2")));
-    passing.forEach(b -> System.out.println(b.address() + ":" + b.instance().port()));
+    if (passing.isUnknown()) {
+      System.out.println("not known yet: " + passing.freshness().reason());
+    }
+    passing.entries().forEach(b -> System.out.println(b.address() + ":" + b.instance().port()));
 
     var watch = catalog.watch("billing", event -> System.out.println(event));
     Flow.Publisher<CatalogEvent> publisher = catalog.publisher("billing");

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A service without a healthy instance is reported as an error, not as an empty list. gRPC then
  * keeps its working connections and fails calls only if there are none. An instance that the
- * catalog drops by mistake thus stays in use while it responds.
+ * catalog drops by mistake thus stays in use while it responds. While the catalog does not know the
+ * service, the channel keeps its addresses.
  *
  * <p>The catalog watch and host name resolution run on the channel's offload executor. The listener
  * is called in the channel's synchronization context, which also guards the second group of fields.
@@ -119,12 +120,16 @@ final class CatalogNameResolver extends NameResolver {
       return;
     }
     StatusOr<List<EquivalentAddressGroup>> answer =
-        groups.isEmpty() ? StatusOr.fromStatus(unavailable()) : StatusOr.fromValue(groups);
+        groups.isEmpty() ? StatusOr.fromStatus(unavailable(selection)) : StatusOr.fromValue(groups);
     listener.onResult2(ResolutionResult.newBuilder().setAddressesOrError(answer).build());
     scheduleRefresh(selection.validUntil());
   }
 
-  private Status unavailable() {
+  private Status unavailable(Selection selection) {
+    if (selection.isUnknown()) {
+      return Status.UNAVAILABLE.withDescription(
+          "the instances of " + service + " are not known: " + selection.freshness().reason());
+    }
     int known = catalog.lookup(service).entries().size();
     return Status.UNAVAILABLE.withDescription(
         "the catalog has no healthy instance of " + service + " (" + known + " registered)");

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.SynchronizationContext;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
@@ -158,6 +159,21 @@ class CatalogNameResolverTest {
         .map(at -> at.get(PacelineAttributes.DATACENTER) + " " + at.get(PacelineAttributes.STALE))
         .startsWith("dc2 false")
         .endsWith("dc2 true");
+  }
+
+  @Test
+  void unknown_service_keeps_its_addresses_or_else_fails_with_the_reason() {
+    builder.freshness(Freshness.unknown("no seed has answered"));
+    watches.publish(builder.snapshot());
+    start();
+    assertThat(results.get(0).getAddressesOrError().getStatus().getDescription())
+        .contains("no seed has answered");
+
+    put("n1", HealthStatus.PASSING);
+    builder.remove("orders", "n1", "orders");
+    watches.publish(builder.snapshot());
+    runTasks();
+    assertThat(lastAddresses()).hasSize(1);
   }
 
   @Test

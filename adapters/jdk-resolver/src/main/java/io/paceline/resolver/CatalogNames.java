@@ -1,6 +1,7 @@
 package io.paceline.resolver;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.Selection;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * Resolves names in a served domain from its catalog, and delegates all other lookups to the JVM's
  * built-in resolver. It runs on the caller's thread and blocks only if an instance's address is a
- * host name, or for the first import of a service from linked datacenters.
+ * host name, or for a second at most if the catalog is about to learn the service.
  *
  * <p>A name in a served domain is never delegated, even if it is unknown, because it would leak to
  * external DNS servers.
@@ -38,7 +39,13 @@ final class CatalogNames implements InetAddressResolver {
     if (domain.isEmpty()) {
       return builtin.lookupByName(host, policy);
     }
-    List<ServiceEntry> instances = domain.get().instances(host, ThreadLocalRandom.current());
+    Selection selection = domain.get().instances(host);
+    if (selection.isUnknown()) {
+      throw new UnknownHostException(
+          host + ": Temporary failure in name resolution: " + selection.freshness().reason());
+    }
+    List<ServiceEntry> instances =
+        selection.shuffled(Integer.MAX_VALUE, ThreadLocalRandom.current());
     if (instances.isEmpty()) {
       throw new UnknownHostException(host + ": the catalog has no healthy instance");
     }

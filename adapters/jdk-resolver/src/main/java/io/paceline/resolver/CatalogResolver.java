@@ -23,8 +23,9 @@ import java.util.Locale;
  *
  * <p>A name is {@code SERVICE.DOMAIN} or {@code TAG.SERVICE.DOMAIN}. Addresses are returned in the
  * order to try them. The order varies between lookups and favours higher weights. A name without a
- * healthy instance fails immediately with {@link UnknownHostException}. Other domains go to the
- * JVM's built-in resolver.
+ * healthy instance fails immediately with {@link UnknownHostException}. While the catalog does not
+ * know a service, its name keeps its last addresses; without any, the exception's message says
+ * "Temporary failure in name resolution". Other domains go to the JVM's built-in resolver.
  *
  * <p>Requires JDK 18 or later, and this jar directly on the class path, not nested in another jar;
  * otherwise {@link Builder#install} throws. By default {@link InetAddress} caches results for 30

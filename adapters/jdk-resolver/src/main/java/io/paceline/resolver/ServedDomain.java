@@ -1,17 +1,15 @@
 package io.paceline.resolver;
 
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.SelectionContext;
 import io.paceline.catalog.selection.SelectionPolicy;
-import io.paceline.catalog.selection.Selector;
-import java.time.Instant;
-import java.util.List;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.selection.ServiceChoosers;
 import java.util.Locale;
-import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A domain whose names are services of a catalog: {@code SERVICE.DOMAIN} and, as in Consul, {@code
@@ -19,10 +17,12 @@ import java.util.random.RandomGenerator;
  * identity.
  */
 final class ServedDomain {
+  /** An empty tag selects all instances. */
+  private record Wanted(String service, String tag) {}
+
   private final String name;
   private final ServiceCatalog catalog;
-  private final SelectionPolicy policy;
-  private final SelectionContext context;
+  private final ServiceChoosers<Wanted> choosers;
 
   /**
    * @param name without a leading or trailing dot
@@ -32,8 +32,16 @@ final class ServedDomain {
       String name, ServiceCatalog catalog, SelectionPolicy policy, SelectionContext context) {
     this.name = name;
     this.catalog = catalog;
-    this.policy = policy;
-    this.context = context;
+    this.choosers =
+        new ServiceChoosers<>(
+            wanted ->
+                ServiceChooser.builder(catalog, wanted.service)
+                    .filter(wanted.tag.isEmpty() ? Failover.ANY : ServiceFilter.tag(wanted.tag))
+                    .policy(policy)
+                    .caller(context.caller().orElse(""))
+                    .zone(context.zone().orElse(""))
+                    .roundTrips(context.roundTrips())
+                    .build());
   }
 
   String name() {
@@ -44,36 +52,30 @@ final class ServedDomain {
     return relative(host).length() > 0;
   }
 
-  /** The instances that a host of this domain stands for, in the order in which to try them. */
-  List<ServiceEntry> instances(String host, RandomGenerator random) {
+  /** The instances that a host of this domain stands for. */
+  Selection instances(String host) {
     String relative = relative(host);
-    Selection selection = Selector.select(entries(relative), policy, now());
+    Selection selection = select(relative);
     if (selection.isEmpty()) { // the JVM would cache the failure of a first lookup
-      catalog.load(relative).join();
-      catalog.load(relative.substring(relative.indexOf('.') + 1)).join();
-      selection = Selector.select(entries(relative), policy, now());
+      CompletableFuture.allOf(
+              catalog.load(relative), catalog.load(relative.substring(relative.indexOf('.') + 1)))
+          .join();
+      selection = select(relative);
     }
-    return selection.shuffled(Integer.MAX_VALUE, random);
+    return selection;
   }
 
-  private List<ServiceEntry> entries(String relative) {
-    List<ServiceEntry> whole = lookup(relative, entry -> true);
+  private Selection select(String relative) {
+    boolean exists = !catalog.lookup(relative).isEmpty();
+    Selection whole = choosers.selection(new Wanted(relative, ""));
     int dot = relative.indexOf('.');
-    if (!whole.isEmpty() || dot < 0) {
+    if (exists || !whole.isEmpty() || dot < 0) {
       return whole; // a service's name may have dots of its own
     }
-    String tag = relative.substring(0, dot);
-    return lookup(relative.substring(dot + 1), ServiceFilter.tag(tag));
-  }
-
-  private List<ServiceEntry> lookup(String service, Predicate<ServiceEntry> filter) {
-    catalog.lookup(service); // makes the catalog follow or import the service
-    Predicate<ServiceEntry> usable = filter.and(ServiceFilter.atLeast(policy.worstHealth()));
-    return catalog.snapshot().preferred(service, usable).select(filter);
-  }
-
-  private SelectionContext now() {
-    return context.toBuilder().now(Instant.now()).build();
+    String service = relative.substring(dot + 1);
+    catalog.load(service); // keeps it followed or imported
+    Selection tagged = choosers.selection(new Wanted(service, relative.substring(0, dot)));
+    return tagged.isEmpty() && whole.isUnknown() ? whole : tagged;
   }
 
   /** The labels before the domain; empty if the host is outside it. */

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
@@ -69,6 +70,19 @@ class CatalogNamesTest {
 
   private List<String> lookup(String host, int characteristics) throws UnknownHostException {
     return names.addressesOf(host, characteristics);
+  }
+
+  @Test
+  void an_unknown_name_keeps_its_addresses_or_else_fails_temporarily() throws Exception {
+    put("web", "w1", "10.0.0.1", HealthStatus.PASSING);
+    assertThat(lookup("web.paceline", IPV4)).containsExactly("10.0.0.1");
+
+    builder.remove("web", "n", "w1");
+    builder.freshness(Freshness.unknown("all peers are lost"));
+    watches.publish(builder.snapshot());
+    assertThat(lookup("web.paceline", IPV4)).containsExactly("10.0.0.1");
+    assertThatThrownBy(() -> lookup("db.paceline", IPV4))
+        .hasMessage("db.paceline: Temporary failure in name resolution: all peers are lost");
   }
 
   @Test

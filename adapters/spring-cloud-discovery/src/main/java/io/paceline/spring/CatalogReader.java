@@ -4,13 +4,12 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.selection.Locality;
-import io.paceline.catalog.selection.SelectionContext;
+import io.paceline.catalog.selection.Selection;
 import io.paceline.catalog.selection.SelectionPolicy;
-import io.paceline.catalog.selection.Selector;
-import java.time.Instant;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.selection.ServiceChoosers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -19,13 +18,21 @@ import org.springframework.cloud.client.ServiceInstance;
 /** Reads the instances that are eligible for traffic, for both discovery clients. Thread-safe. */
 final class CatalogReader {
   private final ServiceCatalog catalog;
-  private final SelectionPolicy policy;
-  private final String zone;
+  private final ServiceChoosers<String> choosers;
+
+  // Guarded by this.
+  private List<String> lastServices = List.of();
 
   CatalogReader(ServiceCatalog catalog, PacelineProperties properties) {
+    SelectionPolicy policy = policy(properties.discovery());
     this.catalog = catalog;
-    this.policy = policy(properties.discovery());
-    this.zone = properties.zone();
+    this.choosers =
+        new ServiceChoosers<>(
+            service ->
+                ServiceChooser.builder(catalog, service)
+                    .policy(policy)
+                    .zone(properties.zone())
+                    .build());
   }
 
   private static SelectionPolicy policy(PacelineProperties.Discovery discovery) {
@@ -38,21 +45,24 @@ final class CatalogReader {
         : policy;
   }
 
-  /** Complete at once, unless the first lookup of a service needs a linked datacenter. */
+  /**
+   * Complete at once, unless the catalog is about to learn the service. Fails with a {@link
+   * ServiceUnknownException} if the catalog does not know it, and no earlier instances are kept.
+   */
   CompletableFuture<List<ServiceInstance>> instances(String service) {
-    CompletableFuture<Void> imported = catalog.load(service);
-    boolean importing = !imported.isDone();
-    List<ServiceInstance> known = select(service);
-    return importing && known.isEmpty()
-        ? imported.thenApply(done -> select(service))
-        : CompletableFuture.completedFuture(known);
+    CompletableFuture<Void> loaded = catalog.load(service);
+    Selection known = choosers.selection(service);
+    return known.isEmpty()
+        ? loaded.thenApply(done -> instances(service, choosers.selection(service)))
+        : CompletableFuture.completedFuture(instances(service, known));
   }
 
-  private List<ServiceInstance> select(String service) {
+  private List<ServiceInstance> instances(String service, Selection selection) {
+    if (selection.isUnknown()) {
+      throw new ServiceUnknownException(service, selection.freshness());
+    }
     CatalogSnapshot snapshot = catalog.snapshot();
-    ServiceView view = snapshot.preferred(service, ServiceFilter.atLeast(policy.worstHealth()));
-    SelectionContext context = SelectionContext.builder(Instant.now()).zone(zone).build();
-    return Selector.select(view.entries(), policy, context).entries().stream()
+    return selection.entries().stream()
         .map(
             entry ->
                 PacelineServiceInstance.of(
@@ -60,13 +70,21 @@ final class CatalogReader {
         .toList();
   }
 
-  List<String> services() {
+  /**
+   * No name is removed while the catalog is unknown. It never fails, because Spring's health
+   * indicator and gateways call it while the application starts.
+   */
+  synchronized List<String> services() {
     CatalogSnapshot snapshot = catalog.snapshot();
-    return Stream.concat(
-            Stream.of(snapshot), snapshot.remotes().stream().map(RemoteDatacenter::catalog))
-        .flatMap(one -> one.services().stream())
-        .map(ServiceView::service)
-        .distinct()
-        .toList();
+    Stream<String> shown =
+        Stream.concat(
+                Stream.of(snapshot), snapshot.remotes().stream().map(RemoteDatacenter::catalog))
+            .flatMap(one -> one.services().stream())
+            .map(ServiceView::service);
+    if (!snapshot.freshness().isUnknown()) {
+      lastServices = shown.distinct().toList();
+      return lastServices;
+    }
+    return Stream.concat(shown, lastServices.stream()).distinct().toList();
   }
 }

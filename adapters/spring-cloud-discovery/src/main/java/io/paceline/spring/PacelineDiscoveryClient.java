@@ -1,12 +1,13 @@
 package io.paceline.spring;
 
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * Finds services in the catalog. Only the first lookup of a service that needs a linked datacenter
- * blocks, for a second at most. Thread-safe.
+ * Finds services in the catalog. A lookup blocks only if the catalog is about to learn the service,
+ * for a second at most. Thread-safe.
  */
 final class PacelineDiscoveryClient implements DiscoveryClient {
   private final CatalogReader reader;
@@ -24,7 +25,11 @@ final class PacelineDiscoveryClient implements DiscoveryClient {
 
   @Override
   public List<ServiceInstance> getInstances(String serviceId) {
-    return reader.instances(serviceId).join();
+    try {
+      return reader.instances(serviceId).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof ServiceUnknownException unknown ? unknown : e;
+    }
   }
 
   @Override

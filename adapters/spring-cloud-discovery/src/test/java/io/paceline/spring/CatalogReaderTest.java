@@ -3,8 +3,15 @@ package io.paceline.spring;
 import static io.paceline.catalog.HealthStatus.PASSING;
 import static io.paceline.testing.fakes.FakeDatacenters.web;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.testing.fakes.FakeDatacenters;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -12,11 +19,10 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 
 class CatalogReaderTest {
   private final FakeDatacenters world = new FakeDatacenters();
-  private final CatalogReader reader =
-      new CatalogReader(
-          world.catalog,
-          new Binder(new MapConfigurationPropertySource())
-              .bindOrCreate("paceline", PacelineProperties.class));
+  private final PacelineProperties properties =
+      new Binder(new MapConfigurationPropertySource())
+          .bindOrCreate("paceline", PacelineProperties.class);
+  private final CatalogReader reader = new CatalogReader(world.catalog, properties);
 
   @Test
   void first_lookup_waits_for_the_import_and_later_ones_prefer_local_instances() {
@@ -34,5 +40,31 @@ class CatalogReaderTest {
     assertThat(new PacelineDiscoveryClient(reader, 0).getInstances("web"))
         .extracting(one -> one.getHost())
         .containsExactly("10.0.0.1");
+  }
+
+  @Test
+  void unknown_service_keeps_its_instances_or_else_fails_with_the_reason() {
+    SnapshotBuilder builder = new SnapshotBuilder();
+    CatalogWatches catalog = new CatalogWatches();
+    var client = new PacelineDiscoveryClient(new CatalogReader(catalog, properties), 0);
+    builder.put(
+        ServiceEntry.of(web(PASSING).build(), NodeEntry.builder("n", "10.0.0.1", "dc1").build()));
+    catalog.publish(builder.snapshot());
+    assertThat(client.getInstances("web")).hasSize(1);
+    assertThat(client.getServices()).containsExactly("web");
+
+    builder.replace("web", List.of());
+    builder.freshness(Freshness.unknown("all peers are lost"));
+    catalog.publish(builder.snapshot());
+    assertThat(client.getInstances("web")).hasSize(1);
+    assertThat(client.getServices()).containsExactly("web");
+    assertThatThrownBy(() -> client.getInstances("db"))
+        .isInstanceOf(ServiceUnknownException.class)
+        .hasMessageContaining("all peers are lost");
+
+    builder.freshness(Freshness.CURRENT);
+    catalog.publish(builder.snapshot());
+    assertThat(client.getInstances("web")).isEmpty();
+    assertThat(client.getServices()).isEmpty();
   }
 }

@@ -164,7 +164,7 @@ class PacelineAutoConfigurationTest {
               assertThat(node.address().getPort()).isEqualTo(7000);
               assertThat(node.localMember().tags()).containsEntry("role", "web");
               List<ServiceEntry> none =
-                  node.catalog().lookup("application", ServiceFilter.tag("v1"));
+                  node.catalog().lookup("application", ServiceFilter.tag("v1")).entries();
               assertThat(none).isEmpty();
             });
   }

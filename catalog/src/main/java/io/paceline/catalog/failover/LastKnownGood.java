@@ -101,7 +101,7 @@ public final class LastKnownGood {
 
   @SuppressWarnings("ReferenceEquality") // a view is replaced only when something changed
   private static boolean isCurrent(Shown last, ServiceView actual, long now) {
-    boolean same = last.actual == actual || (last.actual.isEmpty() && actual.isEmpty());
+    boolean same = last.actual == actual || (actual.isEmpty() && actual.equals(last.actual));
     return same && (!last.expires || now - last.expiryNanos < 0);
   }
 

@@ -1,5 +1,6 @@
 package io.paceline.catalog.selection;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.hash.StableHash;
 import java.time.Instant;
@@ -24,6 +25,7 @@ public final class Selection {
   private final boolean uniform;
   private final int near;
   private final long validUntilEpochMillis;
+  private final Freshness freshness;
 
   /**
    * @param weights above zero, one for each entry
@@ -36,6 +38,21 @@ public final class Selection {
     this.uniform = Arrays.stream(weights).distinct().count() <= 1;
     this.near = near;
     this.validUntilEpochMillis = validUntilEpochMillis;
+    this.freshness = Freshness.CURRENT;
+  }
+
+  private Selection(Selection other, Freshness freshness) {
+    this.entries = other.entries;
+    this.cumulative = other.cumulative;
+    this.hashes = other.hashes;
+    this.uniform = other.uniform;
+    this.near = other.near;
+    this.validUntilEpochMillis = other.validUntilEpochMillis;
+    this.freshness = freshness;
+  }
+
+  Selection withFreshness(Freshness value) {
+    return value.equals(freshness) ? this : new Selection(this, value);
   }
 
   private static double[] cumulative(double[] weights) {
@@ -59,6 +76,16 @@ public final class Selection {
   /** Whether no instance is eligible. */
   public boolean isEmpty() {
     return entries.isEmpty();
+  }
+
+  /** Whether no instance is shown, but an eligible one may exist. */
+  public boolean isUnknown() {
+    return isEmpty() && !freshness.isCurrent();
+  }
+
+  /** The freshness of the view that it was made from; current if it was made from a list. */
+  public Freshness freshness() {
+    return freshness;
   }
 
   /** How many of the first {@link #entries} are near; with {@link Locality#ANYWHERE} all are. */

@@ -4,6 +4,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Suspicion;
 import io.paceline.hash.StableHash;
 import java.time.Instant;
@@ -56,6 +57,12 @@ public final class Selector {
   public static Selection select(
       List<ServiceEntry> entries, SelectionPolicy policy, SelectionContext context) {
     return new Selector(policy, context).select(entries);
+  }
+
+  /** The same for a view. The selection has its freshness. */
+  public static Selection select(
+      ServiceView view, SelectionPolicy policy, SelectionContext context) {
+    return select(view.entries(), policy, context).withFreshness(view.freshness());
   }
 
   private Selection select(List<ServiceEntry> all) {

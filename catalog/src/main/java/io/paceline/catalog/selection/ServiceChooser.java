@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
@@ -30,10 +31,25 @@ import org.jspecify.annotations.Nullable;
  * <p>Reuse one chooser per service: it holds the round-robin position and the reported loads.
  *
  * <p>It fails over to linked datacenters: see {@link CatalogSnapshot#preferred}.
+ *
+ * <p>If the catalog no longer knows the instances that were eligible last, and shows no others, the
+ * chooser keeps them. {@link Selection#freshness} tells when that is so.
  */
 public final class ServiceChooser {
-  /** The state derived from one view; replaced as a whole. */
-  private record State(ServiceView view, Selection selection, List<Chosen> chosen)
+  /**
+   * The state derived from one view; replaced as a whole.
+   *
+   * @param anywhere the freshness of all sources that could have the service
+   * @param origin of the selected instances; null if there are none
+   * @param isKept whether they are from an earlier view
+   */
+  private record State(
+      ServiceView view,
+      Freshness anywhere,
+      @Nullable Origin origin,
+      boolean isKept,
+      Selection selection,
+      List<Chosen> chosen)
       implements Loads {
     @Override
     public double cost(int index) {
@@ -48,9 +64,29 @@ public final class ServiceChooser {
   }
 
   /**
-   * The result of the failover rule for a snapshot; no view if the local datacenter is preferred.
+   * A view and its source.
+   *
+   * @param datacenter the linked one; null for the local catalog
    */
-  private record Routed(CatalogSnapshot snapshot, @Nullable ServiceView remote) {}
+  private record Origin(@Nullable String datacenter, ServiceView view) {
+    /** Whether the source has lost the service. Another source's outage keeps no instance. */
+    boolean isUnknownIn(CatalogSnapshot snapshot) {
+      if (datacenter == null) {
+        return snapshot.service(view.service()).isUnknown();
+      }
+      return snapshot
+          .remote(datacenter)
+          .map(remote -> remote.catalog().service(view.service()).isUnknown())
+          .orElse(!snapshot.remotesFreshness().isCurrent());
+    }
+  }
+
+  /**
+   * The result of the failover rule for the snapshot of a version.
+   *
+   * @param remote null if the local datacenter is preferred
+   */
+  private record Routed(long version, @Nullable Origin remote, Freshness anywhere) {}
 
   private final ServiceCatalog catalog;
   private final String service;
@@ -77,7 +113,10 @@ public final class ServiceChooser {
     return new Builder(catalog, service);
   }
 
-  /** An instance for the next request; absent if none is eligible. */
+  /**
+   * An instance for the next request; absent if none is eligible or known: see {@link
+   * Selection#isUnknown}.
+   */
   public Optional<Chosen> choose() {
     return choose("");
   }
@@ -91,7 +130,7 @@ public final class ServiceChooser {
     return now.chosen.get(strategy.choose(now.selection, now, key)).present;
   }
 
-  /** The currently eligible instances and their shares. */
+  /** The currently eligible instances, their shares and their freshness. */
   public Selection selection() {
     return state().selection;
   }
@@ -106,49 +145,72 @@ public final class ServiceChooser {
     CatalogSnapshot snapshot = catalog.snapshot();
     ServiceView local =
         lastKnownGood == null ? snapshot.service(service) : lastKnownGood.view(snapshot);
-    ServiceView remote = snapshot.remotes().isEmpty() ? null : remoteView(snapshot);
-    ServiceView view = remote == null ? local : remote;
+    boolean alone = snapshot.remotes().isEmpty() && snapshot.remotesFreshness().isCurrent();
+    Routed route = alone ? null : route(snapshot);
+    Origin remote = route == null ? null : route.remote;
+    ServiceView view = remote == null ? local : remote.view;
+    Freshness anywhere = route == null ? local.freshness() : route.anywhere;
     State last = state;
-    if (last != null && isCurrent(last, view)) {
+    if (last != null && isCurrent(last, view, anywhere, snapshot)) {
       return last;
     }
-    // Round trips are known by node name, which is unique only in the local datacenter.
-    return renew(view, remote == null ? settings.roundTrips : RoundTrips.UNKNOWN);
+    return renew(remote == null ? new Origin(null, local) : remote, anywhere, snapshot);
   }
 
-  private @Nullable ServiceView remoteView(CatalogSnapshot snapshot) {
+  private Routed route(CatalogSnapshot snapshot) {
     Routed last = routed;
-    if (last == null || last.snapshot != snapshot) {
+    if (last == null || last.version != snapshot.version()) {
       catalog.load(service);
       Predicate<ServiceEntry> wanted =
           ServiceFilter.atLeast(settings.policy.worstHealth()).and(settings.filter);
       RemoteDatacenter target =
           Failover.target(snapshot.service(service).entries(), snapshot.remotes(), service, wanted);
-      last = new Routed(snapshot, target == null ? null : target.catalog().service(service));
+      Origin remote =
+          target == null ? null : new Origin(target.name(), target.catalog().service(service));
+      last = new Routed(snapshot.version(), remote, snapshot.freshness(service));
       routed = last;
     }
-    return last.remote;
+    return last;
   }
 
   /** Each lookup of a missing service returns a new empty view. */
   @SuppressWarnings("ReferenceEquality") // a view is replaced only when something changed
-  private boolean isCurrent(State last, ServiceView view) {
+  private boolean isCurrent(
+      State last, ServiceView view, Freshness anywhere, CatalogSnapshot snapshot) {
     long validUntil = last.selection.validUntilEpochMillis();
     return (last.view == view || (last.view.isEmpty() && view.isEmpty()))
+        && last.anywhere.equals(anywhere)
+        && (!last.isKept || requireNonNull(last.origin).isUnknownIn(snapshot))
         && (validUntil == Long.MAX_VALUE || settings.clock.millis() < validUntil);
   }
 
   /** One thread at a time, so that no load is forgotten. */
-  private synchronized State renew(ServiceView view, RoundTrips roundTrips) {
+  private synchronized State renew(Origin shown, Freshness anywhere, CatalogSnapshot snapshot) {
     State last = state;
-    if (last != null && isCurrent(last, view)) {
+    if (last != null && isCurrent(last, shown.view, anywhere, snapshot)) {
       return last;
     }
-    List<ServiceEntry> entries = view.select(settings.filter);
-    Selection selection = Selector.select(entries, settings.policy, settings.context(roundTrips));
-    State renewed = new State(view, selection, withLoads(selection, last));
+    Origin origin = shown;
+    Selection selection = select(shown);
+    boolean isKept = false;
+    if (selection.isEmpty()) {
+      Origin before = last == null ? null : last.origin;
+      origin = before != null && before.isUnknownIn(snapshot) ? before : null;
+      isKept = origin != null;
+      selection = (origin == null ? selection : select(origin)).withFreshness(anywhere);
+    }
+    State renewed =
+        new State(shown.view, anywhere, origin, isKept, selection, withLoads(selection, last));
     state = renewed;
     return renewed;
+  }
+
+  private Selection select(Origin origin) {
+    // Round trips are known by node name, which is unique only in the local datacenter.
+    RoundTrips roundTrips = origin.datacenter == null ? settings.roundTrips : RoundTrips.UNKNOWN;
+    return Selector.select(
+            origin.view.select(settings.filter), settings.policy, settings.context(roundTrips))
+        .withFreshness(origin.view.freshness());
   }
 
   /** Instances of the previous selection keep their load statistics. */

@@ -3,6 +3,7 @@ package io.paceline.http.changes;
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.Difference;
@@ -17,6 +18,7 @@ import io.paceline.http.routing.HttpStream;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -113,7 +115,7 @@ final class ChangeFeed {
     if (topics.contains(Topic.SERVICES)) {
       CatalogSnapshot before = catalog;
       catalog = source.catalog();
-      all = Stream.concat(all, ofServices(before, catalog, service));
+      all = Stream.concat(all, withFreshness(before, ofServices(before, catalog, service)));
     }
     if (topics.contains(Topic.DATACENTERS) && !remotes.equals(source.catalog().remotes())) {
       remotes = source.catalog().remotes();
@@ -126,6 +128,23 @@ final class ChangeFeed {
     }
     return all;
   }
+
+  /** Orders the events so that a client never takes incomplete data for current. */
+  private Stream<Bytes> withFreshness(CatalogSnapshot before, Stream<Bytes> changes) {
+    Freshness now = freshness(catalog);
+    if (now.equals(freshness(before))) {
+      return changes;
+    }
+    String state = now.state().name().toLowerCase(Locale.ROOT);
+    Stream<Bytes> event = Stream.of(event("freshness", new FreshnessJson(state, now.reason())));
+    return now.isCurrent() ? Stream.concat(changes, event) : Stream.concat(event, changes);
+  }
+
+  private Freshness freshness(CatalogSnapshot snapshot) {
+    return service.isEmpty() ? snapshot.freshness() : snapshot.service(service).freshness();
+  }
+
+  private record FreshnessJson(String state, String reason) {}
 
   private Stream<Bytes> nextHistory() {
     long seen = historyPosition;

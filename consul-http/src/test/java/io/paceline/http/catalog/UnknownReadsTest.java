@@ -1,6 +1,7 @@
 package io.paceline.http.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
@@ -9,6 +10,7 @@ import io.paceline.http.TestAgent;
 import io.paceline.http.TestCatalog;
 import io.paceline.http.blocking.QueryIndexes;
 import io.paceline.http.routing.HttpReply;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -149,5 +151,20 @@ class UnknownReadsTest {
     catalog.with(ServiceInstance.builder("db").node("n1").build()).with(Freshness.CURRENT);
     catalog.loaded.complete(null);
     assertThat(first.join().body().utf8()).contains("\"db\"");
+  }
+
+  @Test
+  void cached_response_that_is_not_read_again_retains_no_view() {
+    get("health/service/web");
+    get("catalog/service/web");
+    var view = new WeakReference<>(catalog.snapshot().service("web"));
+
+    catalog.with(ServiceInstance.builder("web").node("n1").port(81).build());
+    await()
+        .until(
+            () -> {
+              System.gc();
+              return view.refersTo(null);
+            });
   }
 }

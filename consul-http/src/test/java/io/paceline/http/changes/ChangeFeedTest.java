@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
@@ -135,5 +136,27 @@ class ChangeFeedTest implements ChangeFeed.Source {
     return at < 0
         ? ""
         : event.substring(at + name.length() + 4, event.indexOf('"', at + name.length() + 4));
+  }
+
+  @Test
+  void changes_of_a_catalog_that_is_not_current_lie_between_two_freshness_events() {
+    services.freshness(Freshness.unknown("starting"));
+    put("web", "w1", 80);
+    ChangeFeed feed = new ChangeFeed(this, EnumSet.of(Topic.SERVICES), "", stream);
+    feed.offerChanges();
+    services.freshness(Freshness.CURRENT);
+    put("web", "w2", 80);
+    feed.offerChanges();
+
+    assertThat(String.join("", StreamedChunks.of(stream)))
+        .containsSubsequence(
+            "event: freshness",
+            "unknown",
+            "starting",
+            "w1",
+            "ready",
+            "w2",
+            "event: freshness",
+            "current");
   }
 }

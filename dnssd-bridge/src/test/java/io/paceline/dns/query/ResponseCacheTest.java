@@ -1,6 +1,7 @@
 package io.paceline.dns.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -21,6 +22,7 @@ import io.paceline.dns.zone.DnsQuestion;
 import io.paceline.dns.zone.DnsResponder;
 import io.paceline.dns.zone.QuerySource;
 import io.paceline.dns.zone.ServiceLoads;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -291,5 +293,23 @@ class ResponseCacheTest {
     var threads =
         (com.sun.management.ThreadMXBean) java.lang.management.ManagementFactory.getThreadMXBean();
     return threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+  }
+
+  @Test
+  void entry_that_is_not_read_again_retains_no_part_of_its_catalog() {
+    catalog.instance(at("once", 1));
+    resolve("once.service.consul", Type.A);
+    resolve("_once._tcp.dnssd.consul", Type.PTR);
+    resolve("_services._dns-sd._udp.dnssd.consul", Type.PTR);
+    var view = new WeakReference<>(catalog.snapshot().service("once"));
+
+    catalog.instance(at("once", 2));
+    resolve("other.service.consul", Type.A);
+    await()
+        .until(
+            () -> {
+              System.gc();
+              return view.refersTo(null);
+            });
   }
 }

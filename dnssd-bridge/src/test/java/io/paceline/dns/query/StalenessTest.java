@@ -3,18 +3,28 @@ package io.paceline.dns.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.Unpooled;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.FixedCatalog;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.RecursorConfig;
+import io.paceline.dns.query.QueryOutcome.Answered;
+import io.paceline.dns.query.QueryOutcome.AwaitsLoad;
+import io.paceline.dns.query.QueryOutcome.Forwarded;
+import io.paceline.dns.wire.DnsQuery;
+import io.paceline.dns.wire.WireBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.xbill.DNS.DClass;
 import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Message;
@@ -169,5 +179,37 @@ class StalenessTest {
   void negative_limit_is_rejected() {
     assertThatThrownBy(DnsConfig.builder().maxStale(Duration.ofSeconds(-1))::build)
         .hasMessage("maximum staleness (PT-1S) must not be negative");
+  }
+
+  @Test
+  void query_waits_once_for_a_catalog_that_is_about_to_arrive() {
+    catalog.freshness(UNKNOWN);
+    catalog.loaded = new CompletableFuture<>();
+    for (String name : List.of("no.service.consul", "no.node.consul", "_no._tcp.dnssd.consul")) {
+      QueryOutcome first = server.processor.respond(query(name, Type.A), 0);
+      assertThat(first).isInstanceOf(AwaitsLoad.class);
+      assertThat(server.processor.resume((AwaitsLoad) first, true, 0)).isInstanceOf(Answered.class);
+    }
+  }
+
+  @Test
+  void recursor_cannot_deny_an_address_that_the_catalog_may_have() {
+    var recursors = RecursorConfig.builder().servers(List.of("192.0.2.53")).build();
+    QueryProcessor processor = server(DnsConfig.builder().recursors(recursors)).processor;
+    String name = "9.0.0.10.in-addr.arpa";
+    Message denial = WireExchange.message(name, Type.PTR, DClass.IN);
+    denial.getHeader().setRcode(Rcode.NXDOMAIN);
+    catalog.freshness(UNKNOWN);
+
+    var forwarded = (Forwarded) processor.respond(query(name, Type.PTR), 0);
+    WireBuffer relayed = processor.relay(forwarded, denial, 0).response();
+    byte[] response = Arrays.copyOf(relayed.array(), relayed.size());
+    assertThat(WireExchange.parse(response).getRcode()).isEqualTo(Rcode.SERVFAIL);
+  }
+
+  private static DnsQuery query(String name, int type) {
+    var query = new DnsQuery();
+    query.read(Unpooled.wrappedBuffer(WireExchange.query(name, type)), WireExchange.CLIENT, false);
+    return query;
   }
 }

@@ -2,6 +2,7 @@ package io.paceline.dns.update;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.config.DnsConfig;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
@@ -59,6 +61,14 @@ public final class UpdatableServer implements AutoCloseable {
 
   UpdatableServer(
       GossipConfig.Builder gossip, UpdateConfig.Builder updates, DnsConfig.Builder config) {
+    this(gossip, updates, config, GossipNode::catalog);
+  }
+
+  UpdatableServer(
+      GossipConfig.Builder gossip,
+      UpdateConfig.Builder updates,
+      DnsConfig.Builder config,
+      Function<GossipNode, ServiceCatalog> catalog) {
     byte[] secret = Base64.getDecoder().decode(SECRET);
     keys =
         List.of(
@@ -69,7 +79,8 @@ public final class UpdatableServer implements AutoCloseable {
       node = GossipNode.start(gossip.bind(ANY_PORT).build());
       config.bind(ANY_PORT).eventLoops(1).node(node.name());
       dns =
-          DnsServer.start(config.updates(updates.build()).build(), node.catalog(), node.catalog());
+          DnsServer.start(
+              config.updates(updates.build()).build(), catalog.apply(node), node.catalog());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

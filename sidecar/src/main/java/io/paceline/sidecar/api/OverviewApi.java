@@ -40,7 +40,7 @@ public final class OverviewApi {
         dnsDomain,
         down.list().stream()
             .filter(
-                one -> catalog.snapshot().service(one.service()).isEmpty()) // Consul may have one
+                one -> catalog.snapshot().service(one.service()).isAbsent()) // Consul may have one
             .map(
                 one ->
                     new Lost(

@@ -97,6 +97,9 @@ final class WatchCommand implements Callable<Integer> {
         case "service" -> Optional.of(service(data));
         case "service-gone" -> Optional.of(gone(text(data, "ID"), text(data, "Node")));
         case "happened" -> Optional.of(describeEvent(data));
+        case "freshness" ->
+            Optional.of(
+                line(now(), text(data, "State"), "(catalog)", "", "", text(data, "Reason")));
         case "ready" -> {
           ready = true;
           yield Optional.empty();

@@ -18,6 +18,7 @@ export class Cluster {
   members = new Map();
   services = new Map(); // name → its instances by node and id
   history = []; // newest first
+  doubt = ''; // why the services may be incomplete or out of date
   version = 0; // grows with each change
 
   apply({ name, data }) {
@@ -34,6 +35,9 @@ export class Cluster {
         break;
       case 'service-gone':
         this.#gone(data);
+        break;
+      case 'freshness':
+        this.doubt = data.State === 'current' ? '' : `Catalog ${data.State}: ${data.Reason}`;
         break;
       case 'happened':
         this.history.unshift(happened(data));

@@ -38,7 +38,8 @@ function draw() {
 
 function drawNow() {
   const at = place(location.hash);
-  show(connection, el('span', { class: lost ? 'lost' : 'live' }, lost || 'Live'));
+  const problem = lost || cluster?.doubt;
+  show(connection, el('span', { class: problem ? 'lost' : 'live' }, problem || 'Live'));
   if (!cluster) {
     return;
   }

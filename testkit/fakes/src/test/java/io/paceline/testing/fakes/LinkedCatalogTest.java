@@ -151,7 +151,8 @@ class LinkedCatalogTest {
     world.put("dc1", web(PASSING)).put("dc2", web(PASSING).tags(List.of("v2")));
     assertThat(places(chooser.selection().entries())).containsExactly("dc2");
     assertThat(world.imported).containsExactly("web");
-    assertThat(places(catalog.lookup("web", ServiceFilter.tag("v2")))).containsExactly("dc2");
+    assertThat(places(catalog.lookup("web", ServiceFilter.tag("v2")).entries()))
+        .containsExactly("dc2");
 
     world.put("dc1", web(PASSING).tags(List.of("v2")));
     assertThat(places(chooser.selection().entries())).containsExactly("dc1");

@@ -93,7 +93,7 @@ public class CatalogBenchmark {
 
   @Benchmark
   public List<ServiceEntry> filteredLookup() {
-    return catalog.lookup("service-7", filter);
+    return catalog.lookup("service-7", filter).entries();
   }
 
   @Benchmark
