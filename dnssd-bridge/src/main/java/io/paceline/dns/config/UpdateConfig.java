@@ -12,9 +12,6 @@ import java.util.function.Supplier;
 /**
  * The settings of registration by DNS UPDATE (RFC 2136), with TSIG (RFC 8945) and leases (RFC
  * 9664). The server must be started with a registry. Immutable.
- *
- * <p>Keep the logger {@code org.xbill.DNS.TSIG} above debug level. At that level dnsjava logs the
- * correct signature of a forged message.
  */
 @AutoValue
 public abstract class UpdateConfig {

@@ -1,18 +1,22 @@
 package io.paceline.dns.update;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.dns.config.UpdateKey;
 import io.paceline.dns.records.Labels;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
+import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.Flags;
-import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
@@ -20,7 +24,6 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.TSIG;
 import org.xbill.DNS.TSIGRecord;
-import org.xbill.DNS.WireParseException;
 
 /**
  * A message and the result of verifying its TSIG record (RFC 8945 section 5.2).
@@ -28,51 +31,60 @@ import org.xbill.DNS.WireParseException;
  * @param key null if the message is unsigned, or names an unknown key or algorithm
  * @param error the TSIG error; NOERROR also for an unsigned message
  */
-record SignedRequest(Message message, @Nullable UpdateKey key, int error, boolean overTcp) {
+record SignedRequest(MessageOutline message, @Nullable UpdateKey key, int error, boolean overTcp) {
+  private static final String ALGORITHM = "HmacSHA256";
   private static final int SIGNATURE_BYTES = 32;
-  private static final int ENTRY_BYTES_MIN = 5;
+
   private static final int UDP_BYTES = 512;
   private static final int EDNS_BYTES = 1_232;
 
-  /** Throws if the message is malformed. */
-  static SignedRequest verify(byte[] wire, boolean overTcp, List<UpdateKey> keys)
+  /** Throws if the message is malformed. Its records are not parsed. */
+  static SignedRequest verify(byte[] wire, boolean overTcp, Supplier<List<UpdateKey>> keys)
       throws IOException {
-    Message message = parse(wire);
-    TSIGRecord tsig = message.getTSIG();
+    MessageOutline message = MessageOutline.read(wire);
+    TSIGRecord tsig = message.tsig();
     if (tsig == null) {
       return new SignedRequest(message, null, Rcode.NOERROR, overTcp);
     }
-    for (UpdateKey key : keys) {
+    for (UpdateKey key : keys.get()) {
       if (nameOf(key).equals(tsig.getName()) && tsig.getAlgorithm().equals(TSIG.HMAC_SHA256)) {
-        int error = signer(key).verify(message, wire, null);
-        return new SignedRequest(
-            message, key, error == Rcode.NOERROR ? policyError(tsig) : error, overTcp);
+        return new SignedRequest(message, key, errorOf(tsig, mac(key, message)), overTcp);
       }
     }
     return new SignedRequest(message, null, Rcode.BADKEY, overTcp);
   }
 
-  /** dnsjava allocates by the counts in the header, and ignores errors if TC is set. */
-  private static Message parse(byte[] wire) throws IOException {
-    Header header = new Header(wire);
-    int entries =
-        IntStream.rangeClosed(Section.ZONE, Section.ADDITIONAL).map(header::getCount).sum();
-    if (header.getFlag(Flags.TC) || entries > wire.length / ENTRY_BYTES_MIN) {
-      throw new WireParseException("the message is truncated");
+  /** Not by dnsjava, which verifies only a message that it has parsed completely. */
+  private static byte[] mac(UpdateKey key, MessageOutline message) {
+    try {
+      Mac mac = Mac.getInstance(ALGORITHM);
+      mac.init(key.secret());
+      return mac.doFinal(message.signedBytes());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JVM has " + ALGORITHM, e);
     }
-    Message message = new Message(wire);
-    if (message.numBytes() != wire.length) {
-      throw new WireParseException("the message has trailing bytes");
-    }
-    return message;
   }
 
-  /** A truncated signature would pass the {@link ReplayWindow} as a new update. */
-  private static int policyError(TSIGRecord tsig) {
-    if (Duration.between(tsig.getTimeSigned(), Instant.now()).abs().compareTo(TSIG.FUDGE) > 0) {
-      return Rcode.BADTIME; // whatever fudge the client allows
+  /** The checks of sections 5.2.2 to 5.2.4, in their order. */
+  private static int errorOf(TSIGRecord tsig, byte[] expected) {
+    byte[] signature = tsig.getSignature();
+    if (signature.length < SIGNATURE_BYTES / 2
+        || signature.length > SIGNATURE_BYTES
+        || !MessageDigest.isEqual(signature, Arrays.copyOf(expected, signature.length))) {
+      return Rcode.BADSIG;
     }
-    return tsig.getSignature().length < SIGNATURE_BYTES ? Rcode.BADTRUNC : Rcode.NOERROR;
+    long skewSeconds =
+        Math.abs(Instant.now().getEpochSecond() - tsig.getTimeSigned().getEpochSecond());
+    if (skewSeconds > Math.min(tsig.getFudge().toSeconds(), TSIG.FUDGE.toSeconds())) {
+      return Rcode.BADTIME;
+    }
+    // A truncated signature would pass the ReplayWindow as a new update.
+    return signature.length < SIGNATURE_BYTES ? Rcode.BADTRUNC : Rcode.NOERROR;
+  }
+
+  /** The TSIG record of a message that has one. */
+  TSIGRecord tsig() {
+    return requireNonNull(message.tsig());
   }
 
   SignedRequest withError(int value) {
@@ -81,11 +93,11 @@ record SignedRequest(Message message, @Nullable UpdateKey key, int error, boolea
 
   /** A response without records. */
   byte[] respond(int rcode, List<EDNSOption> options) {
-    Message response = emptyResponse(message.getHeader().toWire(), rcode & 0xf);
-    if (message.getQuestion() != null) {
-      response.addRecord(message.getQuestion(), Section.ZONE);
+    Message response = emptyResponse(message.wire(), rcode & 0xf);
+    if (message.question() != null) {
+      response.addRecord(message.question(), Section.ZONE);
     }
-    if (message.getOPT() != null) {
+    if (message.edns() != null) {
       response.addRecord(new OPTRecord(EDNS_BYTES, rcode >> 4, 0, 0, options), Section.ADDITIONAL);
     }
     return sign(response);
@@ -93,7 +105,7 @@ record SignedRequest(Message message, @Nullable UpdateKey key, int error, boolea
 
   /** Encodes a response. It has a signature if the request's was correct (section 5.3). */
   byte[] sign(Message response) {
-    TSIGRecord tsig = message.getTSIG();
+    TSIGRecord tsig = message.tsig();
     if (key != null) {
       response.setTSIG(signer(key), error, tsig);
     } else if (tsig != null) {
@@ -111,7 +123,7 @@ record SignedRequest(Message message, @Nullable UpdateKey key, int error, boolea
               null),
           Section.ADDITIONAL);
     }
-    OPTRecord edns = message.getOPT();
+    OPTRecord edns = message.edns();
     int udpBytes =
         Math.max(UDP_BYTES, edns == null ? 0 : Math.min(edns.getPayloadSize(), EDNS_BYTES));
     return response.toWire(overTcp ? Message.MAXLENGTH : udpBytes);

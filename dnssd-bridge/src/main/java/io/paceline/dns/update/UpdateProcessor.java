@@ -36,8 +36,9 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.TSIGRecord;
 
 /**
- * Answers updates, and signs the responses to signed queries. Thread-safe. Messages are parsed and
- * verified on its own thread, so the event loops never wait for a signature or for the disk.
+ * Answers updates, and signs the responses to signed queries. Thread-safe. A signature is verified
+ * by the caller, so only the holder of a key can take a place in the queue. Messages are then
+ * parsed and applied on its own thread, so the event loops never wait for the disk.
  */
 public final class UpdateProcessor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(UpdateProcessor.class);
@@ -45,7 +46,7 @@ public final class UpdateProcessor implements AutoCloseable {
   /** Over TCP. It has room for the largest TXT record. */
   public static final int MESSAGE_BYTES_MAX = 16 << 10;
 
-  /** Further messages get SERVFAIL. */
+  /** Further authenticated messages get SERVFAIL. */
   static final int PENDING_MAX = 256;
 
   private static final int RESULTS_PER_KEY_MAX = 4_096;
@@ -64,7 +65,8 @@ public final class UpdateProcessor implements AutoCloseable {
 
   // Confined to the thread. A removed key keeps its window, because it may be added again.
   private final Map<String, ReplayWindow<CompletableFuture<Result>>> replays = new HashMap<>();
-  private final TokenBucket logLines = new TokenBucket(1, LOG_LINES_BURST);
+
+  private final TokenBucket logLines = new TokenBucket(1, LOG_LINES_BURST); // guarded by this
 
   public UpdateProcessor(
       DnsConfig config,
@@ -88,48 +90,65 @@ public final class UpdateProcessor implements AutoCloseable {
    */
   public CompletableFuture<byte[]> respond(
       byte[] wire, byte @Nullable [] unsigned, InetAddress client, boolean overTcp) {
-    if (!pending.tryAcquire()) {
-      counters.updatesRejected.increment();
-      return completedFuture(SignedRequest.emptyResponse(wire, Rcode.SERVFAIL).toWire());
+    try {
+      SignedRequest request = SignedRequest.verify(wire, overTcp, config.updates()::keys);
+      UpdateKey key = request.key();
+      if (request.error() != Rcode.NOERROR) {
+        return notAuthenticated(request, client);
+      }
+      if (key == null) {
+        onRejected(client, Rcode.REFUSED, "it is not signed");
+        return completedFuture(request.respond(Rcode.REFUSED, List.of()));
+      }
+      return enqueue(request, key, unsigned, client);
+    } catch (IOException | IllegalArgumentException e) { // dnsjava throws both for malformed data
+      return malformed(wire, client, e);
+    } catch (RuntimeException e) {
+      return completedFuture(onInternalError(wire, e));
     }
-    return completedFuture(wire)
-        .thenComposeAsync(message -> process(message, unsigned, client, overTcp), thread)
-        .exceptionally(failure -> onInternalError(wire, failure))
+  }
+
+  private CompletableFuture<byte[]> enqueue(
+      SignedRequest request, UpdateKey key, byte @Nullable [] unsigned, InetAddress client) {
+    if (!pending.tryAcquire()) {
+      onRejected(client, Rcode.SERVFAIL, PENDING_MAX + " messages are waiting");
+      return completedFuture(request.respond(Rcode.SERVFAIL, List.of()));
+    }
+    return completedFuture(request)
+        .thenComposeAsync(verified -> process(verified, key, unsigned, client), thread)
+        .exceptionally(failure -> onInternalError(request.message().wire(), failure))
         .whenComplete((response, failure) -> pending.release());
   }
 
   private CompletableFuture<byte[]> process(
-      byte[] wire, byte @Nullable [] unsigned, InetAddress client, boolean overTcp) {
+      SignedRequest request, UpdateKey key, byte @Nullable [] unsigned, InetAddress client) {
     try {
-      SignedRequest request = SignedRequest.verify(wire, overTcp, config.updates().keys());
-      if (request.error() != Rcode.NOERROR) {
-        return notAuthenticated(request, client);
-      }
-      if (request.message().getHeader().getOpcode() == Opcode.UPDATE) {
-        return updateOnce(request, client);
+      Message message = new Message(request.message().wire());
+      if (message.getHeader().getOpcode() == Opcode.UPDATE) {
+        return updateOnce(request, message, key, client);
       }
       return completedFuture(
           unsigned == null
               ? request.respond(Rcode.REFUSED, List.of())
               : request.sign(new Message(unsigned)));
-    } catch (IOException | IllegalArgumentException e) { // dnsjava throws both for malformed data
-      onRejected(client, Rcode.FORMERR, String.valueOf(e.getMessage()));
-      return completedFuture(SignedRequest.emptyResponse(wire, Rcode.FORMERR).toWire());
+    } catch (IOException | IllegalArgumentException e) {
+      return malformed(request.message().wire(), client, e);
     }
   }
 
-  private CompletableFuture<byte[]> updateOnce(SignedRequest request, InetAddress client) {
-    UpdateKey key = request.key();
-    if (key == null) {
-      onRejected(client, Rcode.REFUSED, "it is not signed");
-      return completedFuture(request.respond(Rcode.REFUSED, List.of()));
-    }
+  private CompletableFuture<byte[]> malformed(byte[] wire, InetAddress client, Exception reason) {
+    onRejected(client, Rcode.FORMERR, String.valueOf(reason.getMessage()));
+    return completedFuture(SignedRequest.emptyResponse(wire, Rcode.FORMERR).toWire());
+  }
+
+  private CompletableFuture<byte[]> updateOnce(
+      SignedRequest request, Message message, UpdateKey key, InetAddress client) {
     Supplier<CompletableFuture<Result>> update =
         () ->
-            completedFuture(request.message())
-                .thenCompose(message -> apply(UpdateRequest.of(message, key, config)))
+            completedFuture(message)
+                .thenCompose(parsed -> apply(UpdateRequest.of(parsed, key, config)))
                 .exceptionallyAsync(failure -> onNotApplied(client, key, failure), thread);
-    TSIGRecord tsig = request.message().getTSIG();
+    TSIGRecord tsig = request.tsig();
     CompletableFuture<Result> result =
         replays
             .computeIfAbsent(
@@ -161,7 +180,7 @@ public final class UpdateProcessor implements AutoCloseable {
   }
 
   private CompletableFuture<byte[]> notAuthenticated(SignedRequest request, InetAddress client) {
-    Name key = request.message().getTSIG().getName();
+    Name key = request.tsig().getName();
     onRejected(client, Rcode.NOTAUTH, Rcode.TSIGstring(request.error()) + " for key " + key);
     return completedFuture(request.respond(Rcode.NOTAUTH, List.of()));
   }
@@ -183,13 +202,17 @@ public final class UpdateProcessor implements AutoCloseable {
 
   private void onRejected(InetAddress client, int rcode, String reason) {
     counters.updatesRejected.increment();
-    if (logLines.tryTake(System.nanoTime())) {
+    if (mayLog()) {
       log.info(
           "rejected a DNS update from {} with {}: {}",
           client.getHostAddress(),
           Rcode.string(rcode),
           DisplayText.excerpt(reason));
     }
+  }
+
+  private synchronized boolean mayLog() {
+    return logLines.tryTake(System.nanoTime());
   }
 
   private byte[] onInternalError(byte[] wire, Throwable failure) {

@@ -103,6 +103,27 @@ class UpdateSignatureTest {
   }
 
   @Test
+  void change_of_any_signed_byte_is_detected() throws IOException {
+    byte[] wire = signed(message(ADD), SHOP);
+
+    for (int at = 2; at < wire.length; at++) { // the ID may change
+      byte[] changed = wire.clone();
+      changed[at] ^= 1;
+      assertThat(isAuthentic(changed)).as("byte %d", at).isFalse();
+    }
+    assertThat(isAuthentic(wire)).isTrue();
+  }
+
+  private boolean isAuthentic(byte[] wire) {
+    try {
+      SignedRequest request = SignedRequest.verify(wire, true, () -> server.keys);
+      return request.key() != null && request.error() == Rcode.NOERROR;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Test
   void truncated_signature_is_rejected() throws IOException {
     Message update = message(ADD);
     TSIGRecord whole = SHOP.generate(update, update.toWire(), Rcode.NOERROR, null);

@@ -31,6 +31,7 @@ import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
+import org.xbill.DNS.TSIG;
 import org.xbill.DNS.Type;
 import org.xbill.DNS.Update;
 
@@ -265,7 +266,11 @@ class UpdateTest {
       }
       assertThat(new Message(UpdatableServer.read(socket)).getRcode()).isEqualTo(Rcode.SERVFAIL);
       assertThat(server.query("_web._tcp", Type.PTR)).hasSize(1);
-
+      // Without a key, a message never gets as far as the queue.
+      assertThat(server.send(message(SECOND).toWire()).getRcode()).isEqualTo(Rcode.REFUSED);
+      byte[] forged =
+          UpdatableServer.signed(message(SECOND), new TSIG(TSIG.HMAC_SHA256, "shop", "AAAA"));
+      assertThat(server.send(forged).getRcode()).isEqualTo(Rcode.NOTAUTH);
       stall.complete(true);
       List<Integer> rcodes = new ArrayList<>();
       for (int i = 0; i < UpdateProcessor.PENDING_MAX; i++) {
