@@ -30,6 +30,7 @@ public abstract class DnsStatistics {
         counters.tlsHandshakesFailed.sum(),
         counters.connections.sum(),
         counters.connectionsRejected.sum(),
+        counters.connectionsEvicted.sum(),
         counters.connectionsTimedOut.sum());
   }
 
@@ -90,8 +91,11 @@ public abstract class DnsStatistics {
   /** Accepted TCP connections, with or without TLS. */
   public abstract long connections();
 
-  /** TCP connections rejected by a limit. */
+  /** TCP connections rejected at a limit, because no other one was idle. */
   public abstract long connectionsRejected();
+
+  /** Idle TCP connections closed at a limit, to make room for a new one. */
+  public abstract long connectionsEvicted();
 
   /** TCP connections closed by the idle timeout. */
   public abstract long connectionsTimedOut();

@@ -140,15 +140,18 @@ class DnsOverTlsTest {
   }
 
   @Test
-  void connections_beyond_the_limit_are_rejected_while_plain_tcp_is_served() throws IOException {
+  void connection_beyond_the_limit_replaces_an_idle_one_and_plain_tcp_is_not_counted()
+      throws IOException {
     tls.connectionsMax(4);
     try (DnsServer server = start();
-        SSLSocket first = connect(server);
-        SSLSocket second = connect(server);
-        Socket plain = open(server.address())) {
+        Socket plain = open(server.address());
+        SSLSocket first = connect(server)) {
       assertWeb(resolve(first, WEB));
-      assertThatThrownBy(second::startHandshake).isInstanceOf(IOException.class);
-      assertThat(server.statistics().connectionsRejected()).isEqualTo(1);
+      try (SSLSocket second = connect(server)) {
+        assertWeb(resolve(second, WEB));
+      }
+      assertThat(first.getInputStream().read()).isEqualTo(-1);
+      assertThat(server.statistics().connectionsEvicted()).isOne();
       assertWeb(resolve(plain, WEB));
     }
   }

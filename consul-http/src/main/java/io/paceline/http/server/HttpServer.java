@@ -28,6 +28,7 @@ import io.paceline.catalog.ListenException;
 import io.paceline.catalog.Transport;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpHandler;
+import io.paceline.ratelimit.ConnectionSlots;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.BindException;
@@ -159,7 +160,8 @@ public final class HttpServer implements AutoCloseable {
     private final AccessGuard guard;
     private final Optional<PemTls> tls;
     private final ChannelGroup connections;
-    private final ConnectionSlots slots = new ConnectionSlots(HttpLimits.CONNECTIONS_MAX);
+    private final ConnectionSlots slots =
+        ConnectionSlots.withFairShares(HttpLimits.CONNECTIONS_MAX);
     private final MemoryBudget bodies = new MemoryBudget(HttpLimits.BODIES_BYTES_MAX);
     private final AtomicInteger streams = new AtomicInteger();
     private final Faults faults;
@@ -190,14 +192,15 @@ public final class HttpServer implements AutoCloseable {
         channel.close();
         return;
       }
-      if (!slots.take(client.getAddress())) {
+      ReadDeadline deadline = new ReadDeadline(channel, readDeadline, idle, faults);
+      if (!slots.take(client.getAddress(), deadline)) {
         faults.count("connection rejected: too many connections", client, "");
         channel.close();
         return;
       }
-      channel.closeFuture().addListener(closed -> slots.release(client.getAddress()));
+      channel.closeFuture().addListener(closed -> slots.release(deadline));
       connections.add(channel);
-      ReadDeadline deadline = new ReadDeadline(readDeadline, idle, faults);
+
       RequestReader reader = new RequestReader(guard, bodies);
       ChannelPipeline pipeline = channel.pipeline();
       tls.ifPresent(files -> pipeline.addLast(new SslHandler(files.serverEngine())));

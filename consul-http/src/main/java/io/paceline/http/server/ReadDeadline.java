@@ -1,31 +1,50 @@
 package io.paceline.http.server;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
 import io.paceline.concurrent.LoggedTask;
 import io.paceline.gossip.transport.Faults;
+import io.paceline.ratelimit.ConnectionSlots;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Closes a connection that takes too long to send a request, or that is idle too long between two.
- * Sits before the codec, where it sees bytes. Used on the connection's event loop only.
+ * While it waits for either, its slot may go to a new connection. Sits before the codec, where it
+ * sees bytes. Used on the connection's event loop only.
  */
-final class ReadDeadline extends ChannelInboundHandlerAdapter {
+final class ReadDeadline extends ChannelInboundHandlerAdapter
+    implements ConnectionSlots.Connection {
+  private final Channel channel;
   private final Duration request;
   private final Duration idle;
   private final Faults faults;
 
   private boolean insideRequest;
   private boolean rejected;
+  private long armedNanos;
   private @Nullable Future<?> deadline;
 
-  ReadDeadline(Duration request, Duration idle, Faults faults) {
+  ReadDeadline(Channel channel, Duration request, Duration idle, Faults faults) {
+    this.channel = channel;
     this.request = request;
     this.idle = idle;
     this.faults = faults;
+  }
+
+  @Override
+  public OptionalLong idleSinceNanos() {
+    return deadline == null ? OptionalLong.empty() : OptionalLong.of(armedNanos);
+  }
+
+  @Override
+  public void evict() {
+    faults.count("idle connection closed: too many connections", channel.remoteAddress(), "");
+    channel.close();
   }
 
   /** The first request is due when the connection opens. */
@@ -70,6 +89,7 @@ final class ReadDeadline extends ChannelInboundHandlerAdapter {
 
   private void arm(ChannelHandlerContext ctx, Duration after) {
     disarm();
+    armedNanos = System.nanoTime();
     deadline =
         ctx.executor()
             .schedule(LoggedTask.of(() -> close(ctx)), after.toMillis(), TimeUnit.MILLISECONDS);

@@ -42,7 +42,10 @@ public abstract class ClientLimits {
    */
   public abstract Duration idleTimeout();
 
-  /** The total limit of TCP connections; further ones are closed immediately. */
+  /**
+   * The total limit of TCP connections; at a limit, a new one replaces the one that has been idle
+   * longest.
+   */
   public abstract int connectionsMax();
 
   /** The limit of TCP connections per client address. */

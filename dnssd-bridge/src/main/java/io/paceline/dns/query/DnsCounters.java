@@ -28,6 +28,7 @@ public final class DnsCounters {
   public final LongAdder tlsHandshakesFailed = new LongAdder();
   public final LongAdder connections = new LongAdder();
   public final LongAdder connectionsRejected = new LongAdder();
+  public final LongAdder connectionsEvicted = new LongAdder();
   public final LongAdder connectionsTimedOut = new LongAdder();
 
   void countResponse(int rcode) {

@@ -12,12 +12,12 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.Future;
-import io.paceline.collect.Multiset;
 import io.paceline.concurrent.Futures;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.DnsCounters;
+import io.paceline.ratelimit.ConnectionSlots;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands accepted connections to the event loops in turn, and closes those beyond a limit at once.
- * Owned by one event loop. It replaces Netty's own acceptor, which only works with a group of
- * loops; such a group's shutdown starts a global thread that outlives the server.
+ * Hands accepted connections to the event loops in turn, within the limits of {@link
+ * ConnectionSlots}. Owned by one event loop. It replaces Netty's own acceptor, which only works
+ * with a group of loops; such a group's shutdown starts a global thread that outlives the server.
  */
 @ChannelHandler.Sharable // each attempt to find a free port adds it to a new socket
 final class TcpAcceptor extends ChannelInboundHandlerAdapter {
@@ -41,10 +41,9 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private final ClientLimits settings;
   private final DnsCounters counters;
   private final @Nullable TlsHandshakes tls;
-  private int next;
+  private final ConnectionSlots slots;
 
-  /** The client addresses of the open connections. Guarded by this: any loop may close one. */
-  private Multiset<ByteBuffer> open = Multiset.empty();
+  private int next;
 
   TcpAcceptor(
       List<ServerLoop> loops,
@@ -55,56 +54,56 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     this.settings = settings;
     this.counters = counters;
     this.tls = tls;
+    this.slots =
+        ConnectionSlots.withLimitPerAddress(
+            settings.connectionsMax(), settings.connectionsPerAddressMax());
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     SocketChannel channel = (SocketChannel) message;
-    InetAddress address =
-        channel.remoteAddress() == null ? null : channel.remoteAddress().getAddress();
-    if (address == null || !acquire(address)) {
-      counters.connectionsRejected.increment();
-      channel.unsafe().closeForcibly();
+    InetSocketAddress client = channel.remoteAddress();
+    if (client == null) { // already disconnected
+      reject(channel);
+      return;
+    }
+    InetAddress address = client.getAddress();
+    ServerLoop loop = loops.get(next);
+    next = (next + 1) % loops.size();
+    var connection = new TcpConnection(loop, channel, address, settings, counters);
+    if (!slots.take(address, connection)) {
+      reject(channel);
       return;
     }
     counters.connections.increment();
-    channel.closeFuture().addListener(closed -> release(address));
+    channel.closeFuture().addListener(closed -> slots.release(connection));
+    channel.pipeline().addLast(connection);
     long waitNanos = tls == null ? 0 : tls.reserve(ctx.executor().ticker().nanoTime());
     if (waitNanos == 0) {
-      serve(channel, address, ctx.alloc());
+      serve(channel, address, loop, ctx.alloc());
     } else {
-      // The connection keeps its slot even if the client closes it, so the slots bound the queue.
+      // The connection keeps its slot even if the client closes it, and it is not idle yet. So the
+      // slots bound the queue.
       closeOnFailure(
           channel,
           ctx.executor()
-              .schedule(() -> serve(channel, address, ctx.alloc()), waitNanos, NANOSECONDS));
+              .schedule(() -> serve(channel, address, loop, ctx.alloc()), waitNanos, NANOSECONDS));
     }
   }
 
-  /** Takes a connection slot; false if a limit is reached. */
-  private synchronized boolean acquire(InetAddress client) {
-    ByteBuffer key = ByteBuffer.wrap(client.getAddress());
-    if (open.size() >= settings.connectionsMax()
-        || open.count(key) >= settings.connectionsPerAddressMax()) {
-      return false;
-    }
-    open = open.plus(key, 1);
-    return true;
+  private void reject(Channel channel) {
+    counters.connectionsRejected.increment();
+    channel.unsafe().closeForcibly();
   }
 
-  private synchronized void release(InetAddress client) {
-    open = open.plus(ByteBuffer.wrap(client.getAddress()), -1);
-  }
-
-  private void serve(SocketChannel channel, InetAddress address, ByteBufAllocator allocator) {
-    ServerLoop loop = loops.get(next);
-    next = (next + 1) % loops.size();
+  private void serve(
+      SocketChannel channel, InetAddress address, ServerLoop loop, ByteBufAllocator allocator) {
     channel.config().setAllocator(allocator);
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     channel.config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
     channel.config().setWriteBufferWaterMark(UNREAD_RESPONSES);
-    channel.pipeline().addLast(new TcpConnection(loop, address, settings, counters));
+
     if (tls != null) {
       tls.secure(channel, address);
     }

@@ -4,6 +4,7 @@ import static io.paceline.dns.wire.DnsQuery.TCP_LENGTH_BYTES;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -17,7 +18,9 @@ import io.paceline.dns.query.QueryOutcome;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.wire.WireBuffer;
+import io.paceline.ratelimit.ConnectionSlots;
 import java.net.InetAddress;
+import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * read or answered. At most a full write buffer, one batch of responses and the input of one read
  * are held.
  */
-final class TcpConnection extends ChannelInboundHandlerAdapter {
+final class TcpConnection extends ChannelInboundHandlerAdapter
+    implements ConnectionSlots.Connection {
   private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
 
   /**
@@ -41,6 +45,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
   private static final int BATCH_BYTES = 4_096;
 
   private final ServerLoop loop;
+  private final Channel channel;
   private final InetAddress client;
   private final long idleNanosMax;
   private final DnsCounters counters;
@@ -48,23 +53,45 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
   private ByteBuf received = Unpooled.EMPTY_BUFFER;
   private @Nullable ByteBuf batch;
   private @Nullable Future<?> idleness;
-  private long lastActiveNanos;
+
   private boolean responding;
   private boolean halfClosed;
 
   /** The number of deferred queries that have no response yet. */
   private int waiting;
 
-  TcpConnection(ServerLoop loop, InetAddress client, ClientLimits settings, DnsCounters counters) {
+  // Also read by the acceptor's loop.
+  private volatile long lastActiveNanos;
+  private volatile boolean waitsForClient;
+
+  TcpConnection(
+      ServerLoop loop,
+      Channel channel,
+      InetAddress client,
+      ClientLimits settings,
+      DnsCounters counters) {
     this.loop = loop;
+    this.channel = channel;
     this.client = client;
     this.idleNanosMax = settings.idleTimeout().toNanos();
     this.counters = counters;
   }
 
   @Override
+  public OptionalLong idleSinceNanos() {
+    return waitsForClient ? OptionalLong.of(lastActiveNanos) : OptionalLong.empty();
+  }
+
+  @Override
+  public void evict() {
+    counters.connectionsEvicted.increment();
+    channel.close();
+  }
+
+  @Override
   public void channelActive(ChannelHandlerContext ctx) {
     lastActiveNanos = now(ctx);
+    waitsForClient = true;
     watchIdleness(ctx, idleNanosMax);
   }
 
@@ -159,12 +186,14 @@ final class TcpConnection extends ChannelInboundHandlerAdapter {
     } else if (outcome instanceof Deferred deferred) {
       writeBatch(ctx);
       waiting++;
+      waitsForClient = false;
       loop.complete(deferred, ctx.alloc(), found -> relay(ctx, found));
     }
   }
 
   private void relay(ChannelHandlerContext ctx, ByteBuf response) {
     waiting--;
+    waitsForClient = waiting == 0;
     write(ctx, response);
     respondToAll(ctx); // which flushes, and closes behind the last one
   }

@@ -106,7 +106,7 @@ class DnsTcpServerTest {
   }
 
   @EachTransport
-  void connection_beyond_the_limit_of_an_address_is_closed_until_a_slot_is_free(
+  void connection_beyond_the_limit_of_an_address_replaces_the_one_that_is_idle_longest(
       NettyTransport transport) throws IOException {
     var narrow = ClientLimits.builder().connectionsMax(8).connectionsPerAddressMax(2).build();
     byte[] query = WireExchange.query("web.service.consul", Type.A);
@@ -117,13 +117,11 @@ class DnsTcpServerTest {
       receive(first);
       send(second, query);
       receive(second);
-      try (Socket third = connect(server)) {
-        assertThat(readEnd(third)).isTrue();
-      }
-      assertThat(server.statistics().connectionsRejected()).isEqualTo(1);
-      first.shutdownOutput();
-      assertThat(first.getInputStream().read()).isEqualTo(-1);
-      org.awaitility.Awaitility.await().until(() -> isServed(server, query));
+      assertThat(isServed(server, query)).isTrue();
+      assertThat(readEnd(first)).isTrue();
+      send(second, query);
+      receive(second);
+      assertThat(server.statistics().connectionsEvicted()).isOne();
     }
   }
 

@@ -1,0 +1,108 @@
+package io.paceline.ratelimit;
+
+import static java.util.Objects.requireNonNull;
+
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
+
+/**
+ * The limits on a server's connections, in all and for each client address. At a limit, the
+ * connection that has been idle longest makes room for a new one (RFC 7766 section 6.2.3), so idle
+ * connections of one program do not lock out the others on its host. An address that has reached
+ * its own limit replaces only its own connections. Thread-safe.
+ */
+public final class ConnectionSlots {
+  private static final int IPV6_NETWORK_BYTES = 8;
+
+  /**
+   * The holder of a slot. It is called by the thread that takes another one, and must not block.
+   */
+  public interface Connection {
+    /** Since when it waits for its client, on a clock that all share; empty while it is served. */
+    OptionalLong idleSinceNanos();
+
+    /** Begins to close the connection, whose slot has been given to another. */
+    void evict();
+  }
+
+  private final int max;
+  private final int prefixBytes;
+
+  /** The limit of one address, from the number of free slots. */
+  private final IntUnaryOperator perAddressMax;
+
+  // guarded by this
+  private final Map<Connection, ByteBuffer> sources = new HashMap<>();
+  private final Map<ByteBuffer, Set<Connection>> bySource = new HashMap<>();
+
+  private ConnectionSlots(int max, int prefixBytes, IntUnaryOperator perAddressMax) {
+    this.max = max;
+    this.prefixBytes = prefixBytes;
+    this.perAddressMax = perAddressMax;
+  }
+
+  /** Each address has the same limit. */
+  public static ConnectionSlots withLimitPerAddress(int max, int perAddressMax) {
+    return new ConnectionSlots(max, Integer.MAX_VALUE, free -> perAddressMax);
+  }
+
+  /**
+   * An address may hold only as many slots as it leaves free: the first gets half, the next half of
+   * the rest, so a new address still finds one. An IPv6 /64 counts as one address.
+   */
+  public static ConnectionSlots withFairShares(int max) {
+    return new ConnectionSlots(max, IPV6_NETWORK_BYTES, free -> Math.max(1, free));
+  }
+
+  /** Takes a slot; false if a limit is reached and no connection under that limit is idle. */
+  public synchronized boolean take(InetAddress client, Connection connection) {
+    byte[] address = client.getAddress();
+    ByteBuffer source = ByteBuffer.wrap(address, 0, Math.min(address.length, prefixBytes));
+    Set<Connection> own = bySource.getOrDefault(source, Set.of());
+    int free = max - sources.size();
+    boolean atOwnLimit = own.size() >= perAddressMax.applyAsInt(free);
+    if ((atOwnLimit || free == 0) && !evictLongestIdle(atOwnLimit ? own : sources.keySet())) {
+      return false;
+    }
+
+    sources.put(connection, source);
+    bySource.computeIfAbsent(source, absent -> new HashSet<>()).add(connection);
+    return true;
+  }
+
+  private boolean evictLongestIdle(Set<Connection> candidates) {
+    Connection longest = null;
+    long longestSince = 0;
+    for (Connection candidate : candidates) {
+      OptionalLong since = candidate.idleSinceNanos();
+      if (since.isPresent() && (longest == null || since.getAsLong() - longestSince < 0)) {
+        longest = candidate;
+        longestSince = since.getAsLong();
+      }
+    }
+    if (longest == null) {
+      return false;
+    }
+    release(longest);
+    longest.evict();
+    return true;
+  }
+
+  /** Frees the slot of a connection, if it still has one. */
+  public synchronized void release(Connection connection) {
+    ByteBuffer source = sources.remove(connection);
+    if (source != null) {
+      Set<Connection> own = requireNonNull(bySource.get(source));
+      own.remove(connection);
+      if (own.isEmpty()) {
+        bySource.remove(source);
+      }
+    }
+  }
+}
