@@ -6,6 +6,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.dns.records.InstanceName;
+import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
 import io.paceline.dns.resolve.HostCache;
 import io.paceline.dns.zone.AddressRecords;
@@ -15,6 +16,7 @@ import io.paceline.dns.zone.NameRecords;
 import io.paceline.dns.zone.NodeRecords;
 import io.paceline.dns.zone.QuerySource;
 import io.paceline.dns.zone.ServiceLoads;
+import io.paceline.dns.zone.SentHostRecords;
 import io.paceline.dns.zone.ServiceRecords;
 import java.util.HashSet;
 import java.util.List;
@@ -37,11 +39,16 @@ record PublishedZone(
     CatalogSnapshot catalog,
     ServiceLoads loads,
     long nowEpochMillis) {
-  /** All records at a name. */
+  /** Whether queries would find addresses that are sent for this name. */
+  boolean canServe(Name host) {
+    return host.subdomain(domain) && SentHostRecords.isFree(Labels.before(host, domain));
+  }
+
+  /** All records at a name, except addresses that updates have sent. */
   List<Record> records(Name name) {
     DnsResponder.Located located = locate(name);
     NameRecords found = located == null ? null : located.records();
-    return found == null
+    return found == null || found instanceof SentHostRecords
         ? List.of()
         : found.types().stream().flatMap(type -> found.of(type).records().stream()).toList();
   }

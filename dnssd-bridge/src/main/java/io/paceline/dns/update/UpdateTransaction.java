@@ -39,6 +39,7 @@ final class UpdateTransaction {
   private final PublishedZone published;
   private final RegistryDraft draft;
   private final Name domain;
+  private final UpdatedHosts loneHosts;
 
   /** What earlier updates registered, by instance name. */
   private final Map<Name, UpdatedInstance> registered = new LinkedHashMap<>();
@@ -55,6 +56,7 @@ final class UpdateTransaction {
     this.published = published;
     this.draft = draft;
     this.domain = request.domain();
+    this.loneHosts = new UpdatedHosts(request.key(), draft);
     for (RegisteredService service : draft.services()) {
       UpdatedInstance instance = UpdatedInstance.of(service.instance(), domain);
       if (instance != null) {
@@ -70,9 +72,8 @@ final class UpdateTransaction {
         .prerequisites()
         .verify(name -> zone.computeIfAbsent(name, this::recordsAt), this::normalize);
     request.updates().forEach(this::apply);
-    hosts.forEach(this::attachToInstances);
-
     List<String> renewed = new ArrayList<>();
+    hosts.forEach((name, addresses) -> storeHost(name, addresses, renewed));
     instances.forEach((name, records) -> store(idOf(name), records, renewed));
     return renewed;
   }
@@ -82,6 +83,7 @@ final class UpdateTransaction {
   private List<Record> recordsAt(Name name) {
     published.requireCurrent(name);
     List<Record> records = new ArrayList<>(foreignRecordsAt(name));
+    records.addAll(loneHosts.addresses(name));
     registered.values().stream()
         .flatMap(own -> Stream.concat(own.records().stream(), own.addresses().stream()))
         .filter(record -> record.getName().equals(name))
@@ -125,7 +127,10 @@ final class UpdateTransaction {
   }
 
   private List<Record> addressesOf(Name target) {
-    return registeredAt(target).findFirst().map(UpdatedInstance::addresses).orElse(List.of());
+    return registeredAt(target)
+        .findFirst()
+        .map(UpdatedInstance::addresses)
+        .orElseGet(() -> loneHosts.addresses(target));
   }
 
   // Editing records.
@@ -195,7 +200,7 @@ final class UpdateTransaction {
             Rcode.REFUSED,
             update,
             "can have only one record");
-        records.removeIf(replaced);
+        records.removeIf(rrset); // also an equal record, whose TTL may differ
         records.add(update);
         added.add(update);
       }
@@ -227,17 +232,24 @@ final class UpdateTransaction {
 
   // From records to registrations.
 
-  /** Addresses exist only as a part of instances. */
-  private void attachToInstances(Name host, Set<Record> addresses) {
+  /** Addresses become a part of the instances at a host. Without any, they stand alone. */
+  private void storeHost(Name host, Set<Record> addresses, List<String> renewed) {
     registeredAt(host).forEach(own -> instance(own.name()));
     boolean target =
         instances.values().stream()
             .flatMap(records -> srv(records).stream())
             .anyMatch(srv -> srv.getTarget().equals(host));
-    // A repeated deregistration deletes a target that no longer exists.
-    boolean deletion = !instances.isEmpty() && addresses.stream().noneMatch(added::contains);
-    if (!target && !deletion) {
-      throw UpdateException.refused(host + " is not the SRV target of an instance");
+    boolean renews = addresses.stream().anyMatch(added::contains);
+    if (loneHosts.addresses(host).isEmpty() && (target || !renews)) {
+      return;
+    }
+    if (!published.canServe(host)) {
+      throw UpdateException.refused(host + " is reserved for services, nodes or addresses");
+    }
+    loneHosts.store(host, addresses);
+    if (renews) {
+      request.lease().putOn(loneHosts.id(host), draft);
+      renewed.add(loneHosts.id(host));
     }
   }
 

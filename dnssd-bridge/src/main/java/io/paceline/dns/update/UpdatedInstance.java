@@ -1,6 +1,5 @@
 package io.paceline.dns.update;
 
-import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TaggedAddress;
 import io.paceline.catalog.TxtAttributes;
@@ -9,14 +8,11 @@ import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
 import io.paceline.dns.records.TxtRecords;
-import io.paceline.dns.zone.AddressRecords;
-import java.io.IOException;
+import io.paceline.dns.records.UpdateMeta;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
@@ -31,21 +27,14 @@ import org.xbill.DNS.Type;
  * the only store, so the records can be derived from the registration again.
  *
  * @param name the instance name in the domain of the current update
- * @param srv as the client sent it; responses have a target that the server chooses
+ * @param srv as the client sent it
  */
 record UpdatedInstance(InstanceId id, Name name, SRVRecord srv, ServiceInstance instance) {
-  /** The meta key with the client's SRV data. It also marks what updates may change. */
-  static final String SRV_META = "dns-update-srv";
-
-  /** Consul's tagged addresses, by record type. */
-  private static final Map<Integer, String> ADDRESS_TAGS =
-      new TreeMap<>(Map.of(Type.A, "lan_ipv4", Type.AAAA, "lan_ipv6"));
-
   /** Null unless an update registered the instance. */
   static @Nullable UpdatedInstance of(ServiceInstance instance, Name domain) {
-    String data = instance.meta().get(SRV_META);
+
     String label = instance.meta().get(InstanceName.META);
-    if (data == null || label == null) {
+    if (label == null) {
       return null;
     }
     var id = new InstanceId(label, new ServiceType(instance.service(), instance.transport()));
@@ -53,18 +42,14 @@ record UpdatedInstance(InstanceId id, Name name, SRVRecord srv, ServiceInstance 
     if (name == null || !id.text().equals(instance.id())) {
       return null;
     }
-    try {
-      var srv = (SRVRecord) Record.fromString(name, Type.SRV, DClass.IN, 0, data, Name.root);
-      return new UpdatedInstance(id, name, srv, instance);
-    } catch (IOException e) {
-      return null; // an HTTP client wrote this meta
-    }
+    SRVRecord srv = UpdateMeta.srv(name, instance);
+    return srv == null ? null : new UpdatedInstance(id, name, srv, instance);
   }
 
   /** The SRV and TXT records, and the pointers of the type and the subtypes. */
   List<Record> records() {
-    List<Record> records =
-        new ArrayList<>(List.of(srv, TxtRecords.of(name, 0, instance.attributes()), pointer(name)));
+    Record txt = TxtRecords.of(name, UpdateMeta.ttl(instance, Type.TXT), instance.attributes());
+    List<Record> records = new ArrayList<>(List.of(srv, txt, pointer(name)));
     for (String tag : instance.tags()) {
       Name subtype = Labels.prepend("_" + tag, Labels.prepend("_sub", new Name(name, 1)));
       if (subtype != null) {
@@ -76,17 +61,13 @@ record UpdatedInstance(InstanceId id, Name name, SRVRecord srv, ServiceInstance 
 
   /** The A and AAAA records that the client sent for the target. */
   List<Record> addresses() {
-    return ADDRESS_TAGS.values().stream()
-        .map(instance.taggedAddresses()::get)
-        .filter(Objects::nonNull)
-        .flatMap(tagged -> AddressRecords.of(srv.getTarget(), tagged.address(), 0).stream())
-        .toList();
+    return UpdateMeta.addresses(srv.getTarget(), instance);
   }
 
-  /** Whether this is the SRV record that queries return for the instance. */
+  /** Whether this is the SRV record that queries return while the target's name is disputed. */
   boolean isServedAs(SRVRecord other, PublishedZone zone) {
-    return other.getPriority() == 0
-        && other.getWeight() == instance.weights().passing()
+    return other.getPriority() == srv.getPriority()
+        && other.getWeight() == srv.getWeight()
         && other.getPort() == instance.port()
         && instance.address().orElse("").equals(zone.addressOf(other.getTarget()));
   }
@@ -107,15 +88,12 @@ record UpdatedInstance(InstanceId id, Name name, SRVRecord srv, ServiceInstance 
       ServiceInstance base, SRVRecord srv, List<Record> records, PublishedZone zone) {
     ServiceInstance.Builder instance = base.toBuilder().attributes(TxtAttributes.NONE);
     List<String> tags = new ArrayList<>();
-    Map<String, TaggedAddress> addresses = new TreeMap<>(); // IPv4 first
+    Map<String, TaggedAddress> addresses = UpdateMeta.taggedAddresses(records, srv.getPort());
     for (Record record : records) {
-      String family = ADDRESS_TAGS.get(record.getType());
-      if (family != null) {
-        String ip = NetUtil.bytesToIpAddress(record.rdataToWireCanonical());
-        addresses.put(family, TaggedAddress.of(ip, srv.getPort()));
-      } else if (record instanceof TXTRecord txt) {
+      if (record instanceof TXTRecord txt) {
         instance.attributes(TxtRecords.attributes(txt.rdataToWireCanonical()));
-      } else if (record.getName().labels() > srv.getName().labels()) {
+      } else if (record instanceof PTRRecord
+          && record.getName().labels() > srv.getName().labels()) {
         tags.add(Labels.before(record.getName(), zone.domain()).get(0).substring(1));
       }
     }
@@ -128,7 +106,13 @@ record UpdatedInstance(InstanceId id, Name name, SRVRecord srv, ServiceInstance 
     }
     Map<String, String> meta = new LinkedHashMap<>(base.meta());
     meta.put(InstanceName.META, Labels.before(srv.getName(), zone.domain()).get(0));
-    meta.put(SRV_META, srv.rdataToString());
+    meta.put(UpdateMeta.SRV, srv.rdataToString());
+    UpdateMeta.putTtls(meta, records);
+    if (!addresses.isEmpty() && zone.canServe(srv.getTarget())) {
+      meta.put(UpdateMeta.HOST, UpdateMeta.hostKey(srv.getTarget()));
+    } else {
+      meta.remove(UpdateMeta.HOST);
+    }
     // Weight 0 is the norm in DNS-SD (RFC 6763 section 5), but HAProxy would send it no traffic.
     Weights weights = Weights.of(Math.max(1, srv.getWeight()), base.weights().warning());
     return instance

@@ -1,6 +1,7 @@
 package io.paceline.dns.zone;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.selection.SelectionPolicy;
@@ -12,6 +13,7 @@ import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
 import io.paceline.dns.records.SrvRecords;
 import io.paceline.dns.records.TxtRecords;
+import io.paceline.dns.records.UpdateMeta;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,6 +26,7 @@ import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.PTRRecord;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /**
@@ -70,6 +73,12 @@ final class BrowsingZone implements Zone {
   }
 
   private @Nullable NameRecords host(Lookup lookup) {
+    if (SentHostRecords.isFree(lookup.labels())) {
+      NameRecords sent = SentHostRecords.find(lookup.name(), lookup.index());
+      if (sent != null || lookup.index().hasHostBelow(lookup.name())) {
+        return sent == null ? NameRecords.NONE : sent;
+      }
+    }
     ConsulName name = ConsulName.parse(lookup.labels());
     if (name == null) {
       return null;
@@ -116,6 +125,7 @@ final class BrowsingZone implements Zone {
 
   private boolean isListed(ServiceEntry entry, Transport transport) {
     return entry.instance().transport() == transport
+        && !entry.instance().service().equals(UpdateMeta.HOST_SERVICE)
         && entry.instance().health().compareTo(policy.worstHealth()) <= 0;
   }
 
@@ -156,6 +166,9 @@ final class BrowsingZone implements Zone {
       }
     }
     CacheDependency dependency = CacheDependency.of(view, selected.validUntilEpochMillis());
+    if (all.stream().anyMatch(BrowsingZone::hasSentHost)) {
+      dependency = dependency.and(CacheDependency.of(lookup.catalog()));
+    }
     return pointers.isEmpty()
         ? null
         : new PointerRecords(new RecordSet(pointers, weights, additional(instances)), dependency);
@@ -175,11 +188,19 @@ final class BrowsingZone implements Zone {
       if (name != null && isListed(entry, type.transport())) {
         instances.put(
             entry,
-            new InstanceRecords(
-                name, lookup.origin(), entry, ttl, hosts, CacheDependency.of(view)));
+            new InstanceRecords(name, lookup, entry, ttl, hosts, dependency(entry, view, lookup)));
       }
     }
     return instances;
+  }
+
+  /** An instance of any service may dispute the name of a host. */
+  private static CacheDependency dependency(ServiceEntry entry, ServiceView view, Lookup lookup) {
+    return hasSentHost(entry) ? CacheDependency.of(lookup.catalog()) : CacheDependency.of(view);
+  }
+
+  private static boolean hasSentHost(ServiceEntry entry) {
+    return entry.instance().meta().containsKey(UpdateMeta.HOST);
   }
 
   /** SRV and TXT of each instance, then the addresses of the targets (section 12.1). */
@@ -220,15 +241,15 @@ final class BrowsingZone implements Zone {
    * 5 and 6).
    *
    * @param owner the instance name
-   * @param origin the domain that its target is named in
+   * @param lookup its target is named in this domain
    * @param entry the instance
-   * @param ttl in seconds
+   * @param ttl in seconds; records of a DNS update have their own
    * @param hosts names the target
    * @param dependency the service's view
    */
   private record InstanceRecords(
       Name owner,
-      Name origin,
+      Lookup lookup,
       ServiceEntry entry,
       long ttl,
       HostNames hosts,
@@ -251,26 +272,66 @@ final class BrowsingZone implements Zone {
 
     /** The same in the letter case of a question. */
     InstanceRecords ownedBy(Name queryName) {
-      return new InstanceRecords(queryName, origin, entry, ttl, hosts, dependency);
+      return new InstanceRecords(queryName, lookup, entry, ttl, hosts, dependency);
     }
 
     /** None where no legal name leads to it. */
     List<Record> srv() {
       Name target = target();
-      return target == null ? List.of() : List.of(SrvRecords.of(owner, ttl, entry, target));
+      if (target == null) {
+        return List.of();
+      }
+      SRVRecord sent = sent();
+      return List.of(
+          sent == null
+              ? SrvRecords.of(owner, ttl, entry, target)
+              : new SRVRecord(
+                  owner,
+                  DClass.IN,
+                  sent.getTTL(),
+                  sent.getPriority(),
+                  sent.getWeight(),
+                  sent.getPort(),
+                  target));
     }
 
     Record txt() {
-      return TxtRecords.of(owner, ttl, entry.instance().attributes());
+      ServiceInstance instance = entry.instance();
+      return TxtRecords.of(
+          owner, sent() == null ? ttl : UpdateMeta.ttl(instance, Type.TXT), instance.attributes());
     }
 
     List<Record> addresses() {
       Name target = target();
-      return target == null ? List.of() : hosts.addresses(target, entry);
+      if (target == null) {
+        return List.of();
+      }
+      List<Record> sent = hasSentHost(entry) ? sentAddresses(target) : List.of();
+      return sent.isEmpty() ? hosts.addresses(target, entry) : sent;
+    }
+
+    /** The SRV record of a DNS update, unless the port was changed by other means. */
+    private @Nullable SRVRecord sent() {
+      SRVRecord sent = UpdateMeta.srv(owner, entry.instance());
+      return sent != null && sent.getPort() == entry.instance().port() ? sent : null;
+    }
+
+    private List<Record> sentAddresses(Name host) {
+      SentHostRecords found = SentHostRecords.find(host, lookup.index());
+      return found == null ? List.of() : found.addresses();
+    }
+
+    /** A target whose addresses came with the update is used only while it resolves to them. */
+    private boolean leadsToInstance(Name target) {
+      List<Record> own = UpdateMeta.addresses(target, entry.instance());
+      return own.isEmpty() ? !hasSentHost(entry) : own.equals(sentAddresses(target));
     }
 
     private @Nullable Name target() {
-      return hosts.target(entry, origin, true);
+      SRVRecord sent = sent();
+      return sent != null && leadsToInstance(sent.getTarget())
+          ? sent.getTarget()
+          : hosts.target(entry, lookup.origin());
     }
   }
 }

@@ -9,11 +9,13 @@ import io.paceline.catalog.snapshot.Difference;
 import io.paceline.collect.SortedTree;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;
+import io.paceline.dns.records.UpdateMeta;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Name;
 
 /**
  * Indexes of one catalog snapshot for queries that name no service or node: the owners of
@@ -40,6 +42,10 @@ final class CatalogIndex {
         new PrefixIndex<>(
             (before, after) -> Difference.ofInstances(before, after).toList(),
             CatalogIndex::instanceKey);
+    final PrefixIndex<ServiceView, ServiceEntry> instancesByHost =
+        new PrefixIndex<>(
+            (before, after) -> Difference.ofInstances(before, after).toList(),
+            CatalogIndex::hostKey);
   }
 
   private final CatalogSnapshot catalog;
@@ -64,6 +70,17 @@ final class CatalogIndex {
   /** Whether some node's name ends in a dot and this text. */
   boolean hasNodeBelow(String suffix) {
     return !indexes.byReversedName.find(catalog.nodes(), reverse("." + suffix)).isEmpty();
+  }
+
+  /** The instances whose addresses a DNS update has sent under this name. */
+  List<ServiceEntry> instancesAtHost(Name host) {
+    return indexes.instancesByHost.find(
+        catalog.services(), reverse(UpdateMeta.hostKey(host)) + END);
+  }
+
+  /** Whether there is such a name below this one. */
+  boolean hasHostBelow(Name name) {
+    return !indexes.instancesByHost.find(catalog.services(), reverse("." + name)).isEmpty();
   }
 
   /** The nodes with an address, by its {@link IpAddress#hex}. */
@@ -117,10 +134,18 @@ final class CatalogIndex {
   }
 
   private static String instanceKey(ServiceEntry entry) {
+    return addressKey(entry.instance().address().orElse(""), identity(entry));
+  }
+
+  private static String hostKey(ServiceEntry entry) {
+    String host = entry.instance().meta().get(UpdateMeta.HOST);
+    return host == null ? "" : reverse(host) + END + identity(entry);
+  }
+
+  private static String identity(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
-    String owner =
-        String.join(END, Labels.lowerCase(instance.service()), entry.node().name(), instance.id());
-    return addressKey(instance.address().orElse(""), owner);
+    return String.join(
+        END, Labels.lowerCase(instance.service()), entry.node().name(), instance.id());
   }
 
   /** The number of digits separates IPv4 from IPv6. A host name has no key. */

@@ -61,17 +61,19 @@ final class HostNames {
    * The host name that an SRV record of this instance points at: its address's, else its node's. It
    * is never an alias (RFC 2782).
    *
-   * @param strict whether a node's name must be a host name to be used; Consul uses any
+   * <p>Unlike Consul, it uses a node's name only if that is a host name: Go's resolver fails for
+   * the whole service otherwise.
+   *
    * @return null if the instance cannot be reached by any legal name
    */
-  @Nullable Name target(ServiceEntry entry, Name origin, boolean strict) {
+  @Nullable Name target(ServiceEntry entry, Name origin) {
     String address = entry.address();
     if (IpAddress.parse(address) == null) {
       return AddressRecords.hostName(address);
     }
     if (entry.instance().address().isEmpty()) {
       String node = entry.node().name();
-      boolean usable = !strict || HOST_NAME.matcher(node).matches();
+      boolean usable = HOST_NAME.matcher(node).matches();
       Name target = usable ? nodeName(entry.node(), origin) : null;
       if (target != null) {
         return target;

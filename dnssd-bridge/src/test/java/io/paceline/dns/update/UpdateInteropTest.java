@@ -46,7 +46,7 @@ class UpdateInteropTest {
     assertThat(run(client, flag, "other", claim)).contains("BADKEY");
     assertThat(run(client, flag, "db", claim)).contains("REFUSED");
     assertThat(run(client, flag, "shop", claim)).isEmpty();
-    assertThat(server.query(NAME, Type.SRV)).containsExactly("0 1 80 n1.node.dc1.dnssd.consul.");
+    assertThat(server.query(NAME, Type.SRV)).containsExactly("0 0 80 n1.node.consul.");
     assertThat(run(client, flag, "shop", claim + "\n" + ADD)).contains("YXDOMAIN");
     assertThat(run(client, flag, "shop", ZONE + "update delete " + NAME)).isEmpty();
     assertThat(server.registrations()).isEmpty();

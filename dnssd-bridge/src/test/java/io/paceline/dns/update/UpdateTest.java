@@ -27,9 +27,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.DClass;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.TSIG;
 import org.xbill.DNS.Type;
@@ -59,8 +62,7 @@ class UpdateTest {
   @Test
   void records_become_a_registration_that_the_next_query_sees() throws IOException {
     assertThat(server.query("_web._tcp", Type.PTR)).containsExactly("a._web._tcp.dnssd.consul.");
-    assertThat(server.query("a._web._tcp", Type.SRV))
-        .containsExactly("0 1 80 0a000007.addr.dc1.dnssd.consul.");
+    assertThat(server.query("a._web._tcp", Type.SRV)).containsExactly("10 0 80 host.dnssd.consul.");
     assertThat(server.query("a._web._tcp", Type.TXT)).containsExactly("path=/ secure");
     assertThat(server.query("v2.web.service.consul.", Type.A)).containsExactly("10.0.0.7");
     assertThat(server.dns.statistics().updates()).isOne();
@@ -104,8 +106,8 @@ class UpdateTest {
     server.apply("add host A 10.0.0.8");
     server.apply("delete _v2._sub._web._tcp; add _v3._sub._web._tcp PTR a._web._tcp");
 
-    assertThat(server.query("a._web._tcp", Type.SRV))
-        .containsExactly("0 1 90 0a000008.addr.dc1.dnssd.consul.");
+    assertThat(server.query("a._web._tcp", Type.SRV)).containsExactly("0 0 90 host.dnssd.consul.");
+    assertThat(server.query("host", Type.A)).containsExactly("10.0.0.8");
     assertThat(server.registrations()).hasSize(1);
     ServiceInstance instance = server.registrations().get(0);
     assertThat(instance.tags()).containsExactly("v3");
@@ -131,7 +133,7 @@ class UpdateTest {
         "delete a._web._tcp; delete host",
         "delete a._web._tcp SRV",
         "delete a._web._tcp SRV 10 0 80 host",
-        "delete a._web._tcp SRV 0 1 80 0a000007.addr.dc1",
+        "delete a._web._tcp SRV 10 0 80 0a000007.addr.dc1",
         "delete _web._tcp PTR a._web._tcp",
         "delete _web._tcp PTR"
       })
@@ -148,7 +150,7 @@ class UpdateTest {
           NOERROR,  present a._web._tcp; present a._web._tcp TXT; present n1.node A
           NOERROR,  absent b._web._tcp; absent a._web._tcp A; absent _tcp
           NOERROR,  present a._web._tcp SRV 10 0 80 host; present host A 10.0.0.7
-          NOERROR,  present a._web._tcp SRV 0 1 80 0a000007.addr.dc1
+          NOERROR,  present a._web._tcp SRV 10 0 80 0a000007.addr.dc1
           NOERROR,  present a._web._tcp TXT path=/ secure; present _web._tcp PTR a._web._tcp
           NXDOMAIN, present b._web._tcp
           NXRRSET,  present a._web._tcp A
@@ -181,7 +183,7 @@ class UpdateTest {
           REFUSED, add host A 10.0.0.1; add host A 10.0.0.2
           REFUSED, delete host A
           REFUSED, add n1.node A 10.6.6.6
-          REFUSED, add laptop A 10.0.0.1
+          REFUSED, add unknown.node A 10.0.0.1
           REFUSED, add a._web._tcp MX 1 host
           REFUSED, delete @
           NOTZONE, add example.com. A 10.0.0.1
@@ -199,7 +201,7 @@ class UpdateTest {
   void updates_of_a_dhcp_server_are_refused() throws IOException {
     assertThat(server.update("absent pc; add pc A 10.0.0.1; add pc DHCID AAIB"))
         .isEqualTo("REFUSED");
-    assertThat(server.update("delete pc A")).isEqualTo("REFUSED");
+
     for (String zone : List.of("10.in-addr.arpa", "example.com", "consul")) {
       assertThat(server.send(new Update(WireExchange.name(zone)), UpdatableServer.SHOP).getRcode())
           .isEqualTo(Rcode.REFUSED);
@@ -230,6 +232,68 @@ class UpdateTest {
 
     assertThat(server.query("db.service.consul.", Type.A)).containsExactly("10.6.6.6");
     assertThat(server.query("web.service.consul.", Type.A)).containsExactly("10.0.0.7");
+    assertThat(server.query("host", Type.A)).isEmpty();
+    assertThat(server.query("a._web._tcp", Type.SRV))
+        .containsExactly("10 0 80 0a000007.addr.dc1.dnssd.consul.");
+  }
+
+  @Test
+  void key_cannot_add_an_address_of_the_other_family_to_the_host_of_another_service()
+      throws IOException {
+    assertThat(server.query("a._web._tcp", Type.SRV)).containsExactly("10 0 80 host.dnssd.consul.");
+    server.send(message("add host A 10.0.0.7; add host AAAA 2001:db8::666"), UpdatableServer.DB);
+    assertThat(server.query("host", Type.AAAA)).isEmpty();
+    assertThat(server.query("a._web._tcp", Type.SRV))
+        .containsExactly("10 0 80 0a000007.addr.dc1.dnssd.consul.");
+  }
+
+  @Test
+  void each_record_may_have_its_own_message_and_reads_back_as_it_was_sent() throws IOException {
+    for (String text :
+        List.of(
+            "h1.rack 3600 A 10.0.0.9",
+            "h1.rack 7 AAAA 2001:db8::9",
+            "b._web._tcp 300 SRV 3 0 81 h1.rack",
+            "b._web._tcp 30 TXT b=2 a=1",
+            "b._web._tcp 5 SRV 3 0 81 h1.rack",
+            "b._web._tcp 0 SRV 0 9 81 n1.node.consul.")) {
+      String[] words = text.split(" ", 4);
+      Name zone = UpdatableServer.ZONE;
+      Record sent =
+          Record.fromString(
+              Name.fromString(words[0], zone),
+              Type.value(words[2]),
+              DClass.IN,
+              Long.parseLong(words[1]),
+              words[3],
+              zone);
+      var update = new Update(zone);
+      update.add(sent);
+      assertThat(server.send(update, UpdatableServer.SHOP).getRcode()).isEqualTo(Rcode.NOERROR);
+
+      Message response =
+          server.send(WireExchange.query(sent.getName().toString(true), sent.getType()));
+      assertThat(response.getSection(Section.ANSWER))
+          .map(Record::toString)
+          .containsExactly(sent.toString());
+    }
+  }
+
+  @Test
+  void address_without_an_srv_record_is_no_service_and_can_be_deleted_repeatedly()
+      throws IOException {
+    server.apply("add h1.rack A 10.0.0.9");
+    server.apply("present h1.rack A 10.0.0.9");
+    assertThat(server.query("_services._dns-sd._udp", Type.PTR))
+        .containsExactly("_web._tcp.dnssd.consul.");
+    assertThat(server.send(WireExchange.query("rack.dnssd.consul", Type.A)).getRcode())
+        .isEqualTo(Rcode.NOERROR);
+
+    server.apply("delete h1.rack A");
+    server.apply("delete h1.rack A");
+    assertThat(server.send(WireExchange.query("h1.rack.dnssd.consul", Type.A)).getRcode())
+        .isEqualTo(Rcode.NXDOMAIN);
+    assertThat(server.registrations()).hasSize(1);
   }
 
   @Test

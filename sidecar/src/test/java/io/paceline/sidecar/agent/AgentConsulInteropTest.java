@@ -169,7 +169,7 @@ class AgentConsulInteropTest {
       awaitTrue(() -> dig(agent, "web").contains(" 84 paceline-updated."));
       server.kill(); // the agent keeps its last copy of the catalog
 
-      String served = " SRV 0 1 84 paceline-updated.node.dc1.dnssd.consul";
+      String served = " SRV 0 0 84 updated.node.consul";
       assertThat(client.send(port, "update delete " + name + served)).isEmpty();
       assertThat(get(agent, "/v1/agent/services")).isEqualTo("{}");
       assertThat(client.send(port, "prereq nxdomain " + name, add)).isEmpty();

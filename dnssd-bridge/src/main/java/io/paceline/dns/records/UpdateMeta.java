@@ -1,0 +1,111 @@
+package io.paceline.dns.records;
+
+import io.netty.util.NetUtil;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TaggedAddress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Type;
+
+/**
+ * The meta of an instance that keeps what a DNS UPDATE has sent and an instance cannot express, so
+ * that every member can serve the records as they were sent (ADR 83). Any client may write meta, so
+ * invalid values are ignored. Stateless.
+ */
+public final class UpdateMeta {
+  /** The SRV data. It also marks what updates may change. */
+  public static final String SRV = "dns-update-srv";
+
+  /** The absolute name, in lower case, at which the instance's {@link #addresses} are served. */
+  public static final String HOST = "dns-update-host";
+
+  /** The service whose instances hold addresses that were sent without an SRV record. */
+  public static final String HOST_SERVICE = "dns-update-host";
+
+  private static final String TTL_PREFIX = "dns-update-ttl-";
+
+  /** Consul's tagged addresses, by record type; IPv4 first. */
+  private static final Map<Integer, String> ADDRESS_TAGS =
+      new TreeMap<>(Map.of(Type.A, "lan_ipv4", Type.AAAA, "lan_ipv6"));
+
+  private UpdateMeta() {}
+
+  /** The SRV record as it was sent; null unless an update registered the instance. */
+  public static @Nullable SRVRecord srv(Name owner, ServiceInstance instance) {
+    String data = instance.meta().get(SRV);
+    if (data == null) {
+      return null;
+    }
+    try {
+      long ttl = ttl(instance, Type.SRV);
+      var srv = (SRVRecord) Record.fromString(owner, Type.SRV, DClass.IN, ttl, data, Name.root);
+      return srv.getTarget() == null ? null : srv;
+    } catch (IOException | IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  /** The A and AAAA records that were sent for the instance's host. */
+  public static List<Record> addresses(Name owner, ServiceInstance instance) {
+    List<Record> records = new ArrayList<>();
+    ADDRESS_TAGS.forEach(
+        (type, tag) -> {
+          TaggedAddress tagged = instance.taggedAddresses().get(tag);
+          IpAddress ip = tagged == null ? null : IpAddress.parse(tagged.address());
+          if (ip != null && ip.type() == type) {
+            records.add(ip.record(owner, ttl(instance, type)));
+          }
+        });
+    return records;
+  }
+
+  /** The A and AAAA records among these, as tagged addresses; IPv4 first. */
+  public static Map<String, TaggedAddress> taggedAddresses(Collection<Record> records, int port) {
+    Map<String, TaggedAddress> addresses = new TreeMap<>();
+    for (Record record : records) {
+      String tag = ADDRESS_TAGS.get(record.getType());
+      if (tag != null) {
+        addresses.put(
+            tag, TaggedAddress.of(NetUtil.bytesToIpAddress(record.rdataToWireCanonical()), port));
+      }
+    }
+    return addresses;
+  }
+
+  /** The TTL that was sent with the instance's record of a type, in seconds. */
+  public static long ttl(ServiceInstance instance, int type) {
+    try {
+      return Math.max(0, Integer.parseInt(instance.meta().getOrDefault(ttlKey(type), "0")));
+    } catch (NumberFormatException e) {
+      return 0;
+    }
+  }
+
+  /** Replaces the TTLs in this meta. Pointers have none: all instances share their RRset. */
+  public static void putTtls(Map<String, String> meta, Collection<Record> records) {
+    meta.keySet().removeIf(key -> key.startsWith(TTL_PREFIX));
+    for (Record record : records) {
+      if (record.getType() != Type.PTR && record.getTTL() > 0) {
+        meta.put(ttlKey(record.getType()), Long.toString(record.getTTL()));
+      }
+    }
+  }
+
+  /** The value of {@link #HOST} for a name. */
+  public static String hostKey(Name host) {
+    return host.canonicalize().toString();
+  }
+
+  private static String ttlKey(int type) {
+    return TTL_PREFIX + Labels.lowerCase(Type.string(type));
+  }
+}
