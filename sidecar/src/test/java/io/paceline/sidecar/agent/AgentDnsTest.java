@@ -30,8 +30,7 @@ class AgentDnsTest {
 
   @Test
   void txt_has_the_attributes_without_any_option() throws Exception {
-    assertThat(txtOfAgent(""))
-        .containsExactly("srv-target=n.node.dc1.consul.", "srv-port=8080", "path=/cart");
+    assertThat(txtOfAgent("")).containsExactly("path=/cart");
   }
 
   @Test
