@@ -1,5 +1,7 @@
 package io.paceline.catalog.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.RegisteredService;
@@ -14,6 +16,8 @@ import org.slf4j.LoggerFactory;
 final class RegistryLog {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistry.class);
 
+  private static final int LABEL_BYTES_MAX = 63;
+
   private RegistryLog() {}
 
   /** A repeated registration logs nothing. */
@@ -22,11 +26,22 @@ final class RegistryLog {
       before.ifPresent(service -> LOG.info("deregistered {}", subject(key)));
     } else if (before.isEmpty() && !now.get().isNode()) {
       LOG.info("registered {}", subject(key));
+      warnIfNoLabel(now.get().instance().service());
     } else {
       ServiceInstance old = before.orElse(LocalService.node()).instance();
       ServiceInstance instance = now.get().instance();
       onlyIn(instance, old).forEach(check -> onCheck(key, check, "began", "registered"));
       onlyIn(old, instance).forEach(check -> onCheck(key, check, "ended", "deregistered"));
+    }
+  }
+
+  /** Consul accepts such a name too, with a warning. */
+  private static void warnIfNoLabel(String service) {
+    if (service.contains(".") || service.getBytes(UTF_8).length > LABEL_BYTES_MAX) {
+      LOG.warn(
+          "DNS cannot find the service {} under its name: use a name without dots, of at most {} bytes",
+          DisplayText.excerpt(service),
+          LABEL_BYTES_MAX);
     }
   }
 
