@@ -130,7 +130,7 @@ spec:
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 10
-          # Ready once the agent has joined.
+          # Ready once the agent has the catalog of its cluster.
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 5
