@@ -39,8 +39,8 @@ final class CatalogRestartsIT {
   @BeforeEach
   void start() {
     agents.add(RunningAgent.start(directory, "n0"));
-    agents.add(RunningAgent.start(directory, "n1", "--join", agents.get(0).gossip()));
-    agents.add(RunningAgent.start(directory, "n2", "--join", agents.get(0).gossip()));
+    agents.add(RunningAgent.start(directory, "n1", "--join", agents.get(0).gossip()).awaitReady());
+    agents.add(RunningAgent.start(directory, "n2", "--join", agents.get(0).gossip()).awaitReady());
   }
 
   @AfterEach
@@ -72,7 +72,8 @@ final class CatalogRestartsIT {
     agents.set(
         RESTARTED,
         RunningAgent.start(
-            directory, "n2", "--bind", old.gossip(), "--join", agents.get(0).gossip()));
+                directory, "n2", "--bind", old.gossip(), "--join", agents.get(0).gossip())
+            .awaitReady());
   }
 
   private void changeAll() {

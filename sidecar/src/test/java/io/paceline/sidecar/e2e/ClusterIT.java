@@ -45,7 +45,7 @@ class ClusterIT {
   @BeforeAll
   static void start() {
     a = RunningAgent.start(directory, "a");
-    c = RunningAgent.start(directory, "c", "--join", a.gossip());
+    c = RunningAgent.start(directory, "c", "--join", a.gossip()).awaitReady();
   }
 
   @AfterAll
@@ -59,7 +59,7 @@ class ClusterIT {
     String[] all = Arrays.copyOf(options, options.length + 2);
     all[options.length] = "--join";
     all[options.length + 1] = a.gossip();
-    RunningAgent agent = RunningAgent.start(directory, name, all);
+    RunningAgent agent = RunningAgent.start(directory, name, all).awaitReady();
     for (RunningAgent shared : List.of(a, c)) {
       eventually(() -> status(shared, name) == ALIVE);
     }

@@ -39,7 +39,7 @@ class DatacentersIT {
     TestCa ca = new TestCa(directory, "ca");
     RunningAgent far = gateway(ca, "far", "dc2", "--export", "web");
     RunningAgent gateway = gateway(ca, "gateway", "dc1", "--join-wan", far.wan());
-    RunningAgent member = start("member", "dc1", List.of("--join", gateway.gossip()));
+    RunningAgent member = start("member", "dc1", List.of("--join", gateway.gossip())).awaitReady();
     api.register(member, "web", 1);
     InProcessCommand.run(far, "register", "--name", "private", "--port", "4");
     InProcessCommand.run(far, "register", "--name", "mail", "--port", "3", "--export");

@@ -51,7 +51,7 @@ class DigAndCurlIT {
   @Test
   void agree_about_the_services_of_gossip() throws IOException {
     try (RunningAgent a = RunningAgent.start(directory, "a");
-        RunningAgent b = RunningAgent.start(directory, "b", "--join", a.gossip())) {
+        RunningAgent b = RunningAgent.start(directory, "b", "--join", a.gossip()).awaitReady()) {
       compare(
           a,
           List.of(
@@ -69,7 +69,7 @@ class DigAndCurlIT {
     try (ConsulProcess consul = ConsulProcess.startDev();
         RunningAgent a =
             RunningAgent.start(directory, "a", "--consul", consul.http(), "--consul-merge", "web");
-        RunningAgent b = RunningAgent.start(directory, "b", "--join", a.gossip())) {
+        RunningAgent b = RunningAgent.start(directory, "b", "--join", a.gossip()).awaitReady()) {
       compare(
           a,
           List.of(

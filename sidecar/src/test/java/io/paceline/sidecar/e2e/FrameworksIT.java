@@ -108,7 +108,8 @@ class FrameworksIT {
     List<String> options = new ArrayList<>(List.of("--profile", "lan"));
     agents.forEach(peer -> options.addAll(List.of("--join", peer.gossip())));
     RunningAgent agent =
-        RunningAgent.start(directory, "agent-" + agents.size(), options.toArray(String[]::new));
+        RunningAgent.start(directory, "agent-" + agents.size(), options.toArray(String[]::new))
+            .awaitReady();
     agents.add(agent);
 
     int port = Ports.free(); // not 0: Stork registers before the server is bound

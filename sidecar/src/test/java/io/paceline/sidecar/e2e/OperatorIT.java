@@ -41,7 +41,7 @@ class OperatorIT {
   static void start() throws IOException {
     String keys = secret("keys", "[\"" + KEY + "\"]").toString();
     a = RunningAgent.start(directory, "a", "--key-file", keys, "--diagnostics");
-    b = RunningAgent.start(directory, "b", "--key-file", keys, "--join", a.gossip());
+    b = RunningAgent.start(directory, "b", "--key-file", keys, "--join", a.gossip()).awaitReady();
     eventually(() -> get(a, "/v1/paceline/rtt/b").statusCode() == 200); // both have answered a ping
   }
 

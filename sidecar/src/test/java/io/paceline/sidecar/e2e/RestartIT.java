@@ -34,7 +34,8 @@ class RestartIT {
         agent.kill();
         eventually(() -> !peer.cli("services").out().contains("w1"));
       }
-      try (RunningAgent again = RunningAgent.start(directory, "a", "--data-dir", data)) {
+      try (RunningAgent again =
+          RunningAgent.start(directory, "a", "--data-dir", data).awaitReady()) {
         assertThat(again.cli("services").out()).contains("w1").contains("k=v");
         eventually(() -> peer.cli("services").out().contains("w1")); // found without --join
         assertThat(again.cli("deregister", "w1").exitCode()).isZero();

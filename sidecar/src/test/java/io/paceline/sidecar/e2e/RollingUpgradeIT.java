@@ -74,7 +74,7 @@ final class RollingUpgradeIT {
     if (!agents.isEmpty()) {
       options.addAll(List.of("--join", agents.get(index == 0 ? 1 : 0).gossip()));
     }
-    return RunningAgent.start(directory, "n" + index, options.toArray(String[]::new));
+    return RunningAgent.start(directory, "n" + index, options.toArray(String[]::new)).awaitReady();
   }
 
   /** It leaves, and starts again. The others show the rest all the time. */

@@ -5,6 +5,10 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.sidecar.e2e.PacelineJar.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,6 +82,21 @@ final class RunningAgent implements AutoCloseable {
     } catch (RuntimeException e) {
       process.destroyForcibly();
       throw new AssertionError("no agent; its log: " + PacelineJar.text(log), e);
+    }
+  }
+
+  /** Waits until the agent has the catalog of its cluster; before that, lookups may fail. */
+  RunningAgent awaitReady() {
+    try {
+      URL readyz = URI.create("http://" + http() + "/readyz").toURL();
+      await()
+          .atMost(UP_MAX)
+          .pollInterval(Duration.ofMillis(20))
+          .until(() -> ((HttpURLConnection) readyz.openConnection()).getResponseCode() == 200);
+      return this;
+    } catch (MalformedURLException | RuntimeException e) {
+      process.destroyForcibly();
+      throw new AssertionError(name + " is not ready; its log: " + log(), e);
     }
   }
 
