@@ -38,6 +38,7 @@ module io.paceline.catalog {
       io.paceline.consul,
       io.paceline.gossip;
   exports io.paceline.collect to
+      io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,
       io.paceline.http;

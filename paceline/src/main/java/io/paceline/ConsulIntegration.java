@@ -1,7 +1,6 @@
 package io.paceline;
 
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.concurrent.LoggedTask;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.CatalogMirror;
 import io.paceline.consul.ConsulCatalog;
@@ -9,7 +8,6 @@ import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.MergedCatalog;
 import io.paceline.consul.ServerDiscovery;
-import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.MirrorConfig;
 import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.config.RegistrationConfig;
@@ -75,16 +73,15 @@ public final class ConsulIntegration {
     if (inLanPool) { // the servers register the members of their pool
       nodeRegistered.complete(null);
     }
-    catalog =
-        config.showsConsul() || config.mirror() ? Optional.of(read(gossip)) : Optional.empty();
+    catalog = config.showsConsul() || config.mirror() ? Optional.of(read()) : Optional.empty();
     shown =
         switch (config.source()) {
           case GOSSIP -> node.catalog();
           case CONSUL -> catalog.orElseThrow();
-          case BOTH -> merge(catalog.orElseThrow());
+          case BOTH -> merge(catalog.orElseThrow(), gossip);
         };
     if (config.showsConsul() && gossip.wan().isCandidate()) {
-      export(catalog.orElseThrow());
+      export();
     }
   }
 
@@ -102,26 +99,24 @@ public final class ConsulIntegration {
     return node.address().getAddress().getHostAddress();
   }
 
-  private ConsulCatalog read(GossipConfig gossip) {
+  private ConsulCatalog read() {
+    return parts.add(
+        ConsulCatalog.start(servers, config.reads().toBuilder().followAll(true).build()));
+  }
+
+  private ServiceCatalog merge(ConsulCatalog consul, GossipConfig gossip) {
     ServiceNameStore names =
         gossip
             .dataDirectory()
             .<ServiceNameStore>map(data -> new StoredNames(data.resolve("consul-services")))
             .orElse(ServiceNameStore.NONE);
-    ConsulCatalogConfig all = config.reads().toBuilder().followAll(true).build();
-    return parts.add(ConsulCatalog.start(servers, all, names));
-  }
-
-  private ServiceCatalog merge(ConsulCatalog consul) {
-    return parts.add(MergedCatalog.start(GossipCluster.of(node), consul, config.shared(), cluster));
+    return parts.add(
+        MergedCatalog.start(GossipCluster.of(node), consul, config.shared(), cluster, names));
   }
 
   /** Only after the first response: an empty export would delete the services elsewhere. */
-  private void export(ConsulCatalog consul) {
-    consul
-        .fetch("consul")
-        .thenCompose(loaded -> shown.caughtUp())
-        .thenRun(LoggedTask.of(() -> node.wan().exportFrom(shown)));
+  private void export() {
+    shown.ready().thenRun(() -> node.wan().exportFrom(shown));
   }
 
   /** Starts all writes to Consul, unless they are turned off or the member has left already. */

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -16,19 +15,15 @@ import java.util.function.Predicate;
  * blocks.
  */
 public interface ServiceCatalog {
-  /** For {@link #load}: asks for no service, and only waits for the first catalog. */
-  String NO_SERVICE = "";
+  /**
+   * In place of a service's name, for {@link #load} and {@link #retain}: the lists of the local
+   * datacenter's services and nodes. Consul's catalog follows everything for them, which is
+   * expensive for its servers.
+   */
+  String LISTS = "";
 
   /** The current state: one volatile read. */
   CatalogSnapshot snapshot();
-
-  /**
-   * How long this catalog has served stale data because its source is unreachable; zero while it is
-   * in sync. Always zero for a catalog without an external source, such as a member's.
-   */
-  default Duration staleness() {
-    return Duration.ZERO;
-  }
 
   /**
    * Completes when this catalog shows what the local registry had published before the call. Only a
@@ -70,6 +65,11 @@ public interface ServiceCatalog {
    */
   default CompletableFuture<Void> load(String service) {
     return Futures.DONE;
+  }
+
+  /** Keeps a service loaded until the subscription is closed, as a watch does. */
+  default Subscription retain(String service) {
+    return () -> {};
   }
 
   /**
@@ -120,6 +120,14 @@ public interface ServiceCatalog {
    */
   default Subscription watchAll(Consumer<? super CatalogSnapshot> listener) {
     return watchAll(listener, SharedThreads.EXECUTOR);
+  }
+
+  /**
+   * Like {@link #watchAll(Consumer, Executor)}, but loads nothing: the snapshots may have only the
+   * services that other calls have asked for.
+   */
+  default Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return watchAll(listener, executor);
   }
 
   /**

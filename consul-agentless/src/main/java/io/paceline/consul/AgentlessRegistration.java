@@ -6,7 +6,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.consul.client.Pause;
+import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.mapping.ServiceMeta;
@@ -280,7 +280,7 @@ public final class AgentlessRegistration implements AutoCloseable {
             "paceline-consul-leave", () -> left.completeAsync(this::tryLeave, Runnable::run))
         .start();
     boolean out = left.completeOnTimeout(false, LEAVE_MAX.toMillis(), MILLISECONDS).join();
-    new Pause().forNanos(Math.min(drain.toNanos(), end - servers.nanoTime()));
+    new Cancellation().sleep(Math.min(drain.toNanos(), end - servers.nanoTime()));
     return out;
   }
 

@@ -65,9 +65,9 @@ public final class CatalogMirror implements AutoCloseable {
   /**
    * Starts mirroring. The caller closes the registration and the catalog, after the mirror.
    *
-   * @param source where imports come from: a catalog that follows all services. It shows changes to
-   *     the mirrored instances without waiting for Consul; a new instance appears when Consul has
-   *     accepted it
+   * @param source where imports come from: everything is followed if services are shared. It shows
+   *     changes to the mirrored instances without waiting for Consul; a new instance appears when
+   *     Consul has accepted it
    */
   public static CatalogMirror start(
       Cluster cluster,
@@ -127,6 +127,9 @@ public final class CatalogMirror implements AutoCloseable {
     ServiceRegistry gossip = cluster.registry();
     MirrorPlan plan = new MirrorPlan(config, cluster.localName(), cluster.members());
     Map<String, ServiceInstance> wanted = plan.toConsul(gossip.registrations(), snapshot);
+    if (!snapshot.freshness().isCurrent()) {
+      keepCarried(wanted);
+    }
     if (source != null) {
       source.overlay(new OwnInstances(node, wanted));
     }
@@ -136,10 +139,18 @@ public final class CatalogMirror implements AutoCloseable {
       return;
     }
     CatalogSnapshot known = source.snapshot();
-    // Every datacenter has the "consul" service, so an empty catalog has not been loaded yet.
-    if (!known.services().isEmpty()) {
+    // What a catalog that is not current lacks may still exist. That includes other carriers.
+    if (known.freshness().and(snapshot.freshness()).isCurrent()) {
       become(imported, plan.toGossip(known), gossip::register, gossip::deregister);
     }
+  }
+
+  /**
+   * Members that seem dead or missing may only be out of reach. Their instances stay as they are.
+   */
+  private void keepCarried(Map<String, ServiceInstance> wanted) {
+    wanted.values().removeIf(Origin::isCarried);
+    exported.values().stream().filter(Origin::isCarried).forEach(one -> wanted.put(one.id(), one));
   }
 
   private void become(

@@ -1,6 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceCatalog.ServiceListener;
@@ -11,11 +12,16 @@ import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.mirror.Origin;
 import io.paceline.consul.mirror.Tasks;
+import io.paceline.consul.read.ConsulNames;
+import io.paceline.consul.read.NameList;
 import io.paceline.consul.status.ClusterMember.Status;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +29,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -49,10 +57,15 @@ import java.util.function.Predicate;
  *
  * <p>A node with an instance in Consul comes from Consul, even if a member has the same name.
  *
- * <p>While Consul is unreachable, its last known state is served, as in {@link ConsulCatalog}.
- * Thread-safe; no method blocks. A dedicated thread merges.
+ * <p>A service is as fresh as the sources that could have it: one of Consul's does not depend on
+ * gossip, and every other depends on both. Consul's catalog follows only what is asked for; see
+ * {@link ConsulCatalog}. Thread-safe; no method blocks. A dedicated thread merges.
  */
 public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
+  private static final Freshness OWNER_UNKNOWN =
+      Freshness.unknown("the names of Consul's services are not known");
+  private static final Duration LOAD_WAIT = Duration.ofSeconds(1);
+
   private final ServiceCatalog gossip;
   private final ConsulCatalog consul;
   private final SharedServices shared;
@@ -67,42 +80,61 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private final CoalescedTask update =
       new CoalescedTask("the merge with Consul", () -> this.update.call(this::merge), merging);
 
+  private final ConsulNames names;
+  private final NameList nameList;
+
+  /** Completes when the first list of names is merged, or a second after the start. */
+  private final CompletableFuture<Void> namesLoaded;
+
+  /** The sum of the versions of both catalogs in the published snapshot. */
+  private volatile long mergedVersions = -1;
+
   // owned by the merging thread
   private final SnapshotBuilder builder = new SnapshotBuilder();
-  private long mergedVersions; // the sum of both catalogs' versions
   private Collection<NodeEntry> ourNodes = List.of();
   private Collection<NodeEntry> theirNodes = List.of();
   private final Map<String, ServiceView> unshared = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private Set<String> listed = Set.of();
 
   private MergedCatalog(
-      Cluster peers, ConsulCatalog consul, SharedServices shared, String cluster) {
+      Cluster peers,
+      ConsulCatalog consul,
+      SharedServices shared,
+      String cluster,
+      ServiceNameStore store) {
     this.gossip = peers.catalog();
     this.consul = consul;
     this.shared = shared;
     this.cluster = cluster;
     this.gone = name -> isGone(peers, name);
     this.inPool = name -> peers.member(name).map(Origin::isOfPool).orElse(false);
+    this.names = new ConsulNames(store);
+    this.nameList = new NameList(consul.servers(), names, update::wake);
+    this.namesLoaded =
+        nameList
+            .firstResponse()
+            .completeOnTimeout(null, LOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS)
+            .thenCompose(read -> afterMerge(this::merge));
   }
 
   /**
    * Starts merging. The caller closes both catalogs, after this one.
    *
-   * @param consul must follow all services, to know which names belong to Consul
    * @param shared the services that have instances in both
    * @param cluster as in {@link RegistrationConfig}; identifies this cluster's records in Consul
-   * @throws IllegalArgumentException if the catalog does not follow all services
+   * @param store keeps the names of Consul's services, for a start while Consul is unreachable
    */
   public static MergedCatalog start(
-      Cluster peers, ConsulCatalog consul, SharedServices shared, String cluster) {
-    if (!consul.followsAll()) {
-      throw new IllegalArgumentException("merging needs a catalog that follows all services");
-    }
-    MergedCatalog merged = new MergedCatalog(peers, consul, shared, cluster);
-    Runnable again = merged.update::wake;
-    consul.names().listen(again);
-    merged.sources.add(() -> consul.names().unlisten(again));
+      Cluster peers,
+      ConsulCatalog consul,
+      SharedServices shared,
+      String cluster,
+      ServiceNameStore store) {
+    MergedCatalog merged = new MergedCatalog(peers, consul, shared, cluster, store);
+    merged.afterMerge(merged::merge).join(); // the initial, empty snapshot would be current
     merged.sources.add(peers.catalog().watchAll(snapshot -> merged.merge(), merged.merging));
-    merged.sources.add(consul.watchAll(snapshot -> merged.merge(), merged.merging));
+    merged.sources.add(consul.watchLoaded(snapshot -> merged.merge(), merged.merging));
+    merged.nameList.start();
     return merged;
   }
 
@@ -118,37 +150,64 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return watches.snapshot();
   }
 
+  /** Completes when both catalogs are ready, and Consul has listed its services. */
+  @Override
+  public CompletableFuture<Void> ready() {
+    return CompletableFuture.allOf(gossip.ready(), consul.ready(), nameList.firstResponse())
+        .thenCompose(all -> afterMerge(this::merge));
+  }
+
   @Override
   public CompletableFuture<Void> caughtUp() {
-    return consul
-        .caughtUp()
-        .thenCompose(
-            overlaid -> {
-              long wanted = gossip.snapshot().version() + consul.snapshot().version();
-              return Tasks.runUnlessClosed(merging, () -> mergeUpTo(wanted));
-            });
+    return consul.caughtUp().thenCompose(overlaid -> merged());
+  }
+
+  @Override
+  public CompletableFuture<Void> load(String service) {
+    CompletableFuture<Void> theirs = consul.load(service);
+    if (!snapshot().service(service).freshness().isUnknown()) {
+      return Futures.DONE;
+    }
+    return CompletableFuture.allOf(theirs, gossip.load(service), namesLoaded)
+        .thenCompose(loaded -> merged());
+  }
+
+  @Override
+  public Subscription retain(String service) {
+    return consul.retain(service);
+  }
+
+  @Override
+  public Subscription watch(String service, ServiceListener listener, Executor executor) {
+    return watches.watch(service, listener, executor).and(retain(service));
+  }
+
+  @Override
+  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return watchLoaded(listener, executor).and(retain(LISTS));
+  }
+
+  @Override
+  public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return watches.watchAll(listener, executor);
+  }
+
+  /** Completes when the snapshot has what both catalogs show now. */
+  private CompletableFuture<Void> merged() {
+    long wanted = gossip.snapshot().version() + consul.snapshot().version();
+    return mergedVersions >= wanted ? Futures.DONE : afterMerge(() -> mergeUpTo(wanted));
+  }
+
+  /** Code that is chained to the result must not run on the merging thread. */
+  private CompletableFuture<Void> afterMerge(Runnable merge) {
+    return Tasks.runUnlessClosed(merging, () -> update.call(merge))
+        .thenRunAsync(() -> {}, SharedThreads.EXECUTOR);
   }
 
   private void mergeUpTo(long versions) {
     if (mergedVersions < versions) {
       merge();
     }
-  }
-
-  /** The staleness of Consul's catalog. The gossip catalog has no remote source. */
-  @Override
-  public Duration staleness() {
-    return consul.staleness();
-  }
-
-  @Override
-  public Subscription watch(String service, ServiceListener listener, Executor executor) {
-    return watches.watch(service, listener, executor);
-  }
-
-  @Override
-  public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
-    return watches.watchAll(listener, executor);
   }
 
   /**
@@ -158,12 +217,21 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private void merge() {
     CatalogSnapshot ours = gossip.snapshot();
     CatalogSnapshot theirs = consul.snapshot();
-    mergedVersions = ours.version() + theirs.version();
-    for (String service : names(ours, theirs)) {
-      mergeService(service, ours.service(service));
-    }
+    Set<String> now = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    ours.services().forEach(view -> now.add(view.service()));
+    theirs.services().forEach(view -> now.add(view.service()));
+    listed.stream().filter(service -> !now.contains(service)).forEach(this::forget);
+    listed = now;
+    now.forEach(service -> mergeService(service, ours.service(service), theirs.service(service)));
     mergeNodes(ours, theirs);
-    watches.publish(builder.snapshot());
+    watches.publish(new Snapshot(snapshot().version() + 1, builder.snapshot(), ours, theirs));
+    mergedVersions = ours.version() + theirs.version();
+  }
+
+  private void forget(String service) {
+    unshared.remove(service);
+    builder.replace(service, List.of());
+    builder.resetFreshness(service);
   }
 
   private void mergeNodes(CatalogSnapshot ours, CatalogSnapshot theirs) {
@@ -181,16 +249,24 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     }
   }
 
-  private void mergeService(String service, ServiceView ours) {
-    // Asked before its view is read: a name becomes Consul's after its first view was published.
-    boolean consuls = consul.names().owns(service);
-    ServiceView theirs = consul.snapshot().service(service);
+  private void mergeService(String service, ServiceView ours, ServiceView theirs) {
+    if (!theirs.isEmpty()) {
+      names.add(service); // sooner than the next list
+    }
+    Freshness ofBoth = ours.freshness().and(theirs.freshness());
     if (shared.contains(service)) {
       List<ServiceEntry> both = new ArrayList<>(ours.entries());
       both.addAll(added(theirs, ours));
       builder.replace(service, both);
+      builder.freshness(service, ofBoth);
+    } else if (names.contains(service)) {
+      follow(service, theirs);
+      builder.freshness(service, theirs.freshness());
+    } else if (names.isComplete()) {
+      follow(service, ours);
+      builder.freshness(service, ofBoth);
     } else {
-      follow(service, consuls ? theirs : ours);
+      builder.freshness(service, OWNER_UNKNOWN);
     }
   }
 
@@ -222,21 +298,51 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return added;
   }
 
-  /** The current and the previous service names. */
-  private Set<String> names(CatalogSnapshot ours, CatalogSnapshot theirs) {
-    Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    ours.services().forEach(view -> names.add(view.service()));
-    theirs.services().forEach(view -> names.add(view.service()));
-    watches.snapshot().services().forEach(view -> names.add(view.service()));
-    return names;
-  }
-
   /** Stops merging; the last snapshot can still be read. */
   @Override
   public void close() {
     sources.forEach(Subscription::close);
+    nameList.close();
     update.close();
     merging.shutdown();
     watches.close();
+  }
+
+  /** The merged services and nodes. What neither source has is as fresh as both are. */
+  private record Snapshot(
+      long version, CatalogSnapshot merged, CatalogSnapshot ours, CatalogSnapshot theirs)
+      implements CatalogSnapshot {
+    @Override
+    public Freshness freshness() {
+      return ours.freshness().and(theirs.freshness());
+    }
+
+    @Override
+    public ServiceView service(String name) {
+      ServiceView view = merged.service(name);
+      if (!view.isEmpty()) {
+        return view;
+      }
+      ServiceView inGossip = ours.service(name);
+      ServiceView inConsul = theirs.service(name);
+      return inGossip.isEmpty() && inConsul.isEmpty()
+          ? view.withFreshness(inGossip.freshness().and(inConsul.freshness()))
+          : view;
+    }
+
+    @Override
+    public Collection<ServiceView> services() {
+      return merged.services();
+    }
+
+    @Override
+    public Optional<NodeEntry> node(String name) {
+      return merged.node(name);
+    }
+
+    @Override
+    public Collection<NodeEntry> nodes() {
+      return merged.nodes();
+    }
   }
 }

@@ -4,7 +4,6 @@ import io.paceline.concurrent.OwnedThreads;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
-import io.paceline.consul.client.Pause;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
@@ -37,7 +36,6 @@ public final class ServerDiscovery implements AutoCloseable {
 
   private final ServerGroup servers;
   private final Cancellation cancellation = new Cancellation();
-  private final Pause pause = new Pause();
 
   ServerDiscovery(ServerGroup servers) {
     this.servers = servers;
@@ -52,7 +50,7 @@ public final class ServerDiscovery implements AutoCloseable {
 
   private void run() {
     long wait = servers.random().nextLong(INTERVAL_NANOS / 12);
-    while (pause.forNanos(wait)) {
+    while (cancellation.sleep(wait)) {
       try {
         refresh();
       } catch (ConsulException e) {
@@ -125,7 +123,6 @@ public final class ServerDiscovery implements AutoCloseable {
 
   @Override
   public void close() {
-    pause.close();
     cancellation.cancel();
   }
 }

@@ -8,7 +8,6 @@ import io.paceline.consul.client.BufferedTransport;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
-import io.paceline.consul.client.Pause;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
@@ -50,9 +49,7 @@ final class AgentlessRegistrationTest {
         throws ConsulException {
       if (hanging.contains(server)) {
         hung.incrementAndGet();
-        Pause pause = new Pause();
-        cancellation.onCancel(pause::close);
-        boolean late = pause.forNanos(request.deadline().toNanos());
+        boolean late = cancellation.sleep(request.deadline().toNanos());
         throw new ConsulException(late ? Kind.UNREACHABLE : Kind.CANCELLED, "no answer");
       }
       synchronized (consul) {

@@ -160,7 +160,11 @@ final class ConsulAclInteropTest {
         AgentlessRegistration registration = start(servers, "b");
         ConsulCatalog catalog =
             ConsulCatalog.start(
-                servers, ConsulCatalogConfig.builder().services("shop-b").build())) {
+                servers,
+                ConsulCatalogConfig.builder()
+                    .services("shop-b")
+                    .maxStale(Duration.ofSeconds(1))
+                    .build())) {
       register(registration, "b1");
       eventually(() -> !catalog.lookup("shop-b").isEmpty());
 
@@ -168,7 +172,7 @@ final class ConsulAclInteropTest {
       consul.put(
           "/v1/catalog/register",
           "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"shop-b\"}}");
-      eventually(() -> catalog.freshness("shop-b").problem().isPresent());
+      eventually(() -> catalog.lookup("shop-b").freshness().reason().contains("ACLs"));
       assertThat(catalog.lookup("shop-b").entries()).hasSize(1);
 
       allow("own-b", String.format(OWN, "b"));

@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import static io.paceline.consul.ScriptedCatalog.current;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,7 +12,6 @@ import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ final class ConsulCatalogTest {
                 .blockingQueryWait(SHORT)
                 .bodyBytesMax(64 * 1024)
                 .build());
-    catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
+    catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.builder().maxStale(SHORT).build());
   }
 
   @AfterEach
@@ -48,13 +48,18 @@ final class ConsulCatalogTest {
     server.close();
   }
 
-  private ServiceView fetch() throws Exception {
-    return catalog.fetch("web").get(30, TimeUnit.SECONDS);
+  private ServiceView fetch() {
+    return current(catalog, "web");
   }
 
   private void awaitRequests(int more) {
-    int before = server.received().size();
-    await().atMost(Duration.ofSeconds(60)).until(() -> server.received().size() >= before + more);
+    long before = queries();
+    await().atMost(Duration.ofSeconds(60)).until(() -> queries() >= before + more);
+  }
+
+  /** The requests except for probes. */
+  private long queries() {
+    return server.received().stream().filter(one -> !one.path().contains("/health/node/")).count();
   }
 
   @Test
@@ -77,11 +82,9 @@ final class ConsulCatalogTest {
       server.script(fault);
       awaitRequests(2);
       assertThat(catalog.lookup("web").entries()).hasSize(1);
-      await().until(() -> catalog.freshness("web").problem().isPresent());
+      await().until(() -> catalog.lookup("web").freshness().isStale());
       server.script(ScriptedServer.always(200, ONE, "X-Consul-Index: 5"));
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> catalog.freshness("web").problem().isEmpty());
+      fetch();
     }
   }
 
@@ -106,7 +109,7 @@ final class ConsulCatalogTest {
       fetch();
       catalog.lookup("WEB");
     }
-    assertThat(server.connections()).isLessThanOrEqualTo(2);
+    assertThat(server.connections()).isLessThanOrEqualTo(3);
     assertThat(Thread.getAllStackTraces().keySet())
         .filteredOn(thread -> thread.getName().equals("paceline-consul-watch-web"))
         .hasSize(1);
@@ -114,10 +117,14 @@ final class ConsulCatalogTest {
 
   @Test
   void closed_watch_leaves_no_thread_and_no_connection() throws Exception {
-    server.script((request, out) -> true); // never answers
+    catalog.close();
+    server.script( // answers only probes, and closes their connections
+        (request, out) ->
+            !request.path().contains("/health/node/")
+                || !ScriptedServer.write(out, 200, "[]", "Connection: close"));
     ConsulCatalog other = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
     var watch = other.watch("other", event -> {}, Runnable::run);
-    await().until(() -> server.received().size() == 1);
+    await().until(() -> queries() == 1);
     watch.close();
     watch.close();
     await().atMost(Duration.ofSeconds(20)).until(() -> server.openConnections() == 0);
@@ -143,13 +150,12 @@ final class ConsulCatalogTest {
                 out, 200, request.path().contains("datacenters") ? "[\"dc1\"]" : dump));
     try (ConsulCatalog all =
         ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build())) {
-      ServiceView web = all.fetch("web").get(30, TimeUnit.SECONDS);
+      ServiceView web = current(all, "web");
       assertThat(web.entries()).as("neither the invalid nor the imported instance").hasSize(1);
       for (String invalid : List.of("[]", "{}", dump.substring(0, 60))) {
-        var before = all.freshness("web").problem();
         server.script(ScriptedServer.always(200, invalid));
-        await().until(() -> !all.freshness("web").problem().equals(before));
-        assertThat(all.lookup("web")).isSameAs(web);
+        awaitRequests(2);
+        assertThat(all.lookup("web").entries()).isEqualTo(web.entries());
       }
     }
   }

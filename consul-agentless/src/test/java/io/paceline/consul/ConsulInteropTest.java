@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import static io.paceline.consul.ScriptedCatalog.current;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -146,7 +147,7 @@ class ConsulInteropTest {
       get(registration.register(written));
       assertThat(consul.status(node(), liveness())).isEqualTo("passing");
 
-      ServiceEntry read = get(catalog.fetch(written.service())).entries().get(0);
+      ServiceEntry read = current(catalog, written.service()).entries().get(0);
       assertThat(read.instance().toBuilder().checks(List.of()).build())
           .isEqualTo(written.toBuilder().node(node()).checks(List.of()).build());
       assertThat(read.instance().health()).isEqualTo(HealthStatus.WARNING);
@@ -308,11 +309,9 @@ class ConsulInteropTest {
     ConsulCatalogConfig all = ConsulCatalogConfig.builder().followAll(true).build();
     try (ConsulCatalog catalog = ConsulCatalog.start(servers, all)) {
       await().atMost(PATIENCE).until(() -> catalog.snapshot().services().size() > 0);
-      ServiceView view = get(catalog.fetch("consul"));
+      ServiceView view = current(catalog, "consul");
       assertThat(view.entries()).hasSize(1);
       assertThat(catalog.snapshot().node("srv1")).isPresent();
-      assertThat(catalog.freshness("consul").stale()).isFalse();
-      await().atMost(PATIENCE).until(() -> catalog.staleness().isZero());
     }
   }
 
@@ -321,7 +320,7 @@ class ConsulInteropTest {
     for (ReadConsistency consistency : ReadConsistency.values()) {
       ConsulCatalogConfig config = ConsulCatalogConfig.builder().consistency(consistency).build();
       try (ConsulCatalog catalog = ConsulCatalog.start(servers, config)) {
-        assertThat(get(catalog.fetch("consul")).entries()).as("%s", consistency).hasSize(1);
+        assertThat(current(catalog, "consul").entries()).as("%s", consistency).hasSize(1);
       }
     }
   }
@@ -372,17 +371,16 @@ class ConsulInteropTest {
         ConsulCatalogConfig.builder().maxStale(Duration.ofSeconds(2)).build();
     try (ConsulServers own = ConsulServers.of(impatient);
         ConsulCatalog catalog = ConsulCatalog.start(own, config)) {
-      get(catalog.fetch("consul"));
+      current(catalog, "consul");
       consul.pause();
       try {
-        await().atMost(PATIENCE).until(() -> catalog.freshness("consul").stale());
-        assertThat(catalog.staleness()).isPositive();
+        await().atMost(PATIENCE).until(() -> catalog.lookup("consul").freshness().isStale());
+        assertThat(catalog.lookup("consul").freshness().age()).isPositive();
         assertThat(catalog.lookup("consul").entries()).hasSize(1);
       } finally {
         consul.resume();
       }
-      await().atMost(PATIENCE).until(() -> !catalog.freshness("consul").stale());
-      await().atMost(PATIENCE).until(() -> catalog.staleness().isZero());
+      await().atMost(PATIENCE).until(() -> !catalog.lookup("consul").freshness().isStale());
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import static io.paceline.consul.ScriptedCatalog.current;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -167,7 +168,7 @@ final class ConsulTlsInteropTest {
       registration
           .register(io.paceline.catalog.ServiceInstance.builder("tls-web").port(1).build())
           .get();
-      assertThat(catalog.fetch("tls-web").get().entries()).hasSize(1);
+      assertThat(current(catalog, "tls-web").entries()).hasSize(1);
       assertThat(registration.leave(Duration.ZERO)).isTrue();
     }
   }

@@ -1,5 +1,6 @@
 package io.paceline.consul;
 
+import static io.paceline.consul.ScriptedCatalog.current;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import io.paceline.testing.Interop;
 import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -93,7 +93,7 @@ final class LargeCatalogInteropTest {
     try (ConsulServers servers = servers();
         ConsulCatalog catalog =
             ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build())) {
-      ServiceView untouched = catalog.fetch("s0").get(60, TimeUnit.SECONDS);
+      ServiceView untouched = current(catalog, "s0");
       assertThat(catalog.snapshot().services()).as("with the service consul").hasSize(SERVICES + 1);
 
       change(catalog, "port", "s4999", SERVICE.formatted("set", 99, 4999, 81));
@@ -114,8 +114,9 @@ final class LargeCatalogInteropTest {
     try (ConsulServers servers = servers();
         ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
       var watch = catalog.watch("s1", event -> {}, Runnable::run);
-      for (var view : IntStream.range(0, 300).mapToObj(i -> catalog.fetch("s" + i)).toList()) {
-        assertThat(view.get(60, TimeUnit.SECONDS).entries()).hasSize(1);
+      IntStream.range(0, 300).forEach(i -> catalog.lookup("s" + i));
+      for (int i = 0; i < 300; i++) {
+        assertThat(current(catalog, "s" + i).entries()).hasSize(1);
       }
       await().until(() -> followerThreads() == 1);
       watch.close();

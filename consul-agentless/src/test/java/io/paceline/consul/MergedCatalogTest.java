@@ -1,11 +1,12 @@
 package io.paceline.consul;
 
+import static io.paceline.consul.ScriptedCatalog.current;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.client.ScriptedServer;
+import io.paceline.consul.ScriptedCatalog.Fault;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ServiceNameStore;
@@ -14,15 +15,11 @@ import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,15 +31,8 @@ import org.junit.jupiter.api.Test;
  */
 final class MergedCatalogTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final Duration SHORT = Duration.ofSeconds(1);
 
-  /** Consul's services: by name the port of the one instance, 0 for none. */
-  private final Map<String, Integer> consulHas = new ConcurrentHashMap<>(Map.of("consul", 8300));
-
-  private volatile boolean filtered;
-  private volatile boolean down;
-
-  private ScriptedServer server;
+  private ScriptedCatalog server;
   private ConsulServers servers;
   private GossipNode node;
   private @Nullable ConsulCatalog consul;
@@ -50,14 +40,8 @@ final class MergedCatalogTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = new ScriptedServer(this::answer);
-    servers =
-        ConsulServers.of(
-            ConsulConfig.builder(server.address().toString())
-                .connectTimeout(SHORT)
-                .requestTimeout(SHORT)
-                .blockingQueryWait(SHORT)
-                .build());
+    server = new ScriptedCatalog();
+    servers = ConsulServers.of(ConsulConfig.of(server.address()));
     node = GossipNode.start(GossipConfig.local("ext").bind("127.0.0.1", 0).build());
     for (String service : List.of("db", "web", "only-gossip")) {
       node.catalog().register(ServiceInstance.builder(service).port(666).build()).get();
@@ -77,32 +61,6 @@ final class MergedCatalogTest {
     node.shutdown();
   }
 
-  private boolean answer(ScriptedServer.Received request, OutputStream out) throws IOException {
-    if (down) {
-      return ScriptedServer.write(out, 500, "No cluster leader");
-    }
-
-    String acls = "X-Consul-Results-Filtered-By-ACLs: " + filtered;
-    return ScriptedServer.write(
-        out,
-        200,
-        request.path().contains("datacenters") ? "[\"dc1\"]" : dump(),
-        "X-Consul-Index: 5",
-        acls);
-  }
-
-  private String dump() {
-    return consulHas.entrySet().stream()
-        .filter(service -> service.getValue() != 0)
-        .map(
-            service ->
-                "{\"ID\":\"%1$s-1\",\"Service\":\"%1$s\",\"Port\":%2$d}"
-                    .formatted(service.getKey(), service.getValue()))
-        .collect(
-            Collectors.joining(
-                ",", "[{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Services\":[", "]}]"));
-  }
-
   private CatalogSnapshot shown() {
     return Objects.requireNonNull(merged).snapshot();
   }
@@ -119,11 +77,11 @@ final class MergedCatalogTest {
           public void write(Set<String> names) {}
         };
     ConsulCatalog catalog =
-        ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build(), store);
+        ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build());
     consul = catalog;
     merged =
         MergedCatalog.start(
-            GossipCluster.of(node), catalog, SharedServices.of(List.of(shared)), "");
+            GossipCluster.of(node), catalog, SharedServices.of(List.of(shared)), "", store);
   }
 
   private List<Integer> ports(String service) {
@@ -139,7 +97,8 @@ final class MergedCatalogTest {
 
   @Test
   void service_of_consul_has_no_instance_from_gossip_unless_it_is_shared() {
-    consulHas.putAll(Map.of("db", 80, "web", 80));
+    server.put("db", 80);
+    server.put("web", 80);
     merge(Set.of(), "web");
     awaitPorts("only-gossip", 666);
     awaitPorts("db", 80);
@@ -148,10 +107,10 @@ final class MergedCatalogTest {
 
   @Test
   void service_whose_last_instance_left_consul_is_not_taken_over() {
-    consulHas.put("db", 80);
+    server.put("db", 80);
     merge(Set.of());
     awaitPorts("db", 80);
-    consulHas.put("db", 0);
+    server.remove("db");
     awaitPorts("db");
     node.catalog().register(ServiceInstance.builder("later").port(666).build()).join();
     awaitPorts("later", 666);
@@ -160,20 +119,23 @@ final class MergedCatalogTest {
 
   @Test
   void nothing_but_shared_services_is_taken_from_gossip_before_consul_was_ever_read() {
-    down = true;
-    consulHas.put("db", 80);
+    server.fault(Fault.FAILING);
+    server.put("db", 80);
     merge(Set.of(), "web");
     awaitPorts("web", 666);
-    assertThat(ports("db")).isEmpty();
-    assertThat(ports("only-gossip")).isEmpty();
-    down = false;
+    assertThat(shown().service("web").freshness().isUnknown()).as("may lack Consul's").isTrue();
+    for (String service : List.of("db", "only-gossip", "in-neither")) {
+      assertThat(shown().service(service).isUnknown()).as(service).isTrue();
+    }
+    server.fault(Fault.NONE);
     awaitPorts("only-gossip", 666);
     awaitPorts("db", 80);
+    assertThat(current(Objects.requireNonNull(merged), "in-neither").isAbsent()).isTrue();
   }
 
   @Test
   void names_of_an_earlier_run_tell_what_is_consuls_while_it_is_away() {
-    down = true;
+    server.fault(Fault.FAILING);
     merge(Set.of("consul", "db"));
     awaitPorts("only-gossip", 666);
     assertThat(ports("db")).isEmpty();
@@ -181,16 +143,17 @@ final class MergedCatalogTest {
 
   @Test
   void list_that_acls_have_shortened_does_not_free_a_name() {
-    filtered = true;
-    consulHas.put("web", 80);
+    server.put("db", 80);
+    server.deny("db");
+    server.put("web", 80);
     merge(Set.of());
     awaitPorts("web", 80);
-    assertThat(ports("db")).as("Consul may have it, the token may not see it").isEmpty();
+    assertThat(shown().service("db").isUnknown()).as("the token may not see it").isTrue();
   }
 
   @Test
   void node_of_consul_keeps_its_address_when_a_member_takes_its_name() {
-    consulHas.put("db", 80);
+    server.put("db", 80);
     merge(Set.of());
     awaitPorts("db", 80);
     awaitPorts("only-gossip", 666);

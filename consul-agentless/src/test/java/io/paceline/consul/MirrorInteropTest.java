@@ -15,6 +15,7 @@ import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.MirrorConfig;
 import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.consul.status.ClusterMember;
@@ -149,7 +150,9 @@ final class MirrorInteropTest {
 
   @Test
   void each_service_is_seen_once_on_both_sides_and_goes_with_its_owner() throws Exception {
-    MergedCatalog merged = MergedCatalog.start(GossipCluster.of(a.node), a.catalog, SHARED, "blue");
+    MergedCatalog merged =
+        MergedCatalog.start(
+            GossipCluster.of(a.node), a.catalog, SHARED, "blue", ServiceNameStore.NONE);
     running.add(0, merged);
     a.node.catalog().register(ServiceInstance.builder("own").port(1).build()).get();
 
@@ -200,7 +203,9 @@ final class MirrorInteropTest {
 
   @Test
   void member_without_access_adds_nothing_to_a_service_that_is_not_shared() throws Exception {
-    MergedCatalog merged = MergedCatalog.start(GossipCluster.of(a.node), a.catalog, SHARED, "blue");
+    MergedCatalog merged =
+        MergedCatalog.start(
+            GossipCluster.of(a.node), a.catalog, SHARED, "blue", ServiceNameStore.NONE);
     running.add(0, merged);
     consul.put(
         "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\","

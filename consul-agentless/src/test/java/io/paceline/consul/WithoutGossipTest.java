@@ -51,8 +51,10 @@ final class WithoutGossipTest {
       String web = "[{\"Node\":{\"Node\":\"n\"},\"Service\":{\"ID\":\"w\",\"Service\":\"web\"}}]";
       try (ScriptedServer server = new ScriptedServer(ScriptedServer.always(200, web));
           ConsulServers servers = ConsulServers.of(ConsulConfig.of(server.address().toString()));
-          ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
-        assertThat(catalog.fetch("web").get(60, SECONDS).entries()).hasSize(1);
+          ConsulCatalog catalog =
+              ConsulCatalog.start(servers, ConsulCatalogConfig.builder().services("web").build())) {
+        catalog.ready().get(60, SECONDS);
+        assertThat(catalog.lookup("web").entries()).hasSize(1);
       }
     }
   }

@@ -30,8 +30,9 @@ public final class ConsulDnsExample {
       resolve(node.catalog(), "web.service.consul");
     }
     try (ConsulServers servers = ConsulServers.of(ConsulConfig.of(args));
-        ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT)) {
-      catalog.fetch("db").join();
+        ConsulCatalog catalog =
+            ConsulCatalog.start(servers, ConsulCatalogConfig.builder().services("db").build())) {
+      catalog.ready().join();
       resolve(catalog, "db.service.consul");
     }
   }

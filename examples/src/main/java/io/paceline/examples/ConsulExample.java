@@ -27,7 +27,7 @@ public final class ConsulExample {
     registration.register(ServiceInstance.builder("web").port(8080).tags("v2").build());
 
     ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
-    catalog.fetch("db").thenAccept(view -> System.out.println(view.entries()));
+    catalog.load("db").thenRun(() -> System.out.println(catalog.lookup("db")));
     // endregion
     reapDeadPeers(servers);
     Thread.currentThread().join();

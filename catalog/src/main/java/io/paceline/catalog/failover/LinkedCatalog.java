@@ -10,7 +10,6 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.concurrent.SharedThreads;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -44,14 +43,10 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
     this.remotes = remotes;
   }
 
-  /**
-   * Follows both sources until it is closed.
-   *
-   * @param local its snapshots must contain all of its services
-   */
+  /** Follows both sources until it is closed. */
   public static LinkedCatalog of(ServiceCatalog local, RemoteCatalogs remotes) {
     LinkedCatalog linked = new LinkedCatalog(local, remotes);
-    linked.sources.add(local.watchAll(changed -> linked.publish(), Runnable::run));
+    linked.sources.add(local.watchLoaded(changed -> linked.publish(), Runnable::run));
     linked.sources.add(remotes.watch(linked::publish, Runnable::run));
     return linked;
   }
@@ -80,11 +75,6 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   @Override
-  public Duration staleness() {
-    return local.staleness();
-  }
-
-  @Override
   public CompletableFuture<Void> caughtUp() {
     return local.caughtUp();
   }
@@ -102,17 +92,28 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Void> ready() {
+    return local.ready();
+  }
+
+  @Override
+  public Subscription retain(String service) {
+    Subscription here = local.retain(service);
+    return service.equals(LISTS) ? here : here.and(remotes.retain(service));
+  }
+
+  @Override
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
-    Subscription watch = watches.watch(service, listener, executor);
-    Subscription imported = remotes.retain(service);
-    return () -> {
-      watch.close();
-      imported.close();
-    };
+    return watches.watch(service, listener, executor).and(retain(service));
   }
 
   @Override
   public Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor) {
+    return watchLoaded(listener, executor).and(retain(LISTS));
+  }
+
+  @Override
+  public Subscription watchLoaded(Consumer<? super CatalogSnapshot> listener, Executor executor) {
     return watches.watchAll(listener, executor);
   }
 

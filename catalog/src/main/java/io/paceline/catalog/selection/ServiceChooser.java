@@ -142,6 +142,7 @@ public final class ServiceChooser {
   }
 
   private State state() {
+    catalog.load(service); // a source stops following a service that is not asked for
     CatalogSnapshot snapshot = catalog.snapshot();
     ServiceView local =
         lastKnownGood == null ? snapshot.service(service) : lastKnownGood.view(snapshot);
@@ -160,7 +161,6 @@ public final class ServiceChooser {
   private Routed route(CatalogSnapshot snapshot) {
     Routed last = routed;
     if (last == null || last.version != snapshot.version()) {
-      catalog.load(service);
       Predicate<ServiceEntry> wanted =
           ServiceFilter.atLeast(settings.policy.worstHealth()).and(settings.filter);
       RemoteDatacenter target =

@@ -116,7 +116,8 @@ public record ConsulResponse(int status, String body, Headers headers) {
       case 404 -> Kind.NOT_FOUND;
       case 409 -> Kind.CONFLICT;
       case 429 -> Kind.RATE_LIMITED;
-      case 503 -> Kind.OVERLOADED;
+      // Any other 503 is that of a proxy, whose server is down.
+      case 503 -> body.contains("rate limit") ? Kind.OVERLOADED : Kind.BAD_RESPONSE;
       case 400, 405, 413 -> Kind.REJECTED;
       default -> status >= 500 ? Kind.SERVER_ERROR : Kind.BAD_RESPONSE;
     };

@@ -28,8 +28,8 @@ public record WireRequest(
    */
   public enum Pool {
     CONTROL(8),
-    WATCHES(36),
-    FORWARDED(152);
+    WATCHES(68),
+    FORWARDED(124);
 
     private final int connections;
 

@@ -1,7 +1,6 @@
 package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.consul.status.ReadStatus;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.List;
@@ -54,8 +53,8 @@ public abstract class ConsulCatalogConfig {
     public abstract Builder consistency(ReadConsistency value);
 
     /**
-     * The age at which a view counts as stale. It is still served; see {@link ReadStatus}. Default:
-     * 30 s.
+     * The age at which a view counts as stale, at least 1 s; it is still served. A server that is
+     * frozen or cut off from the leader is left within this time. Default: 30 s.
      */
     public abstract Builder maxStale(Duration value);
 
@@ -66,7 +65,10 @@ public abstract class ConsulCatalogConfig {
 
     abstract Builder services(List<String> value);
 
-    /** Whether to follow every service of the datacenter, as a DNS server has to. Default: no. */
+    /**
+     * Whether to follow every service and node from the start. A server then sends the whole
+     * catalog after every change. Default: no.
+     */
     public abstract Builder followAll(boolean value);
 
     /** How long a service without a watch is followed after its last lookup. Default: 10 min. */
@@ -81,8 +83,8 @@ public abstract class ConsulCatalogConfig {
      */
     public ConsulCatalogConfig build() {
       ConsulCatalogConfig config = autoBuild();
-      if (config.maxStale().isNegative()) {
-        throw new IllegalArgumentException("maxStale (" + config.maxStale() + ") must be >= 0");
+      if (config.maxStale().compareTo(Duration.ofSeconds(1)) < 0) {
+        throw new IllegalArgumentException("maxStale (" + config.maxStale() + ") must be >= 1 s");
       }
       Arguments.positive("idle", config.idle());
       return config;

@@ -75,6 +75,11 @@ public record Origin(Optional<String> member, String identity) {
     return CONSUL.equals(instance.meta().get(MirroredInstances.SOURCE_KEY));
   }
 
+  /** Whether a member registers this instance in Consul for another member. */
+  public static boolean isCarried(ServiceInstance instance) {
+    return instance.meta().getOrDefault(MirroredInstances.SOURCE_KEY, "").startsWith(GOSSIP);
+  }
+
   private static String importedId(ServiceEntry entry) {
     return "consul:" + entry.node().name() + ":" + entry.instance().id();
   }

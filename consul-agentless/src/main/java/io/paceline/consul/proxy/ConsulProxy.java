@@ -32,7 +32,7 @@ public final class ConsulProxy implements AutoCloseable {
    * Blocking queries at one time. They have their own limit so that they cannot delay a session's
    * renewal.
    */
-  static final int BLOCKING_MAX = 128;
+  static final int BLOCKING_MAX = 100;
 
   /** Other requests at one time; more wait in a queue. */
   static final int RUNNING_MAX = WireRequest.Pool.FORWARDED.connections() - BLOCKING_MAX;
@@ -70,7 +70,7 @@ public final class ConsulProxy implements AutoCloseable {
    *
    * @param reader called at most once, on a thread of the proxy
    * @return the reader's result. Fails with {@link ConsulException} if there is no complete
-   *     response; its kind is {@code RATE_LIMITED} beyond 128 blocking queries or 1,024 queued
+   *     response; its kind is {@code RATE_LIMITED} beyond 100 blocking queries or 1,024 queued
    *     requests
    */
   public <T> CompletableFuture<T> send(ForwardedRequest request, ResponseReader<T> reader) {
@@ -124,7 +124,7 @@ public final class ConsulProxy implements AutoCloseable {
       ResponseReader<T> relay =
           (status, headers, body) -> {
             if (remaining.hasNext()
-                && (status == 429 || (status == 500 && request.isRepeatable()))) {
+                && (status == 429 || (status >= 500 && request.isRepeatable()))) {
               throw new DeclinedException();
             }
             relayed = true;

@@ -1,20 +1,23 @@
 package io.paceline.consul.read;
 
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.consul.status.ReadStatus;
 import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +38,18 @@ import org.jspecify.annotations.Nullable;
  *       an error.
  *   <li>Different content with a lower index than the known one is confirmed in the same way: the
  *       server may be behind.
- *   <li>A connection that breaks twice in a row after a similar time was cut by a timeout in the
- *       network path: the wait shrinks to 0.8 of that, but not below 10 s.
+ *   <li>A request that fails twice in a row after a similar time was cut by a timeout in the
+ *       network path: the wait of all queries shrinks to 0.8 of that, but not below 10 s.
+ *   <li>The result is as current as its server was at the last response or probe. It is stale when
+ *       that is longer ago than {@code maxStale}, or when the server had no leader.
  * </ol>
  */
 final class BlockingQuery {
+  static final Freshness DENIED = Freshness.unknown("Consul's ACLs deny the read");
+
+  private static final String NO_RESPONSE = "no response from Consul";
+  private static final String NO_LEADER = "Consul has no leader";
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final Duration WAIT_MIN = Duration.ofSeconds(10);
   private static final long CUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int IDLE_ANSWERS_MAX = 10;
@@ -49,6 +59,7 @@ final class BlockingQuery {
   private final ReadConsistency consistency;
   private final Duration maxStale;
   private final ConsulConfig config;
+  private final AtomicLong waitMillis;
   private final Backoff backoff;
 
   private final TokenBucket pace;
@@ -58,34 +69,34 @@ final class BlockingQuery {
 
   private @Nullable ConsulAddress server;
   private ConsulIndex index = ConsulIndex.START;
-  private Duration wait;
+  private long askedAt;
   private boolean blocking;
   private boolean doubtful;
   private long lastCutNanos;
 
   private @Nullable List<ServiceEntry> entries;
   private long entriesIndex;
-  private long answeredAt;
-  private long lastContactNanos;
-  private boolean leaderKnown = true;
-  private @Nullable String problem;
+  private @Nullable LeaderContact contact; // null while there are no entries
+  private @Nullable Kind failure;
+  private Freshness stated = Freshness.CURRENT;
+  private long statedSince;
 
+  /** The wait is that of a blocking request, shared with the other queries of the catalog. */
   BlockingQuery(
       List<String> path,
-      ReadConsistency consistency,
-      Duration maxStale,
+      ConsulCatalogConfig reads,
       ConsulConfig config,
+      AtomicLong waitMillis,
       Backoff backoff,
       long nowNanos) {
     this.path = path;
-    this.consistency = consistency;
-    this.maxStale = maxStale;
+    this.consistency = reads.consistency();
+    this.maxStale = reads.maxStale();
     this.config = config;
+    this.waitMillis = waitMillis;
     this.backoff = backoff;
     this.pace = new TokenBucket(1, 2);
     this.slowPace = new TokenBucket(1 / 15.0, 1);
-    this.wait = config.blockingQueryWait();
-    this.answeredAt = nowNanos;
     this.idleSince = nowNanos;
   }
 
@@ -99,7 +110,8 @@ final class BlockingQuery {
   }
 
   /** The next request to this server. */
-  synchronized ConsulRequest next(ConsulAddress at) {
+  synchronized ConsulRequest next(ConsulAddress at, long nowNanos) {
+    askedAt = nowNanos;
     if (!at.equals(server)) {
       server = at;
       index = ConsulIndex.START;
@@ -111,11 +123,11 @@ final class BlockingQuery {
             .with(doubtful ? ReadConsistency.CONSISTENT : consistency);
     return !blocking
         ? request
-        : request.with("index", Long.toString(index.value())).with("wait", wait.toMillis() + "ms");
+        : request.with("index", Long.toString(index.value())).with("wait", waitMillis.get() + "ms");
   }
 
   private Duration deadline() {
-    return ConsulRequest.blockingDeadline(config, wait);
+    return ConsulRequest.blockingDeadline(config, Duration.ofMillis(waitMillis.get()));
   }
 
   /** Whether the next request has to confirm the last response. */
@@ -147,10 +159,10 @@ final class BlockingQuery {
     if (doubtful) {
       return false;
     }
-    answeredAt = nowNanos;
-    lastContactNanos = headers.lastContactMillis().orElse(0) * 1_000_000;
-    leaderKnown = consistency != ReadConsistency.STALE || headers.knownLeader().orElse(true);
-    problem = null;
+    // A server fills in the headers before it blocks, and again only after a change.
+    long sampledAt = blocking && foundIndex == entriesIndex ? askedAt : nowNanos;
+    observe(LeaderContact.of(requireNonNull(server), sampledAt, headers, consistency));
+    failure = null;
     lastCutNanos = blocking ? 0 : lastCutNanos;
     backoff.reset();
     idleAnswers = changed || foundIndex > entriesIndex ? 0 : idleAnswers + 1;
@@ -162,15 +174,12 @@ final class BlockingQuery {
   /**
    * Records a failure and keeps the last result.
    *
-   * @param tookNanos the duration of the request
    * @return the delay before the retry
    */
-  synchronized long onFailure(long tookNanos, ConsulException e) {
-    problem = String.valueOf(e.getMessage());
+  synchronized long onFailure(long nowNanos, ConsulException e) {
+    failure = e.kind();
     doubtful = false;
-    if (e.kind() == Kind.UNREACHABLE) {
-      noticeCut(tookNanos);
-    }
+    noticeCut(nowNanos - askedAt);
     if (e.kind() != Kind.OVERLOADED) {
       index = ConsulIndex.START; // of no use elsewhere; and a restored server counts again
     }
@@ -186,24 +195,44 @@ final class BlockingQuery {
     lastCutNanos = again ? 0 : tookNanos;
     if (again) {
       Duration shorter = Duration.ofNanos(tookNanos).multipliedBy(4).dividedBy(5);
-      wait = shorter.compareTo(WAIT_MIN) < 0 ? WAIT_MIN : shorter;
+      waitMillis.set(Math.max(shorter.toMillis(), WAIT_MIN.toMillis()));
     }
   }
 
-  /** Whether the server is so stale that the query should switch to another. */
-  synchronized boolean shouldMove() {
-    return !leaderKnown || lastContactNanos > maxStale.toNanos();
+  /** A probe says how current the result is only while the query follows the probed server. */
+  synchronized void onProbe(LeaderContact probed) {
+    if (contact != null && contact.server().equals(probed.server()) && !isFailing() && !doubtful) {
+      observe(probed);
+    }
   }
 
-  synchronized ReadStatus freshness(long nowNanos) {
-    long silent = nowNanos - answeredAt;
-    long age = silent + lastContactNanos;
-    long tolerated = maxStale.toNanos();
-    boolean lost = problem != null && age > tolerated;
-    boolean silentTooLong = silent > deadline().toNanos() + tolerated;
-    boolean stale = shouldMove() || lost || silentTooLong;
-    return ReadStatus.of(
-        entries != null, Duration.ofNanos(age), stale, Optional.ofNullable(problem));
+  private void observe(LeaderContact sample) {
+    if (contact == null || sample.atNanos() - contact.atNanos() >= 0) {
+      contact = sample;
+    }
+  }
+
+  /** Whether the last request failed. */
+  synchronized boolean isFailing() {
+    return failure != null;
+  }
+
+  /** The same value as before while nothing changes, because a new one replaces every view. */
+  synchronized Freshness freshness(long nowNanos) {
+    if (contact == null) {
+      return failure == Kind.DENIED ? DENIED : Freshness.unknown(NO_RESPONSE);
+    }
+    long since = contact.currentAtNanos();
+    if (contact.leaderKnown() && nowNanos - since <= maxStale.toNanos()) {
+      return Freshness.CURRENT;
+    }
+    String reason =
+        failure == Kind.DENIED ? DENIED.reason() : contact.leaderKnown() ? NO_RESPONSE : NO_LEADER;
+    if (!reason.equals(stated.reason()) || Math.abs(since - statedSince) > SECOND) {
+      stated = Freshness.stale(since, reason);
+      statedSince = since;
+    }
+    return stated;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.paceline.consul.read;
 
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
@@ -11,9 +12,10 @@ import java.util.List;
 /**
  * What one blocking query follows: one service, or all of them. Used by its follower's thread only.
  */
-public interface CatalogPart {
-  /** A decoded response. */
-  record Result(ConsulResponse.Headers headers, List<ServiceEntry> entries) {}
+interface CatalogPart {
+  /** A decoded response: instances, and the nodes that it describes. */
+  record Result(
+      ConsulResponse.Headers headers, List<ServiceEntry> entries, List<NodeEntry> nodes) {}
 
   /** The endpoint's path after {@code /v1}. */
   List<String> path();
@@ -21,7 +23,4 @@ public interface CatalogPart {
   /** Sends the request and decodes its response. */
   Result read(ConsulAddress server, ConsulRequest request, Cancellation cancellation)
       throws ConsulException;
-
-  /** Publishes the last result of {@link #read}, unless the follower was cancelled. */
-  void publish(Result result, Cancellation cancellation);
 }

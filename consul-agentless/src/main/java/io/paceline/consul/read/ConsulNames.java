@@ -4,23 +4,21 @@ import io.paceline.consul.config.ServiceNameStore;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The service names that belong to Consul: those that it has had since the start. A name stays when
  * its last instance is deregistered. Otherwise any member of the gossip cluster could take the name
  * over at that moment.
  *
- * <p>Until the list of services was read once, every name counts as Consul's. The list that an
- * earlier run stored is used in the meantime, so that an outage of Consul at the start hides
- * nothing that only gossip has. Thread-safe.
+ * <p>Until the list of services was read once, any name may be Consul's. The list that an earlier
+ * run stored is used in the meantime, so that an outage of Consul at the start hides nothing that
+ * only gossip has. Thread-safe.
  */
 public final class ConsulNames {
   /** The limit on names without instances. Some clusters generate a name for each job. */
   static final int PAST_MAX = 10_000;
 
   private final ServiceNameStore store;
-  private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
   // Guarded by this. In lower case, because Consul compares names case-insensitively.
   private final Set<String> names = new HashSet<>();
@@ -36,51 +34,33 @@ public final class ConsulNames {
     this.complete = !stored.isEmpty();
   }
 
-  public synchronized boolean owns(String service) {
-    return !complete || names.contains(service.toLowerCase(Locale.ROOT));
+  /** Whether Consul is known to have this name, or to have had it. */
+  public synchronized boolean contains(String service) {
+    return names.contains(service.toLowerCase(Locale.ROOT));
   }
 
   /** Whether all of Consul's service names are known. */
-  synchronized boolean isComplete() {
+  public synchronized boolean isComplete() {
     return complete;
   }
 
-  /** Consul has this name, which is in lower case. */
-  void add(String name) {
-    boolean changed;
-    synchronized (this) {
-      changed = names.add(name) && complete;
-    }
-    if (changed) {
-      listeners.forEach(Runnable::run);
-    }
+  /** Consul has a service of this name. */
+  public synchronized void add(String service) {
+    names.add(service.toLowerCase(Locale.ROOT));
   }
 
   /** The names of all services that Consul has now, in lower case; called by one thread. */
   void onWholeList(Set<String> listed) {
-    boolean first;
     synchronized (this) {
-      first = !complete;
       complete = true;
+      names.addAll(listed);
       if (names.size() > listed.size() + PAST_MAX) {
         names.retainAll(listed);
       }
-    }
-    if (first) {
-      listeners.forEach(Runnable::run);
     }
     if (!listed.equals(stored)) {
       stored = Set.copyOf(listed);
       store.write(stored);
     }
-  }
-
-  /** Calls the listener when the set of names changes, on the thread that changed it. */
-  public void listen(Runnable listener) {
-    listeners.add(listener);
-  }
-
-  public void unlisten(Runnable listener) {
-    listeners.remove(listener);
   }
 }

@@ -9,11 +9,11 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.NodeJson;
@@ -46,23 +46,23 @@ final class NodeDump {
   private final String datacenter;
   private final Map<ServiceEntry, ServiceEntry> known = new HashMap<>();
   private final List<ServiceEntry> entries = new ArrayList<>();
-  private final Set<String> services = new HashSet<>();
+  private final List<NodeEntry> nodes = new ArrayList<>();
 
   /**
-   * Unchanged entries are taken from the previous snapshot, so that the catalog is in memory once.
+   * Unchanged entries are taken from the previous response, so that the catalog is in memory once.
    */
-  NodeDump(String datacenter, CatalogSnapshot previous) {
+  NodeDump(String datacenter, List<ServiceEntry> previous) {
     this.datacenter = datacenter;
-    previous.services().forEach(view -> view.entries().forEach(entry -> known.put(entry, entry)));
+    previous.forEach(entry -> known.put(entry, entry));
   }
 
   List<ServiceEntry> entries() {
     return entries;
   }
 
-  /** The names in lower case, including those of services without a valid instance. */
-  Set<String> services() {
-    return services;
+  /** All nodes. One without instances has its checks; those of others are in their instances. */
+  List<NodeEntry> nodes() {
+    return nodes;
   }
 
   void read(InputStream body) throws IOException {
@@ -72,8 +72,8 @@ final class NodeDump {
       Node node = new Node();
       node.read(in);
       node.addEntries();
-      if (Math.max(entries.size(), services.size()) > HealthAnswer.INSTANCES_MAX) {
-        throw new IOException("more than " + HealthAnswer.INSTANCES_MAX + " instances");
+      if (Math.max(entries.size(), nodes.size()) > HealthAnswer.INSTANCES_MAX) {
+        throw new IOException("more than " + HealthAnswer.INSTANCES_MAX + " instances or nodes");
       }
     }
     in.endArray();
@@ -107,7 +107,6 @@ final class NodeDump {
   /** The parts of one node, which may arrive in any order. */
   private final class Node {
     private final JsonObject fields = new JsonObject();
-    private final Set<String> names = new HashSet<>();
     private final Map<String, ServiceInstance.Builder> instances = new LinkedHashMap<>();
 
     /** By service ID; the node's own checks have the empty one. */
@@ -136,7 +135,6 @@ final class NodeDump {
     }
 
     private void onService(ServiceJson service) {
-      names.add(key(service.service()));
       skipIfInvalid(() -> instances.put(key(service.id()), ServiceMeta.toInstance(service)));
     }
 
@@ -158,10 +156,12 @@ final class NodeDump {
       if (imported) {
         return;
       }
-      services.addAll(names);
       skipIfInvalid(
           () -> {
             NodeEntry node = ConsulJson.readResponse(fields, NodeJson.class).toEntry();
+            List<CheckReport> own =
+                checks.getOrDefault("", List.of()).stream().map(NodeChecks::unmark).toList();
+            nodes.add(instances.isEmpty() ? node.toBuilder().checks(own).build() : node);
             instances.forEach((id, instance) -> skipIfInvalid(() -> add(node, id, instance)));
           });
     }

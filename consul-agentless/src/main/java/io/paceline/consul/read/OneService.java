@@ -1,5 +1,6 @@
 package io.paceline.consul.read;
 
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
@@ -8,10 +9,17 @@ import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.mapping.HealthAnswer;
 import io.paceline.consul.status.ConsulException;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The instances of one service, from {@code /v1/health/service/:name}. */
-public record OneService(String name, ServerGroup servers, SnapshotPublisher publisher)
-    implements CatalogPart {
+record OneService(String name, ServerGroup servers) implements CatalogPart {
+  private static final Pattern PATH_SEGMENT = Pattern.compile("(?!\\.\\.?$)[ -~&&[^/]]{1,255}");
+
+  /** Whether a request can name the service. Servers redirect or reject other paths. */
+  static boolean canRead(String name) {
+    return PATH_SEGMENT.matcher(name).matches();
+  }
+
   @Override
   public List<String> path() {
     return List.of("health", "service", name);
@@ -21,11 +29,8 @@ public record OneService(String name, ServerGroup servers, SnapshotPublisher pub
   public Result read(ConsulAddress server, ConsulRequest request, Cancellation cancellation)
       throws ConsulException {
     ConsulResponse response = servers.at(server, request, cancellation);
-    return new Result(response.headers(), HealthAnswer.parse(response.body()));
-  }
-
-  @Override
-  public void publish(Result result, Cancellation cancellation) {
-    publisher.publish(name, result.entries(), () -> !cancellation.isCancelled());
+    List<ServiceEntry> entries = HealthAnswer.parse(response.body());
+    return new Result(
+        response.headers(), entries, entries.stream().map(ServiceEntry::node).toList());
   }
 }

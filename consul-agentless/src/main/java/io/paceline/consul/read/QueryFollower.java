@@ -1,134 +1,154 @@
 package io.paceline.consul.read;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.concurrent.OwnedThreads;
-import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.Cancellation;
-import io.paceline.consul.client.Pause;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulAddress;
-import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.consul.status.ReadStatus;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-/** Repeats one {@link BlockingQuery} on a thread of its own, and publishes the results. */
-public final class QueryFollower implements Runnable {
+/** Repeats one {@link BlockingQuery} on a thread of its own, and keeps its result. Thread-safe. */
+final class QueryFollower implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(QueryFollower.class);
 
-  /** How often a server that is too far behind is exchanged for another. */
-  private static final long MOVE_NANOS = Duration.ofSeconds(30).toNanos();
+  /**
+   * What the followers of a catalog share.
+   *
+   * @param onChange called after each result and each failure; must not block
+   */
+  record Context(
+      ServerGroup servers, ServerMonitor monitor, ReconnectJitter jitter, Runnable onChange) {}
 
-  private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
-  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
-
-  private final ServerGroup servers;
-  private final BlockingQuery state;
-  private final CatalogPart part;
-  private final ReconnectJitter jitter;
-
-  private final CompletableFuture<Void> first = new CompletableFuture<>();
-  private final Cancellation cancellation = new Cancellation();
-  private final Pause pause = new Pause();
-
-  private @Nullable ConsulAddress server;
-  private long movedAt;
-
-  public QueryFollower(
-      ServerGroup servers, ConsulCatalogConfig config, CatalogPart part, ReconnectJitter jitter) {
-    this.servers = servers;
-    this.part = part;
-    this.jitter = jitter;
-    this.state =
-        new BlockingQuery(
-            part.path(),
-            config.consistency(),
-            config.maxStale(),
-            servers.config(),
-            new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random()),
-            servers.nanoTime());
+  /**
+   * What a follower knows at one moment.
+   *
+   * @param result null before the first
+   * @param failing whether the last request failed
+   */
+  record State(CatalogPart.@Nullable Result result, Freshness freshness, boolean failing) {
+    /** Whether the first request has ended, with or without a result. */
+    boolean isSettled() {
+      return result != null || failing;
+    }
   }
 
-  public QueryFollower start() {
-    OwnedThreads.daemon("paceline-consul-watch-" + part.path().get(part.path().size() - 1), this)
-        .start();
+  private final Context context;
+  private final CatalogPart part;
+  private final BlockingQuery query;
+
+  // guarded by this
+  private CatalogPart.@Nullable Result result;
+  private Cancellation step = new Cancellation(); // of the current request or pause
+  private @Nullable ConsulAddress asked; // null during a pause
+  private boolean closed;
+
+  private boolean warned; // owned by the thread
+
+  QueryFollower(Context context, CatalogPart part, BlockingQuery query) {
+    this.context = context;
+    this.part = part;
+    this.query = query;
+  }
+
+  QueryFollower start() {
+    String subject = part.path().get(part.path().size() - 1);
+    OwnedThreads.daemon("paceline-consul-watch-" + subject, this::run).start();
     return this;
   }
 
-  /** Completed when the first result is published; cancelled by closing. */
-  public CompletableFuture<Void> first() {
-    return first;
+  synchronized State state() {
+    LeaderContact probed = context.monitor().contact();
+    if (probed != null) {
+      query.onProbe(probed);
+    }
+    return new State(result, query.freshness(now()), query.isFailing());
   }
 
-  public ReadStatus freshness() {
-    return state.freshness(servers.nanoTime());
+  /** Aborts a request to a server that is no longer the selected one. */
+  synchronized void leaveReplacedServer() {
+    if (asked != null && !asked.equals(context.monitor().server())) {
+      step.cancel();
+    }
+  }
+
+  /** Ends the backoff after a failure. */
+  synchronized void retryNow() {
+    if (asked == null && query.isFailing()) {
+      step.cancel();
+    }
+  }
+
+  private void run() {
+    long backoffNanos = 0;
+    while (!isClosed()) {
+      nextStep(null).sleep(backoffNanos);
+      nextStep(null).sleep(query.reserve(now()));
+      backoffNanos = ask(context.monitor().server());
+      context.onChange().run();
+    }
+  }
+
+  private synchronized Cancellation nextStep(@Nullable ConsulAddress server) {
+    asked = server;
+    if (!closed) {
+      step = new Cancellation();
+    }
+    return step;
+  }
+
+  /** Sends one request and returns the delay before the next. */
+  private long ask(ConsulAddress server) {
+    Cancellation cancellation = nextStep(server);
+    if (cancellation.isCancelled()) {
+      return 0;
+    }
+    try {
+      onResult(part.read(server, query.next(server, now()), cancellation));
+      return 0;
+    } catch (ConsulException e) {
+      return cancellation.isCancelled() ? 0 : onFailure(server, e);
+    } catch (RuntimeException e) {
+      return onFailure(server, new ConsulException(Kind.BAD_RESPONSE, e.toString(), e));
+    }
+  }
+
+  private synchronized void onResult(CatalogPart.Result found) throws ConsulException {
+    query.onAnswer(now(), found.headers(), found.entries());
+    if (!query.isDoubtful()) {
+      result = found;
+      warned = false;
+    }
+  }
+
+  private long onFailure(ConsulAddress server, ConsulException e) {
+    // Faults of a server are logged once for all queries. These concern only this query.
+    boolean ownFault = !ServerGroup.mayWorkElsewhere(e) && e.kind() != Kind.CANCELLED;
+    log.atLevel(ownFault && !warned ? Level.WARN : Level.DEBUG)
+        .log("could not read {} from Consul; retrying: {}", query, e.getMessage());
+    warned |= ownFault;
+    if (ServerGroup.mayWorkElsewhere(e)) {
+      context.monitor().onFailure(server);
+    }
+    long spread = e.kind() == Kind.UNREACHABLE ? context.jitter().onBroken(now()) : 0;
+    return query.onFailure(now(), e) + spread;
+  }
+
+  private long now() {
+    return context.servers().nanoTime();
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
   }
 
   @Override
-  public void run() {
-
-    try {
-      long wait = state.reserve(servers.nanoTime());
-      while (pause.forNanos(wait)) {
-        wait = Math.max(ask(), state.reserve(servers.nanoTime()));
-      }
-    } catch (RuntimeException | Error e) {
-      log.error("stopped following {}: internal error", state, e);
-      first.completeExceptionally(e);
-      throw e;
-    } finally {
-
-      first.cancel(false);
-    }
-  }
-
-  /** Sends one request and returns the minimum delay before the next. */
-  private long ask() {
-    long asked = servers.nanoTime();
-    try {
-      ConsulAddress at = server(asked);
-      CatalogPart.Result result = part.read(at, state.next(at), cancellation);
-      state.onAnswer(servers.nanoTime(), result.headers(), result.entries());
-      if (!state.isDoubtful()) {
-        part.publish(result, cancellation);
-        first.complete(null);
-      }
-      return 0;
-    } catch (ConsulException e) {
-      return onFailure(asked, e);
-    }
-  }
-
-  private ConsulAddress server(long now) {
-    boolean move = state.shouldMove() && now - movedAt >= MOVE_NANOS;
-    if (server == null || move) {
-      server = servers.pick(server);
-      movedAt = now;
-    }
-    return server;
-  }
-
-  private long onFailure(long asked, ConsulException e) {
-    if (e.kind() == Kind.CANCELLED) {
-      return 0;
-    }
-
-    long now = servers.nanoTime();
-    log.debug("could not read {}; retrying: {}", state, e.getMessage());
-    if (e.kind() != Kind.OVERLOADED) {
-      server = servers.pick(server);
-      movedAt = now;
-    }
-    long broken = e.kind() == Kind.UNREACHABLE ? jitter.onBroken(now) : 0;
-    return state.onFailure(now - asked, e) + broken;
-  }
-
-  public void close() {
-    pause.close();
-    cancellation.cancel();
+  public synchronized void close() {
+    closed = true;
+    step.cancel();
   }
 }

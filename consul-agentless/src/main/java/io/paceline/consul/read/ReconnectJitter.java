@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
  * Spreads reconnects over 5 s when many watches fail at once, as after a server restart.
  * Thread-safe.
  */
-public final class ReconnectJitter {
+final class ReconnectJitter {
   private static final int MANY = 10;
   private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long SPREAD_NANOS = Duration.ofSeconds(5).toNanos();
@@ -16,7 +16,7 @@ public final class ReconnectJitter {
   private long windowStart;
   private int broken;
 
-  public ReconnectJitter(RandomGenerator random) {
+  ReconnectJitter(RandomGenerator random) {
     this.random = random;
   }
 

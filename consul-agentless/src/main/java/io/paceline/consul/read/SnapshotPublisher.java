@@ -1,33 +1,42 @@
 package io.paceline.consul.read;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
+
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.collect.AsciiTrie;
+import io.paceline.consul.read.CatalogPart.Result;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Combines the results of several followers into one catalog. A node is visible as long as Consul
- * has an instance on it. Thread-safe.
- */
+/** Turns the results of the queries into snapshots. Names are in lower case. Thread-safe. */
 public final class SnapshotPublisher {
+  private static final Freshness NOT_FOLLOWED = Freshness.unknown("not yet read from Consul");
+
   private final CatalogWatches watches = new CatalogWatches();
   private final SnapshotBuilder builder = new SnapshotBuilder();
-  private final Map<String, List<ServiceEntry>> services =
-      new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private final Map<String, Integer> instancesOfNode = new HashMap<>();
 
-  private boolean whole;
+  private List<Result> shown = List.of();
+  private Map<String, List<ServiceEntry>> services = Map.of();
+  private Set<String> withOwnFreshness = Set.of();
   private @Nullable OwnInstances own;
+
+  public SnapshotPublisher() {
+    builder.freshness(NOT_FOLLOWED);
+    publish();
+  }
 
   public CatalogWatches watches() {
     return watches;
@@ -37,31 +46,28 @@ public final class SnapshotPublisher {
     return watches.snapshot();
   }
 
-  /** As {@link #publish(String, List)}, unless their follower has been closed meanwhile. */
-  synchronized void publish(String service, List<ServiceEntry> entries, BooleanSupplier wanted) {
-    if (wanted.getAsBoolean()) {
-      publish(service, entries);
-    }
+  /** Shows the services that have a query each. Any other is unknown. */
+  synchronized void show(Map<String, QueryFollower.State> queries) {
+    Map<String, Freshness> freshness = new HashMap<>();
+    List<Result> results = new ArrayList<>();
+    new TreeMap<>(queries)
+        .forEach(
+            (name, state) -> {
+              freshness.put(name, state.freshness());
+              Optional.ofNullable(state.result()).ifPresent(results::add);
+            });
+    Freshness all = freshness.remove(Interest.ALL);
+    builder.freshness(all == null ? NOT_FOLLOWED : all);
+    builder.freshnessOfUnlisted(Freshness.CURRENT);
+    update(results, freshness);
   }
 
-  /** These are all instances of the service now. Ignored after {@link #publishAll}. */
-  public synchronized void publish(String service, List<ServiceEntry> entries) {
-    if (!whole) {
-      replace(service, entries);
-      watches.publish(builder.snapshot());
-    }
-  }
-
-  /** These are all instances of all services now. */
-  synchronized void publishAll(List<ServiceEntry> entries) {
-    whole = true;
-    Map<String, List<ServiceEntry>> byService = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    for (ServiceEntry entry : entries) {
-      byService.computeIfAbsent(entry.instance().service(), name -> new ArrayList<>()).add(entry);
-    }
-    services.keySet().forEach(name -> byService.putIfAbsent(name, List.of()));
-    byService.forEach(this::replace);
-    watches.publish(builder.snapshot());
+  /** Shows everything. A service that is missing is unknown if ACLs have hidden something. */
+  synchronized void showAll(Result all, Freshness freshness) {
+    builder.freshness(freshness);
+    builder.freshnessOfUnlisted(
+        all.headers().filteredByAcls() ? BlockingQuery.DENIED : Freshness.CURRENT);
+    update(List.of(all), Map.of());
   }
 
   /** Applies the instances of this process to all results, until it is called with null. */
@@ -70,44 +76,62 @@ public final class SnapshotPublisher {
     own = now;
     Collection<String> changed =
         before == null || now == null ? services.keySet() : now.changedSince(before);
-    changed.forEach(this::show);
-    CatalogSnapshot next = builder.snapshot();
-    if (next.version() != current().version()) { // the mirror would wake itself indefinitely
-      watches.publish(next);
-    }
+    changed.forEach(service -> showService(AsciiTrie.lowerCase(service)));
+    publish();
   }
 
-  private void replace(String service, List<ServiceEntry> entries) {
-    List<ServiceEntry> before = services.getOrDefault(service, List.of());
-    if (before.equals(entries)) {
-      return;
+  private void update(List<Result> results, Map<String, Freshness> freshness) {
+    withOwnFreshness.stream()
+        .filter(name -> !freshness.containsKey(name))
+        .forEach(builder::resetFreshness);
+    withOwnFreshness = freshness.keySet();
+    freshness.forEach(builder::freshness);
+    if (!results.equals(shown)) {
+      replaceServices(results);
+      replaceNodes(results);
     }
-    entries.forEach(entry -> count(entry.node(), 1));
-    before.forEach(entry -> count(entry.node(), -1));
-    if (entries.isEmpty()) {
-      services.remove(service);
-    } else {
-      services.put(service, entries);
-    }
-    show(service);
+    shown = results;
+    publish();
   }
 
-  private void show(String service) {
-    List<ServiceEntry> entries = services.getOrDefault(service, List.of());
+  private void replaceServices(List<Result> results) {
+    Map<String, List<ServiceEntry>> before = services;
+    services =
+        results.stream()
+            .flatMap(result -> result.entries().stream())
+            .collect(groupingBy(entry -> AsciiTrie.lowerCase(entry.instance().service())));
+    before.keySet().stream().filter(name -> !services.containsKey(name)).forEach(this::showService);
+    services.forEach(
+        (name, entries) -> {
+          if (!entries.equals(before.get(name))) {
+            showService(name);
+          }
+        });
+  }
+
+  private void showService(String name) {
+    List<ServiceEntry> entries = services.getOrDefault(name, List.of());
     builder.replace(
-        service,
+        name,
         own == null
             ? entries
             : entries.stream().map(own::update).flatMap(Optional::stream).toList());
   }
 
-  private void count(NodeEntry node, int change) {
-    int instances = instancesOfNode.merge(node.name(), change, Integer::sum);
-    if (instances == 0) {
-      instancesOfNode.remove(node.name());
-      builder.removeNode(node.name());
-    } else if (change > 0) {
-      builder.putNode(node);
+  private void replaceNodes(List<Result> results) {
+    List<NodeEntry> nodes = results.stream().flatMap(result -> result.nodes().stream()).toList();
+    Set<String> names = nodes.stream().map(NodeEntry::name).collect(toSet());
+    current().nodes().stream()
+        .map(NodeEntry::name)
+        .filter(name -> !names.contains(name))
+        .forEach(builder::removeNode);
+    nodes.forEach(builder::putNode);
+  }
+
+  private void publish() {
+    CatalogSnapshot next = builder.snapshot();
+    if (next.version() != current().version()) { // the mirror would wake itself indefinitely
+      watches.publish(next);
     }
   }
 }

@@ -22,7 +22,9 @@ public final class ConsulException extends Exception {
     SERVER_ERROR,
     /** 429: too many connections or requests for this server. */
     RATE_LIMITED,
-    /** 503: the leader is overloaded. Other servers would forward to the same leader. */
+    /**
+     * Consul's own 503: the leader is overloaded. Other servers would forward to the same leader.
+     */
     OVERLOADED,
     /** 403, or a response whose results were all filtered by ACLs. */
     DENIED,

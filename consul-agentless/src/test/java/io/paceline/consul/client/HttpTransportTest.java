@@ -39,7 +39,7 @@ final class HttpTransportTest {
   private static final ConsulRequest READ = ConsulRequest.get(LONG, "status", "leader");
   private static final String SECRET = "7d2f6a0e-secret";
 
-  private final Pause over = new Pause();
+  private final Cancellation over = new Cancellation();
   private ScriptedServer server;
   private HttpTransport transport;
 
@@ -56,7 +56,7 @@ final class HttpTransportTest {
 
   @AfterEach
   void stop() throws IOException {
-    over.close();
+    over.cancel();
     transport.close();
     server.close();
   }
@@ -180,7 +180,7 @@ final class HttpTransportTest {
           while (true) { // each byte starts a socket's own time-out again
             out.write('x');
             out.flush();
-            over.forNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            over.sleep(TimeUnit.MILLISECONDS.toNanos(20));
           }
         });
     ConsulException e = failure(ConsulRequest.get(Duration.ofMillis(300), "status", "leader"));

@@ -83,12 +83,23 @@ final class ServerGroupTest {
 
   @Test
   void what_no_other_server_would_answer_better_is_asked_once() {
-    for (int status : new int[] {400, 403, 404, 409, 503}) {
+    for (int status : new int[] {400, 403, 404, 409}) {
       List.of("a", "b", "c").forEach(host -> statuses.put(host, status));
       asked.clear();
       failure();
       assertThat(asked).as("%d", status).hasSize(1);
     }
+  }
+
+  @Test
+  void status_503_of_a_proxy_fails_over_but_that_of_consul_does_not() {
+    List.of("a", "b", "c").forEach(host -> statuses.put(host, 503));
+    failure();
+    assertThat(asked).hasSize(3);
+    ConsulResponse own =
+        new ConsulResponse(
+            503, "rate limit exceeded, try again later", ConsulResponse.Headers.NONE);
+    assertThat(own.failure()).isEqualTo(Kind.OVERLOADED);
   }
 
   @Test

@@ -3,24 +3,28 @@ package io.paceline.consul.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.ManualClock;
 import io.paceline.consul.client.Backoff;
+import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.config.ConsulAddress;
+import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.read.BlockingQuery.ConsulIndex;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
-import io.paceline.consul.status.ReadStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The rules of blocking queries, in virtual time. */
@@ -39,9 +43,9 @@ final class BlockingQueryTest {
   private BlockingQuery followed(ReadConsistency consistency) {
     return new BlockingQuery(
         List.of("health", "service", "web"),
-        consistency,
-        Duration.ofSeconds(30),
+        ConsulCatalogConfig.builder().consistency(consistency).build(),
         ConsulConfig.of("a"),
+        new AtomicLong(55_000),
         new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30), new SplittableRandom(1)),
         clock.getAsLong());
   }
@@ -67,6 +71,28 @@ final class BlockingQueryTest {
         OptionalLong.empty());
   }
 
+  private ConsulRequest ask(ConsulAddress server) {
+    return web.next(server, clock.getAsLong());
+  }
+
+  private void failAfter(Duration took, ConsulException e) {
+    clock.advance(took);
+    web.onFailure(clock.getAsLong(), e);
+  }
+
+  private Freshness freshness() {
+    return web.freshness(clock.getAsLong());
+  }
+
+  private void probe(ConsulAddress server, boolean leaderKnown) {
+    web.onProbe(new LeaderContact(server, clock.getAsLong(), leaderKnown, Duration.ZERO));
+  }
+
+  @BeforeEach
+  void askFirstServer() {
+    ask(A);
+  }
+
   private boolean answer(ConsulResponse.Headers headers, List<ServiceEntry> found)
       throws ConsulException {
     return web.onAnswer(clock.getAsLong(), headers, found);
@@ -74,48 +100,47 @@ final class BlockingQueryTest {
 
   @Test
   void first_query_does_not_block_and_later_ones_go_on_at_the_index() throws ConsulException {
-    assertThat(web.next(A).target()).isEqualTo("/v1/health/service/web?stale");
+    assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?stale");
     answer(index(42), ONE);
-    assertThat(web.next(A).target())
-        .isEqualTo("/v1/health/service/web?stale&index=42&wait=55000ms");
-    assertThat(web.next(A).deadline()).isGreaterThan(Duration.ofMillis(55_000 * 17 / 16));
+    assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?stale&index=42&wait=55000ms");
+    assertThat(ask(A).deadline()).isGreaterThan(Duration.ofMillis(55_000 * 17 / 16));
   }
 
   @Test
   void index_that_goes_backwards_is_missing_or_zero_does_not_block_indefinitely()
       throws ConsulException {
-    web.next(A);
+    ask(A);
     answer(index(42), ONE);
     answer(index(7), ONE);
-    assertThat(web.next(A).isBlocking()).isFalse();
+    assertThat(ask(A).isBlocking()).isFalse();
     answer(index(0), ONE);
-    assertThat(web.next(A).target()).contains("index=1&");
+    assertThat(ask(A).target()).contains("index=1&");
     answer(headers(-1, true, 0, false), ONE);
-    assertThat(web.next(A).isBlocking()).isFalse();
+    assertThat(ask(A).isBlocking()).isFalse();
   }
 
   @Test
   void index_of_one_server_is_never_shown_to_another() throws ConsulException {
-    web.next(A);
+    ask(A);
     answer(index(42), ONE);
-    assertThat(web.next(B).isBlocking()).isFalse();
+    assertThat(ask(B).isBlocking()).isFalse();
   }
 
   @Test
   void failure_loses_nothing_that_was_known_and_starts_over() throws ConsulException {
-    web.next(A);
+    ask(A);
     assertThat(answer(index(42), ONE)).isTrue();
-    web.onFailure(0, broken());
-    assertThat(web.next(A).isBlocking()).isFalse();
+    failAfter(Duration.ZERO, broken());
+    assertThat(ask(A).isBlocking()).isFalse();
     assertThat(answer(index(50), ONE)).as("the same content is no change").isFalse();
   }
 
   @Test
   void overloaded_server_is_asked_on_where_it_was() throws ConsulException {
-    web.next(A);
+    ask(A);
     answer(index(42), ONE);
-    web.onFailure(0, new ConsulException(Kind.OVERLOADED, "503"));
-    assertThat(web.next(A).target()).contains("index=42");
+    failAfter(Duration.ZERO, new ConsulException(Kind.OVERLOADED, "503"));
+    assertThat(ask(A).target()).contains("index=42");
   }
 
   @Test
@@ -136,16 +161,16 @@ final class BlockingQueryTest {
   @Test
   void list_that_becomes_empty_at_once_is_believed_when_the_leader_says_the_same()
       throws ConsulException {
-    web.next(A);
+    ask(A);
     answer(index(1), ONE);
     assertThat(answer(index(2), List.of())).isFalse();
-    assertThat(web.next(A).target()).isEqualTo("/v1/health/service/web?consistent");
+    assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?consistent");
     assertThat(answer(index(9), ONE)).as("a false alarm").isFalse();
-    assertThat(web.next(A).target()).as("where this server is").contains("stale&index=2&");
+    assertThat(ask(A).target()).as("where this server is").contains("stale&index=2&");
 
     assertThat(answer(index(3), List.of())).isFalse();
-    web.onFailure(0, new ConsulException(Kind.SERVER_ERROR, "No cluster leader"));
-    assertThat(web.next(A).target()).as("from the start").endsWith("stale");
+    failAfter(Duration.ZERO, new ConsulException(Kind.SERVER_ERROR, "No cluster leader"));
+    assertThat(ask(A).target()).as("from the start").endsWith("stale");
     assertThat(answer(index(3), List.of())).isFalse();
     assertThat(answer(index(9), List.of())).as("confirmed").isTrue();
   }
@@ -153,9 +178,9 @@ final class BlockingQueryTest {
   @Test
   void older_state_of_another_server_is_not_shown_without_the_leader() throws ConsulException {
     answer(index(42), List.of(entry("web-1"), entry("web-2")));
-    web.next(B);
+    ask(B);
     assertThat(answer(index(7), ONE)).isFalse();
-    assertThat(web.next(B).target()).endsWith("consistent");
+    assertThat(ask(B).target()).endsWith("consistent");
     assertThat(answer(index(7), ONE)).as("a snapshot was restored").isTrue();
   }
 
@@ -190,7 +215,7 @@ final class BlockingQueryTest {
     int inFirstMinute = 0;
     while (clock.elapsed().compareTo(Duration.ofMinutes(3)) < 0) {
       clock.advance(Duration.ofNanos(web.reserve(clock.getAsLong())));
-      web.next(A);
+      ask(A);
       answer(index(7), ONE);
       requests++;
       inFirstMinute += clock.elapsed().compareTo(Duration.ofMinutes(1)) < 0 ? 1 : 0;
@@ -203,61 +228,85 @@ final class BlockingQueryTest {
   void connection_cut_twice_after_the_same_time_shortens_the_wait() throws ConsulException {
     Duration cut = Duration.ofSeconds(30);
     for (int i = 0; i < 2; i++) {
-      web.next(A);
+      ask(A);
       answer(index(42), ONE);
-      assertThat(web.next(A).target()).contains("wait=55000ms");
-      web.onFailure(cut.toNanos(), broken());
+      assertThat(ask(A).target()).contains("wait=55000ms");
+      failAfter(cut, i == 0 ? broken() : new ConsulException(Kind.SERVER_ERROR, "504"));
     }
-    web.next(A);
+    ask(A);
     answer(index(42), ONE);
-    assertThat(web.next(A).target()).contains("wait=24000ms");
+    assertThat(ask(A).target()).contains("wait=24000ms");
   }
 
   @Test
   void wait_is_not_shortened_below_10_s_nor_by_a_server_that_just_goes_down()
       throws ConsulException {
     for (long seconds : new long[] {6, 6, 6, 6, 1, 1, 0, 0}) {
-      web.next(A);
+      ask(A);
       answer(index(42), ONE);
-      web.next(A);
-      web.onFailure(Duration.ofSeconds(seconds).toNanos(), broken());
+      ask(A);
+      failAfter(Duration.ofSeconds(seconds), broken());
     }
-    web.next(A);
+    ask(A);
     answer(index(42), ONE);
-    assertThat(web.next(A).target()).contains("wait=10000ms");
+    assertThat(ask(A).target()).contains("wait=10000ms");
   }
 
   @Test
   void view_is_stale_when_the_server_is_behind_or_has_no_leader() throws ConsulException {
+    assertThat(freshness().isUnknown()).isTrue();
     answer(headers(1, true, 29_000, false), ONE);
-    assertThat(web.freshness(clock.getAsLong()).stale()).isFalse();
+    assertThat(freshness().isCurrent()).isTrue();
     answer(headers(1, true, 31_000, false), ONE);
-    assertThat(web.freshness(clock.getAsLong()).stale()).isTrue();
-    assertThat(web.shouldMove()).isTrue();
+    assertThat(freshness().isStale()).isTrue();
     answer(headers(1, false, 0, false), ONE);
-    assertThat(web.freshness(clock.getAsLong()).stale()).isTrue();
+    assertThat(freshness().reason()).isEqualTo("Consul has no leader");
   }
 
   @Test
   void known_leader_means_nothing_on_a_default_read() throws ConsulException {
     BlockingQuery fresh = followed(ReadConsistency.DEFAULT);
+    fresh.next(A, clock.getAsLong());
     fresh.onAnswer(clock.getAsLong(), headers(1, false, 0, false), ONE);
-    assertThat(fresh.freshness(clock.getAsLong()).stale()).isFalse();
+    assertThat(fresh.freshness(clock.getAsLong()).isCurrent()).isTrue();
   }
 
   @Test
-  void view_ages_while_servers_are_away_and_counts_as_stale_after_max_stale()
+  void view_is_stale_after_max_stale_without_a_response_and_then_stays_the_same()
       throws ConsulException {
     answer(index(1), ONE);
-    web.onFailure(0, broken());
+    long answered = clock.getAsLong();
     clock.advance(Duration.ofSeconds(20));
-    assertThat(web.freshness(clock.getAsLong()))
-        .isEqualTo(ReadStatus.of(true, Duration.ofSeconds(20), false, Optional.of("EOF")));
-    clock.advance(Duration.ofSeconds(20));
-    assertThat(web.freshness(clock.getAsLong()).stale()).isTrue();
+    assertThat(freshness().isCurrent()).isTrue();
+    for (int i = 0; i < 2; i++) {
+      clock.advance(Duration.ofSeconds(20));
+      assertThat(freshness()).isEqualTo(Freshness.stale(answered, "no response from Consul"));
+    }
     answer(index(2), ONE);
-    assertThat(web.freshness(clock.getAsLong()))
-        .isEqualTo(ReadStatus.of(true, Duration.ZERO, false, Optional.empty()));
+    assertThat(freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void probe_confirms_only_a_query_that_is_following_the_probed_server() throws ConsulException {
+    answer(index(1), ONE);
+    clock.advance(Duration.ofSeconds(40));
+    probe(B, true);
+    assertThat(freshness().isStale()).isTrue();
+    probe(A, true);
+    assertThat(freshness().isCurrent()).isTrue();
+    failAfter(Duration.ofSeconds(40), broken());
+    probe(A, true);
+    assertThat(freshness().isStale()).isTrue();
+  }
+
+  @Test
+  void headers_of_a_query_that_timed_out_do_not_replace_a_newer_probe() throws ConsulException {
+    answer(index(1), ONE);
+    ask(A);
+    clock.advance(Duration.ofSeconds(55));
+    probe(A, false);
+    answer(index(1), ONE);
+    assertThat(freshness().isStale()).isTrue();
   }
 
   @Test

@@ -30,14 +30,14 @@ final class ConsulNamesTest {
   private final RecordingStore store = new RecordingStore();
 
   @Test
-  void every_name_is_consuls_until_the_whole_list_was_read() {
+  void names_are_incomplete_until_the_whole_list_was_read() {
     ConsulNames names = new ConsulNames(store);
-    assertThat(names.owns("invented")).isTrue();
+    assertThat(names.isComplete()).isFalse();
     names.add("db");
-    assertThat(names.owns("invented")).isTrue();
+    assertThat(names.isComplete()).isFalse();
     names.onWholeList(Set.of("db"));
-    assertThat(names.owns("invented")).isFalse();
-    assertThat(names.owns("DB")).isTrue();
+    assertThat(names.isComplete()).isTrue();
+    assertThat(names.contains("DB")).isTrue();
   }
 
   @Test
@@ -46,7 +46,7 @@ final class ConsulNamesTest {
     names.add("db");
     names.onWholeList(Set.of("db"));
     names.onWholeList(Set.of("other"));
-    assertThat(names.owns("db")).isTrue();
+    assertThat(names.contains("db")).isTrue();
   }
 
   @Test
@@ -58,8 +58,8 @@ final class ConsulNamesTest {
     assertThat(store.written).as("written when it changes").containsExactly(Set.of("db"));
 
     ConsulNames restarted = new ConsulNames(store);
-    assertThat(restarted.owns("db")).isTrue();
-    assertThat(restarted.owns("only-gossip")).isFalse();
+    assertThat(restarted.contains("db")).isTrue();
+    assertThat(restarted.contains("only-gossip")).isFalse();
   }
 
   @Test
@@ -73,26 +73,7 @@ final class ConsulNamesTest {
     names.onWholeList(jobs);
     names.add("db");
     names.onWholeList(Set.of("db"));
-    assertThat(names.owns("db")).isTrue();
-    assertThat(names.owns("job-1")).isFalse();
-  }
-
-  @Test
-  void listener_is_called_when_other_names_are_consuls_than_before() {
-    ConsulNames names = new ConsulNames(store);
-    List<String> calls = new ArrayList<>();
-    Runnable listener = () -> calls.add("called");
-    names.listen(listener);
-    names.add("db");
-    assertThat(calls).as("every name still is").isEmpty();
-    names.onWholeList(Set.of("db"));
-    names.onWholeList(Set.of("db"));
-    assertThat(calls).hasSize(1);
-    names.add("web");
-    names.add("web");
-    assertThat(calls).hasSize(2);
-    names.unlisten(listener);
-    names.add("other");
-    assertThat(calls).hasSize(2);
+    assertThat(names.contains("db")).isTrue();
+    assertThat(names.contains("job-1")).isFalse();
   }
 }

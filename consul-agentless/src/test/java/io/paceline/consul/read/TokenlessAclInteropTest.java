@@ -2,16 +2,12 @@ package io.paceline.consul.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.paceline.consul.client.Cancellation;
-import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
-import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,11 +30,10 @@ final class TokenlessAclInteropTest {
   void a_hidden_name_is_not_left_to_gossip(String defaultPolicy) throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev(ACLS.formatted(defaultPolicy));
         ServerGroup servers = ServerGroup.of(ConsulConfig.of(consul.http()))) {
-      ConsulAddress server = ConsulAddress.parse(consul.http());
       consul.put(
           "/v1/catalog/register",
           "{\"Node\":\"ext\",\"Address\":\"10.9.9.9\",\"Service\":{\"Service\":\"db\"}}");
-      assertThat(readNames(servers, server).isComplete())
+      assertThat(readNames(servers).isComplete())
           .as("known to be complete while nothing is hidden")
           .isEqualTo(defaultPolicy.equals("allow"));
 
@@ -47,17 +42,13 @@ final class TokenlessAclInteropTest {
       consul.put("/v1/agent/token/default", "{\"Token\":\"\"}");
       assertThat(consul.get("/v1/catalog/services")).contains("consul").doesNotContain("db");
 
-      assertThat(readNames(servers, server).owns("db")).isTrue();
+      assertThat(readNames(servers).isComplete()).isFalse();
     }
   }
 
-  private static ConsulNames readNames(ServerGroup servers, ConsulAddress server)
-      throws ConsulException {
+  private static ConsulNames readNames(ServerGroup servers) throws ConsulException {
     ConsulNames names = new ConsulNames(ServiceNameStore.NONE);
-    AllServices all = new AllServices(servers, new SnapshotPublisher(), names);
-    ConsulRequest request =
-        ConsulRequest.get(Duration.ofSeconds(30), all.path().toArray(String[]::new));
-    all.publish(all.read(server, request, new Cancellation()), new Cancellation());
+    new NameList(servers, names, () -> {}).read();
     return names;
   }
 }

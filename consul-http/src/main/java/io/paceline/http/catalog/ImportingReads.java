@@ -32,7 +32,7 @@ public final class ImportingReads {
     return call ->
         asksForLinked(call)
             ? importing(RemoteCatalogs.ALL, call, read)
-            : local(ServiceCatalog.NO_SERVICE, agent.catalog().freshness(), call, read);
+            : local(ServiceCatalog.LISTS, agent.catalog().freshness(), call, read);
   }
 
   /** For a read of the service in the path, in the datacenter in {@code ?dc=}. */

@@ -56,7 +56,7 @@ interface Zone {
     /** Makes the result depend on the lists of all nodes and services. */
     void dependOnLists() {
       if (catalog.freshness().isUnknown()) {
-        loads.start(ServiceCatalog.NO_SERVICE, true);
+        loads.start(ServiceCatalog.LISTS, true);
       }
       read.add(catalog.freshness());
     }

@@ -199,7 +199,7 @@ public final class Agent implements AutoCloseable {
                 metrics.add(metric("registered", Map.of(), Metric.Kind.GAUGE, registered)));
     consul
         .catalog()
-        .map(read -> read.staleness().toSeconds())
+        .map(read -> read.snapshot().freshness().age().toSeconds())
         .ifPresent(
             seconds ->
                 metrics.add(metric("staleness.seconds", Map.of(), Metric.Kind.GAUGE, seconds)));

@@ -1,0 +1,293 @@
+package io.paceline.consul.read;
+
+import static io.paceline.consul.read.Interest.ALL;
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.Subscription;
+import io.paceline.collect.AsciiTrie;
+import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.LoggingScheduler;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.client.Backoff;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.client.WireRequest;
+import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.read.QueryFollower.State;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The blocking queries of a catalog (ADR 77). After every change, and once a second, it makes the
+ * running queries match the clients' {@link Interest} and publishes what they know.
+ *
+ * <p>Each wanted service has a query of its own. One query for everything replaces them while a
+ * client wants everything, or while there are too many.
+ *
+ * <p>Thread-safe; no method blocks. A dedicated thread starts and ends the queries.
+ */
+public final class Followers implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Followers.class);
+
+  /** Each takes a connection. Four remain for the query for everything, and for aborted ones. */
+  static final int SINGLES_MAX = WireRequest.Pool.WATCHES.connections() - 4;
+
+  private static final Duration LOAD_WAIT = Duration.ofSeconds(1);
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
+  private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
+
+  private final ServerGroup servers;
+  private final ConsulCatalogConfig config;
+  private final SnapshotPublisher publisher;
+  private final Interest interest;
+  private final ServerMonitor monitor;
+  private final QueryFollower.Context context;
+  private final AtomicLong waitMillis;
+
+  private final LoggingScheduler loop =
+      new LoggingScheduler(new OwnedThreads("paceline-consul-catalog"));
+  private final CoalescedTask update =
+      new CoalescedTask("Consul's catalog", () -> this.update.call(this::reconcile), loop);
+  private final Consumer<CompletableFuture<Void>> onFirstLookup = this::startWait;
+  private final CompletableFuture<Void> ready = new CompletableFuture<>();
+
+  /** Whether the query for everything is wanted and published, so that no lookup has to wait. */
+  private volatile boolean showsAll;
+
+  private volatile boolean closed;
+
+  // guarded by this
+  private final Map<String, QueryFollower> running = new HashMap<>();
+  private boolean wasInContact;
+
+  private Followers(ServerGroup servers, ConsulCatalogConfig config, SnapshotPublisher publisher) {
+    loop.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close()
+    this.servers = servers;
+    this.config = config;
+    this.publisher = publisher;
+    this.interest = new Interest(config.idle(), servers::nanoTime);
+    this.monitor = new ServerMonitor(servers, config.maxStale(), update::wake);
+    this.context =
+        new QueryFollower.Context(
+            servers, monitor, new ReconnectJitter(servers.random()), update::wake);
+    this.waitMillis = new AtomicLong(servers.config().blockingQueryWait().toMillis());
+  }
+
+  /** Starts following the configured services. */
+  public static Followers start(
+      ServerGroup servers, ConsulCatalogConfig config, SnapshotPublisher publisher) {
+    Followers followers = new Followers(servers, config, publisher);
+    followers.configured().forEach(followers.interest::onWatch);
+    followers.monitor.start();
+    var unused =
+        followers.loop.scheduleWithFixedDelay(
+            followers.update::wake, 0, TICK.toNanos(), TimeUnit.NANOSECONDS);
+    return followers;
+  }
+
+  private List<String> configured() {
+    return config.followAll()
+        ? List.of(ALL)
+        : config.services().stream().map(Followers::key).toList();
+  }
+
+  /** Completes when a server has responded and the configured services are published. */
+  public CompletableFuture<Void> ready() {
+    return ready.copy();
+  }
+
+  /** Follows a service for the idle time; completes as {@code ServiceCatalog.load} does. */
+  public CompletableFuture<Void> load(String service) {
+    CompletableFuture<Void> wait = interest.onLookup(key(service), onFirstLookup);
+    return wait.isDone() || showsAll || closed ? Futures.DONE : wait.copy();
+  }
+
+  private void startWait(CompletableFuture<Void> wait) {
+    if (!showsAll) {
+      var unused = loop.schedule(() -> end(wait), LOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS);
+      update.wake();
+    }
+  }
+
+  /** Follows a service until the subscription is closed. */
+  public Subscription retain(String service) {
+    String name = key(service);
+    interest.onWatch(name);
+    update.wake();
+    AtomicBoolean open = new AtomicBoolean(true);
+    return () -> {
+      if (open.getAndSet(false)) {
+        interest.onUnwatch(name);
+        update.wake();
+      }
+    };
+  }
+
+  private static String key(String service) {
+    return service.equals(ServiceCatalog.LISTS) ? ALL : AsciiTrie.lowerCase(service);
+  }
+
+  private synchronized void reconcile() {
+    if (closed) {
+      return;
+    }
+    followMonitor();
+    Set<String> wanted = wanted();
+    Map<String, State> states = new HashMap<>();
+    running.forEach((name, follower) -> states.put(name, follower.state()));
+    endUnwanted(wanted, states);
+    startWanted(wanted, states);
+
+    State all = states.get(ALL);
+    if (all != null && all.result() != null) {
+      publisher.showAll(all.result(), all.freshness());
+      showsAll = wanted.contains(ALL);
+    } else {
+      publisher.show(states);
+    }
+    endWaits(states);
+  }
+
+  private void followMonitor() {
+    boolean inContact = monitor.isInContact();
+    running.values().forEach(QueryFollower::leaveReplacedServer);
+    if (inContact && !wasInContact) {
+      running.values().forEach(QueryFollower::retryNow);
+    }
+    wasInContact = inContact;
+    if (!inContact) { // what expired now could not be read again
+      running.keySet().stream().filter(this::hasInstances).forEach(interest::prolong);
+    }
+  }
+
+  private boolean hasInstances(String name) {
+    return name.equals(ALL) ? showsAll : !publisher.current().service(name).isEmpty();
+  }
+
+  private Set<String> wanted() {
+    Set<String> names = interest.names();
+    if (showsAll && !names.contains(ALL)) {
+      // From here on lookups wait. Those that did not are in the names that are read next.
+      showsAll = false;
+      names = interest.names();
+    }
+    long singles = names.stream().filter(name -> !name.equals(ALL)).count();
+    if (singles > SINGLES_MAX || !names.stream().allMatch(OneService::canRead)) {
+      if (names.add(ALL) && !running.containsKey(ALL)) {
+        log.warn(
+            "following all of Consul's catalog, which costs the servers more: {}",
+            singles > SINGLES_MAX
+                ? "more than " + SINGLES_MAX + " services are in use"
+                : "a service in use has a name that does not fit in a URL");
+      }
+      // Counts as a lookup, so that a number near the limit does not switch back and forth.
+      var unused = interest.onLookup(ALL, onFirstLookup);
+    }
+    return names;
+  }
+
+  /** A query ends only when its successors can answer, so that no wanted service is forgotten. */
+  private void endUnwanted(Set<String> wanted, Map<String, State> states) {
+    boolean singlesReplaced = wanted.contains(ALL) && hasResult(states, ALL);
+    boolean allNeeded =
+        wanted.contains(ALL)
+            || (hasResult(states, ALL)
+                && !wanted.stream().allMatch(name -> replacesAll(states, name)));
+    for (String name : List.copyOf(running.keySet())) {
+      if (name.equals(ALL) ? !allNeeded : singlesReplaced || !wanted.contains(name)) {
+        requireNonNull(running.remove(name)).close();
+        states.remove(name);
+      }
+    }
+  }
+
+  private boolean replacesAll(Map<String, State> states, String name) {
+    return hasResult(states, name) || (isSettled(states, name) && monitor.isInContact());
+  }
+
+  private void startWanted(Set<String> wanted, Map<String, State> states) {
+    if (wanted.contains(ALL)) {
+      states.computeIfAbsent(ALL, name -> follow(name, new AllServices(servers)));
+      if (config.followAll() || hasResult(states, ALL)) {
+        return;
+      }
+    }
+    for (String name : wanted) {
+      int singles = running.size() - (running.containsKey(ALL) ? 1 : 0);
+      if (singles < SINGLES_MAX && !running.containsKey(name) && OneService.canRead(name)) {
+        states.put(name, follow(name, new OneService(name, servers)));
+      }
+    }
+  }
+
+  private State follow(String name, CatalogPart part) {
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    BlockingQuery query =
+        new BlockingQuery(
+            part.path(), config, servers.config(), waitMillis, backoff, servers.nanoTime());
+    QueryFollower follower = new QueryFollower(context, part, query).start();
+    running.put(name, follower);
+    return follower.state();
+  }
+
+  private void endWaits(Map<String, State> states) {
+    // One failure is no reason to give up: the query is repeated at another server.
+    boolean outage = monitor.isOutage();
+    interest
+        .waits()
+        .forEach(
+            (name, wait) -> {
+              boolean failed = isSettled(states, name) || isSettled(states, ALL);
+              if (hasResult(states, name) || showsAll || (failed && outage)) {
+                end(wait);
+              }
+            });
+    if (monitor.contact() != null
+        && configured().stream().allMatch(name -> hasResult(states, name) || showsAll)) {
+      end(ready);
+    }
+  }
+
+  private static boolean hasResult(Map<String, State> states, String name) {
+    State state = states.get(name);
+    return state != null && state.result() != null;
+  }
+
+  private static boolean isSettled(Map<String, State> states, String name) {
+    State state = states.get(name);
+    return state != null && state.isSettled();
+  }
+
+  private static void end(CompletableFuture<Void> wait) {
+    if (!wait.isDone()) {
+      SharedThreads.complete(wait, null);
+    }
+  }
+
+  /** Ends all queries and waits. What was published stays. */
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    monitor.close();
+    running.values().forEach(QueryFollower::close);
+    loop.shutdownNow();
+    interest.waits().values().forEach(Followers::end);
+  }
+}
