@@ -30,7 +30,7 @@ public final class WireExchange {
   public static final long NOW_SECONDS = 1_700_000_000;
   public static final InetAddress CLIENT = InetAddress.getLoopbackAddress();
 
-  final QueryProcessor processor;
+  public final QueryProcessor processor;
   private final DnsQuery query = new DnsQuery();
   public final DnsCounters counters = new DnsCounters();
 
