@@ -46,6 +46,7 @@ class GossipCatalogDnsTest {
       Awaitility.await()
           .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
           .until(() -> queried.members().size() == 2 && owner.members().size() == 2);
+      queried.catalog().ready().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       var server = new WireExchange(DnsConfig.builder().node("queried").build(), queried.catalog());
       BlockingQueue<Message> responses = new ArrayBlockingQueue<>(16);
       queried.catalog().watch("web", event -> responses.add(resolve(server, event)), Runnable::run);

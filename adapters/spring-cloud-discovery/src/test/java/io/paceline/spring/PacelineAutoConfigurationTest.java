@@ -145,6 +145,7 @@ class PacelineAutoConfigurationTest {
                         DiscoveryClient client = east.getBean(DiscoveryClient.class);
                         await()
                             .atMost(Duration.ofSeconds(60))
+                            .ignoreException(ServiceUnknownException.class)
                             .until(() -> !client.getInstances("application").isEmpty());
                         assertThat(client.getInstances("application").get(0).getPort())
                             .isEqualTo(9090);

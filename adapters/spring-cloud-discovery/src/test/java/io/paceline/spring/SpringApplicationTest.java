@@ -95,6 +95,7 @@ class SpringApplicationTest {
       ConfigurableApplicationContext context, String service, int count) {
     await(count + " of " + service)
         .atMost(PATIENCE)
+        .ignoreException(ServiceUnknownException.class)
         .until(() -> instances(context, service).size() == count);
   }
 
