@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What nodes advertise on a host with many addresses. The host is a network namespace, which ends
@@ -37,7 +38,8 @@ final class WildcardAddressTest {
       """;
 
   @Test
-  void nodes_advertise_a_private_address_of_the_host_and_follow_it() throws Exception {
+  void nodes_advertise_a_private_address_of_the_host_and_follow_it(@TempDir Path certificates)
+      throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     RealProgram.IP.path();
 
@@ -48,7 +50,8 @@ final class WildcardAddressTest {
             "-Xmx64m",
             "-cp",
             System.getProperty("java.class.path"),
-            WildcardNodes.class.getName());
+            WildcardNodes.class.getName(),
+            certificates.toString());
 
     assertThat(output.exitCode()).as(output.text()).isZero();
     assertThat(output.text())
@@ -56,6 +59,7 @@ final class WildcardAddressTest {
         .contains("bound to ::, seen at 10.98.0.1, sends from elsewhere: false")
         .contains("told to say 203.0.113.5, seen at 203.0.113.5, sends from elsewhere: true")
         .contains("both nodes follow the host")
+        .contains("the WAN follows the host")
         .containsPattern("refused: .*this host has no usable private address.*203\\.0\\.113");
   }
 

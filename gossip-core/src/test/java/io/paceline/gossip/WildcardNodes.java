@@ -2,10 +2,14 @@ package io.paceline.gossip;
 
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.host.Cidr;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.wan.WanConfig;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.TestCa;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -38,17 +42,21 @@ final class WildcardNodes {
         awaitPings(peer, moved);
         System.out.println("told to say " + PUBLIC + ", " + seen(peer, "moved"));
       }
-      loseAddress(peer, joining);
+      loseAddress(peer, joining, new TestCa(Path.of(args[0]), "ca"));
     }
     refuse();
   }
 
-  /** One node is bound to a wildcard, the other to the address that the host loses. */
-  private static void loseAddress(GossipNode peer, UnaryOperator<GossipConfig.Builder> joining)
+  /** One node is bound to a wildcard, a gateway and a member to the address that the host loses. */
+  private static void loseAddress(
+      GossipNode peer, UnaryOperator<GossipConfig.Builder> joining, TestCa ca)
       throws IOException, InterruptedException {
+    WanConfig gateway = candidate(ca, "bound").build();
+    UnaryOperator<GossipConfig.Builder> following =
+        config -> joining.apply(config).network("10.98.0.0/24");
     try (GossipNode any = start("any", "0.0.0.0", joining);
-        GossipNode bound =
-            start("bound", LOST, config -> joining.apply(config).network("10.98.0.0/24"))) {
+        GossipNode bound = start("bound", LOST, config -> following.apply(config).wan(gateway));
+        GossipNode member = start("member", LOST, following)) {
       awaitPings(peer, any);
       awaitPings(peer, bound);
       Process loss =
@@ -61,7 +69,36 @@ final class WildcardNodes {
           .atMost(PATIENCE)
           .until(() -> isAt(peer, any, PEER) && isAt(peer, bound, PEER));
       System.out.println("both nodes follow the host");
+      importThrough(bound, member, ca);
     }
+  }
+
+  /** It needs the gateway's port at the new address, and a link from the member's new address. */
+  private static void importThrough(GossipNode gateway, GossipNode member, TestCa ca)
+      throws IOException {
+    String port = PEER + ":" + gateway.wan().address().orElseThrow().getPort();
+    WanConfig wan =
+        candidate(ca, "far").bind(PEER, 0).join(List.of(port)).exports(List.of("web")).build();
+    try (GossipNode far = start("far", PEER, config -> config.tag("dc", "dc2").wan(wan))) {
+      far.catalog().register(ServiceInstance.builder("web").build()).join();
+      member.wan().retain("web");
+      await("the member imports a service")
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  member.wan().datacenters().stream()
+                      .anyMatch(remote -> !remote.catalog().service("web").isEmpty()));
+      System.out.println("the WAN follows the host");
+    }
+  }
+
+  private static WanConfig.Builder candidate(TestCa ca, String name) throws IOException {
+    TestCa.Issued issued = ca.issue(name);
+    return WanConfig.builder()
+        .candidate(true)
+        .caFile(ca.file())
+        .certificateFile(issued.certificate())
+        .keyFile(issued.key());
   }
 
   private static boolean isAt(GossipNode peer, GossipNode node, String ip) {

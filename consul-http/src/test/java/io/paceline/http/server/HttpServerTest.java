@@ -9,6 +9,7 @@ import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.testing.Interop;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -176,6 +178,28 @@ class HttpServerTest {
 
   private static String with(String header) {
     return GET_AND_CLOSE.replace("\r\n\r\n", "\r\n" + header + "\r\n\r\n");
+  }
+
+  @Test
+  void rotated_token_replaces_the_old_one() {
+    var current = new AtomicReference<>(HttpToken.of(SECRET));
+    HttpToken token = HttpToken.following(current::get);
+    current.set(HttpToken.of(SECRET + "2"));
+
+    assertThat(token.matches(SECRET)).isFalse();
+    assertThat(token.matches(SECRET + "2")).isTrue();
+  }
+
+  @Test
+  @Interop
+  void server_moves_to_another_address() throws IOException {
+    InetSocketAddress old = server.address();
+    server.rebind(InetAddress.getByName("127.0.0.2"));
+
+    assertThat(server.address()).isEqualTo(new InetSocketAddress("127.0.0.2", old.getPort()));
+    assertThat(exchange(GET_AND_CLOSE)).startsWith("HTTP/1.1 200 ");
+    assertThatThrownBy(() -> new Socket(old.getAddress(), old.getPort()).close())
+        .isInstanceOf(IOException.class);
   }
 
   @Test

@@ -10,18 +10,25 @@ import static io.paceline.dns.LoopbackDns.send;
 import static io.paceline.dns.LoopbackDns.start;
 import static io.paceline.dns.LoopbackDns.udp;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.RawQuery;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.WireExchange;
+import io.paceline.testing.Interop;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /** The server's TCP connections on each transport: framing, limits and back pressure. */
@@ -120,13 +127,31 @@ class DnsTcpServerTest {
     }
   }
 
+  @Interop
+  @EachTransport
+  void server_moves_to_another_address_and_stays_if_it_cannot(NettyTransport transport)
+      throws IOException {
+    byte[] query = WireExchange.query("web.service.consul", Type.A);
+    try (DnsServer server = start(transport, ClientLimits.builder().build())) {
+      var moved = new InetSocketAddress("127.0.0.2", server.address().getPort());
+      server.rebind(moved.getAddress());
+      assertThatThrownBy(() -> server.rebind(InetAddress.getByName("192.0.2.1")))
+          .isInstanceOf(BindException.class);
+
+      assertThat(server.address()).isEqualTo(moved);
+      assertThat(isServed(server, query)).isTrue();
+      assertThat(new SimpleResolver(moved).send(new Message(query)).getSection(Section.ANSWER))
+          .isNotEmpty();
+    }
+  }
+
   private static boolean isServed(DnsServer server, byte[] query) {
     try (Socket socket = connect(server)) {
       send(socket, query);
       receive(socket);
       return true;
     } catch (IOException e) {
-      return false; // the slot of the closed connection is not free yet
+      return false;
     }
   }
 
