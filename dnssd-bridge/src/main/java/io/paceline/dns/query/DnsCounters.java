@@ -7,6 +7,7 @@ import org.xbill.DNS.Rcode;
 
 /** The counters of a running server. Thread-safe. */
 public final class DnsCounters {
+  private final TokenBucket connectionLimitLogs = TokenBucket.onePer(Duration.ofMinutes(1));
   private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
 
   public final LongAdder udpQueries = new LongAdder();
@@ -44,5 +45,10 @@ public final class DnsCounters {
   public synchronized boolean countFailure(long nowNanos) {
     failures.increment();
     return failureLogs.tryTake(nowNanos);
+  }
+
+  /** Whether to log that a limit of connections was reached. */
+  public synchronized boolean mayLogConnectionLimit(long nowNanos) {
+    return connectionLimitLogs.tryTake(nowNanos);
   }
 }

@@ -72,6 +72,11 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     next = (next + 1) % loops.size();
     var connection = new TcpConnection(loop, channel, address, settings, counters);
     if (!slots.take(address, connection)) {
+      if (counters.mayLogConnectionLimit(System.nanoTime())) {
+        log.warn(
+            "too many DNS connections, and none is idle; rejected one of {}",
+            address.getHostAddress());
+      }
       reject(channel);
       return;
     }

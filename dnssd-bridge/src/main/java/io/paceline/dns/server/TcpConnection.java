@@ -85,6 +85,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   @Override
   public void evict() {
     counters.connectionsEvicted.increment();
+    if (counters.mayLogConnectionLimit(System.nanoTime())) {
+      log.warn("too many DNS connections; closed an idle one of {}", client.getHostAddress());
+    }
     channel.close();
   }
 

@@ -37,7 +37,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     context.getStatusManager().add(new NopStatusListener()); // standard output is for results
 
     // No level changes those of the libraries. Their details can be triggered remotely or reveal
-    // secrets: at debug, dnsjava logs the correct signature of a forged update.
+    // secrets: at debug, dnsjava logs the data that it signs.
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
     context.getLogger("javax.jmdns").setLevel(Level.ERROR);
