@@ -35,6 +35,7 @@ record ConsulDifference(String query, String field, String reason, Consumer<Obje
   private static final String SIZE = "RFC 6891 section 6.2.5: the OPT says what the sender takes";
   private static final String VIRTUAL = "RFC 8499: there is no such name";
   private static final String OWNER = "RFC 4343 section 4.1: an owner name is as the question's";
+  private static final String HOST_NAME = "RFC 1123 section 2.1: a target is a host name";
   private static final String RECORD_TYPE = "RFC 1034 section 4.3.2: answers match the QTYPE";
 
   private static ConsulDifference is(String query, String field, String reason, Object value) {
@@ -99,6 +100,16 @@ record ConsulDifference(String query, String field, String reason, Consumer<Obje
         onlyAddresses("_web._v2.service.consul SRV"),
         onlyAddresses("v2.web.service.consul SRV"),
         onlyAddresses("consul.service.consul SRV"),
+        is(
+            "colon.service.consul SRV",
+            "answer",
+            HOST_NAME,
+            List.of("colon.service.consul. 0 SRV 1 1 8 0a000008.addr.dc1.consul.")),
+        is(
+            "colon.service.consul SRV",
+            "additional",
+            HOST_NAME,
+            List.of("0a000008.addr.dc1.consul. 0 A 10.0.0.8")),
         is("_web._tcp.consul A", "rcode", "RFC 2308 section 2.2: the name has an SRV", "NOERROR"),
         is("1.0.0.10.in-addr.arpa A", "answer", RECORD_TYPE, List.of()),
         noData("1.0.0.10.in-addr.arpa A", NODATA),

@@ -60,12 +60,7 @@ class DnsOptionsTest {
     assertThat(settings.allowStale()).isFalse();
     assertThat(settings.maxStale()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.recursors().servers())
-        .containsExactly(
-            "10.0.0.1:53",
-            "10.0.0.2:5353",
-            "[0:0:0:0:0:0:0:1]:53",
-            "[0:0:0:0:0:0:0:1]:53",
-            "[0:0:0:0:0:0:0:1]:54");
+        .containsExactly("10.0.0.1", "10.0.0.2:5353", "::1", "[::1]", "[::1]:54");
     assertThat(settings.selection().consul().locality()).isEqualTo(Locality.SHORTEST_ROUND_TRIP);
     assertThat(settings.responses().onlyPassing()).isTrue();
     assertThat(settings.responses().udpAnswerLimit()).isEqualTo(3);
