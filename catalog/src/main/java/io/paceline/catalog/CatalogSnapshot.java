@@ -22,15 +22,15 @@ public interface CatalogSnapshot {
   Freshness freshness();
 
   /**
-   * The freshness of all sources that could have a service, including the linked datacenters. Only
-   * if it is current may a reader say that the service has no instance anywhere.
+   * The freshness of all sources that could have a service, including the failover datacenters.
+   * Only if it is current may a reader say that the service has no instance anywhere.
    */
   default Freshness freshness(String service) {
     Freshness all = service(service).freshness().and(remotesFreshness());
     List<RemoteDatacenter> remotes = remotes();
     for (int i = 0; i < remotes.size(); i++) { // an iterator would be a lookup's only allocation
       RemoteDatacenter remote = remotes.get(i);
-      if (remote.mayHave(service)) {
+      if (remote.allowsFailover() && remote.mayHave(service)) {
         all = all.and(remote.catalog().service(service).freshness());
       }
     }

@@ -57,10 +57,14 @@ public final class Failover {
     RemoteDatacenter target = null;
     Grade best = best(local, filter);
     for (int i = 0; i < remotes.size() && best != Grade.PASSING; i++) {
-      Grade grade = best(remotes.get(i).catalog().service(service).entries(), filter);
+      RemoteDatacenter remote = remotes.get(i);
+      Grade grade =
+          remote.allowsFailover()
+              ? best(remote.catalog().service(service).entries(), filter)
+              : Grade.UNUSABLE;
       if (grade.compareTo(best) < 0) {
         best = grade;
-        target = remotes.get(i);
+        target = remote;
       }
     }
     return target;

@@ -26,6 +26,12 @@ public interface RemoteDatacenter {
    */
   boolean mayHave(String service);
 
+  /**
+   * Whether lookups may fail over to it: false if a failover order is configured and does not list
+   * it. It can still be read by its name.
+   */
+  boolean allowsFailover();
+
   /** The measured round trip between the gateways, summed over the path. */
   Duration roundTrip();
 

@@ -78,7 +78,10 @@ final class CatalogReader {
     CatalogSnapshot snapshot = catalog.snapshot();
     Stream<String> shown =
         Stream.concat(
-                Stream.of(snapshot), snapshot.remotes().stream().map(RemoteDatacenter::catalog))
+                Stream.of(snapshot),
+                snapshot.remotes().stream()
+                    .filter(RemoteDatacenter::allowsFailover)
+                    .map(RemoteDatacenter::catalog))
             .flatMap(one -> one.services().stream())
             .map(ServiceView::service);
     if (!snapshot.freshness().isUnknown()) {

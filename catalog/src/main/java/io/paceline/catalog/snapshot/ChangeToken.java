@@ -34,7 +34,10 @@ public final class ChangeToken extends WeakReference<Object> {
     return snapshot.remotes().isEmpty()
         ? List.of()
         : snapshot.remotes().stream()
-            .map(one -> List.of(one.name(), ofView(one.catalog().service(service))))
+            .map(
+                one ->
+                    List.of(
+                        one.name(), one.allowsFailover(), ofView(one.catalog().service(service))))
             .toList();
   }
 

@@ -88,6 +88,19 @@ class DatacenterFailoverTest {
   }
 
   @Test
+  void a_datacenter_outside_the_failover_order_answers_only_by_its_name() {
+    world.put("dc2", web(PASSING));
+    assertThat(srv("web.service")).hasSize(1);
+
+    world.exclude("dc2");
+    assertThat(resolve("web.service", Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+    assertThat(srv("web.service.dc2")).hasSize(1);
+
+    world.cut("dc2");
+    assertThat(resolve("web.service", Type.SRV).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+  }
+
+  @Test
   void tag_fails_over_by_itself_and_its_target_resolves() {
     world.put("dc1", web(PASSING)).put("dc2", web(PASSING).tags(List.of("v2")));
 

@@ -75,7 +75,7 @@ public abstract class WanConfig {
   /** How long the instances of an unreachable datacenter are kept; absent for the default. */
   public abstract Optional<Duration> staleTime();
 
-  /** The preferred datacenters, in lower case. */
+  /** The only datacenters to fail over to, in lower case; empty for all. */
   public abstract List<String> failoverOrder();
 
   /** Whether the exported services come from {@link Wan#exportFrom}. */
@@ -218,8 +218,8 @@ public abstract class WanConfig {
     }
 
     /**
-     * The datacenters to prefer, in order; the others follow by round trip. Default: the setting of
-     * the member's gateway, else none.
+     * The only datacenters to fail over to, in order. Others can still be read by their names.
+     * Default: the setting of the member's gateway, else all, by round trip.
      */
     public Builder failoverOrder(List<String> value) {
       Arguments.require(

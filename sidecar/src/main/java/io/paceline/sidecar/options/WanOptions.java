@@ -92,7 +92,8 @@ final class WanOptions {
       names = "--wan-failover",
       paramLabel = "DATACENTER",
       split = ",",
-      description = "failover order (default: the gateway's, by round trip)")
+      description =
+          "the only datacenters to fail over to, in order (default: the gateway's, else all by round trip)")
   private List<String> failoverOrder = List.of();
 
   /** The configuration of a member that gossips on this address. */

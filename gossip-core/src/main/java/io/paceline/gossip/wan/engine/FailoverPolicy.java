@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * The settings that a member takes from its gateway, unless it has its own.
  *
- * @param order the preferred datacenters
+ * @param order the datacenters to fail over to; empty for all, by round trip
  */
 record FailoverPolicy(long staleNanos, List<String> order) {
   static final FailoverPolicy DEFAULT = new FailoverPolicy(WanLimits.STALE_NANOS, List.of());
@@ -24,6 +24,10 @@ record FailoverPolicy(long staleNanos, List<String> order) {
   /** Whether a copy of this age would exceed the stale time before the next tick. */
   boolean expires(long ageNanos) {
     return ageNanos + WanLimits.TICK_NANOS > staleNanos;
+  }
+
+  boolean allows(String datacenter) {
+    return order.isEmpty() || order.contains(datacenter);
   }
 
   Comparator<RemoteDatacenter> comparator() {

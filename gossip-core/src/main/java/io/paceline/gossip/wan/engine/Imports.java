@@ -19,6 +19,7 @@ final class Imports {
   private record Shown(
       String name,
       ImportedCatalog.Snapshot catalog,
+      boolean allowsFailover,
       Duration roundTrip,
       int members,
       List<String> gateways,
@@ -91,6 +92,7 @@ final class Imports {
     return new Shown(
         route.datacenter(),
         catalog(route.datacenter()).refresh(freshnessOf(destination)),
+        state.policy.allows(route.datacenter()),
         Duration.ofNanos(route.roundTripNanos()),
         route.members(),
         route.gateways().stream().map(Gateway::name).toList(),

@@ -17,6 +17,7 @@ import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,6 +36,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
       String name,
       CatalogSnapshot catalog,
       Freshness freshness,
+      boolean allowsFailover,
       Duration roundTrip,
       int members,
       List<String> gateways,
@@ -54,6 +56,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
 
   private final Map<String, SnapshotBuilder> builders = new TreeMap<>();
 
+  private final Set<String> excluded = new HashSet<>();
   private final List<Runnable> listeners = new ArrayList<>();
   private final CatalogWatches local = new CatalogWatches();
   private volatile List<RemoteDatacenter> remotes = List.of();
@@ -99,6 +102,12 @@ public final class FakeDatacenters implements RemoteCatalogs {
     return publish();
   }
 
+  /** Takes a datacenter out of the failover order. */
+  public FakeDatacenters exclude(String datacenter) {
+    excluded.add(datacenter);
+    return publish();
+  }
+
   /** Sets whether the linked datacenters are known. */
   public FakeDatacenters freshness(Freshness value) {
     freshness = value;
@@ -129,6 +138,7 @@ public final class FakeDatacenters implements RemoteCatalogs {
         name,
         builder(name).snapshot(),
         builder(name).snapshot().freshness(),
+        !excluded.contains(name),
         Duration.ZERO,
         1,
         List.of(),

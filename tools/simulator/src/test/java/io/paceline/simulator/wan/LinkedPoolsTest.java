@@ -220,6 +220,8 @@ final class LinkedPoolsTest {
     assertThat(plain(EAST).datacenters())
         .extracting(RemoteDatacenter::name)
         .containsExactly("far", "west");
+    assertThat(view(FAR).allowsFailover()).isTrue();
+    assertThat(view(WEST).allowsFailover()).isFalse();
   }
 
   @Test
