@@ -102,7 +102,8 @@ record PacelineProperties(
    *
    * @param exports services that other datacenters may import: NAME, PREFIX*, * or tag:TAG
    * @param imports services to import before their first lookup, or *
-   * @param failover datacenters to prefer, in order; by default as at the gateway, or by round trip
+   * @param failover the only datacenters to fail over to, in order; by default as at the gateway,
+   *     or all by round trip
    * @param staleTime how long the instances of an unreachable datacenter are kept; by default as at
    *     the gateway, or 15 minutes
    * @param join WAN ports of members of other datacenters, HOST[:PORT]

@@ -180,15 +180,17 @@ public abstract class WanConfig {
 
     /**
      * The services that other datacenters may import: {@code web}, {@code web-*}, {@code *} or
-     * {@code tag:public}. Instances with {@link WanConfig#EXPORT_TAG} are always exported.
+     * {@code tag:public}. With a suffix, as in {@code web@berlin}, a pattern applies to that
+     * datacenter only. Patterns add up, and instances with {@link WanConfig#EXPORT_TAG} are
+     * exported to all.
      */
     public Builder exports(List<String> value) {
       for (String pattern : value) {
         Arguments.require(
-            pattern.matches("tag:[^,*]+|(?!tag:)[^,*]+\\*?|\\*"),
+            pattern.matches("(tag:[^,*@]+|(?!tag:)[^,*@]+\\*?|\\*)(@[^,*@]+)?"),
             "export",
             pattern,
-            "be NAME, PREFIX*, * or tag:TAG");
+            "be NAME, PREFIX*, * or tag:TAG, optionally with @DATACENTER");
       }
       return setExports(List.copyOf(value));
     }

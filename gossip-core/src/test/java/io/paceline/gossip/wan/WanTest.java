@@ -257,7 +257,7 @@ final class WanTest {
         .join();
     await(() -> status(gateway).isGateway());
     String hello = "57000f" + "01a465617374a1650101c390900090"; // of gateway "e" in "east"
-    String subscribe = "57000d" + "05a477657374a377656207c300"; // to "web" of "west"
+    String subscribe = "570012" + "05a477657374a3776562a46561737407c300"; // to "web" of "west"
 
     try (Socket peer =
         new Socket(ANY_PORT.getAddress(), gateway.wan().address().orElseThrow().getPort())) {

@@ -31,7 +31,8 @@ final class WanOptions {
       names = "--export",
       paramLabel = "SERVICE",
       split = ",",
-      description = "services that this datacenter shares: web, web*, * or tag:public")
+      description =
+          "services that this datacenter shares: web, web*, * or tag:public; web@berlin for that datacenter only")
   private List<String> exports = List.of();
 
   @Option(

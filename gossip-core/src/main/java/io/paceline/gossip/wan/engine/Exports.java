@@ -20,7 +20,7 @@ import java.util.Map;
  * current catalog removes anything: a gateway that is cut off from its pool sees all peers fail.
  */
 final class Exports {
-  private static final String BY_TAG = "tag:";
+
   private static final Bytes LISTED = Bytes.wrap(new byte[] {1});
 
   /** What a topic was last filled from. A catalog keeps the objects that did not change. */
@@ -80,7 +80,7 @@ final class Exports {
   @SuppressWarnings("ReferenceEquality") // the catalog's contract
   private Source fill(Topic topic, Source last) {
     if (topic.name.isDirectory()) {
-      export(topic, directory(), catalog.freshness());
+      export(topic, directory(topic.name.reader()), catalog.freshness());
       return last;
     }
     ServiceView view = catalog.service(topic.name.service());
@@ -89,7 +89,7 @@ final class Exports {
     }
     Source next = new Source(view, new IdentityHashMap<>(view.entries().size()));
     Map<String, Bytes> content = new LinkedHashMap<>();
-    for (ServiceEntry entry : view.select(this::isExported)) {
+    for (ServiceEntry entry : view.select(each -> isExported(each, topic.name.reader()))) {
       String key = EntryCodec.key(entry);
       Bytes value = last.encoded().computeIfAbsent(entry, EntryCodec::encode);
       next.encoded().put(entry, value);
@@ -112,29 +112,19 @@ final class Exports {
     topic.export(content);
   }
 
-  private Map<String, Bytes> directory() {
+  private Map<String, Bytes> directory(String reader) {
     Map<String, Bytes> names = new LinkedHashMap<>();
     for (ServiceView view : catalog.services()) {
-      if (view.entries().stream().anyMatch(this::isExported)) {
+      if (view.entries().stream().anyMatch(entry -> isExported(entry, reader))) {
         names.put(WanNames.fold(view.service()), LISTED);
       }
     }
     return names;
   }
 
-  private boolean isExported(ServiceEntry entry) {
+  private boolean isExported(ServiceEntry entry, String reader) {
     return entry.node().datacenter().equalsIgnoreCase(state.pool.datacenter())
         && (ServiceFilter.tag(WanConfig.EXPORT_TAG).test(entry)
-            || state.pool.exports().stream().anyMatch(pattern -> matches(pattern, entry)));
-  }
-
-  private static boolean matches(String pattern, ServiceEntry entry) {
-    if (pattern.startsWith(BY_TAG)) {
-      return ServiceFilter.tag(pattern.substring(BY_TAG.length())).test(entry);
-    }
-    String service = entry.instance().service();
-    return pattern.endsWith("*")
-        ? service.regionMatches(true, 0, pattern, 0, pattern.length() - 1)
-        : service.equalsIgnoreCase(pattern);
+            || state.pool.exports().stream().anyMatch(rule -> rule.exports(entry, reader)));
   }
 }

@@ -212,7 +212,7 @@ final class ImportedCatalog {
   }
 
   private @Nullable Import open(String service, boolean isNew) {
-    Topic topic = topics.open(new TopicName(datacenter, service));
+    Topic topic = topics.open(new TopicName(datacenter, service, state.pool.datacenter()));
     if (topic == null) {
       return null;
     }

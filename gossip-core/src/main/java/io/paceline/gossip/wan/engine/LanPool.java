@@ -107,7 +107,7 @@ public final class LanPool {
   private final Totals totals;
   private final List<Candidate> elected;
   private final List<HostAndPort> joins;
-  private final List<String> exports;
+  private final List<ExportRule> exports;
 
   /**
    * Reads the members that have the local member's {@code dc} tag.
@@ -132,7 +132,7 @@ public final class LanPool {
     elected = sum.elect();
     joins =
         union(sum.joins()).flatMap(text -> address(text).stream()).limit(WanLimits.JOINS).toList();
-    exports = union(sum.exports()).limit(WanLimits.EXPORTS).toList();
+    exports = union(sum.exports()).limit(WanLimits.EXPORTS).map(ExportRule::parse).toList();
   }
 
   private Totals plusIfLocal(Totals sum, @Nullable Member member, int sign) {
@@ -258,7 +258,7 @@ public final class LanPool {
     return joins;
   }
 
-  List<String> exports() {
+  List<ExportRule> exports() {
     return exports;
   }
 

@@ -1,7 +1,11 @@
 package io.paceline.gossip.wan.engine;
 
-/** One service of one datacenter, both in lower case. */
-record TopicName(String datacenter, String service) {
+/**
+ * One service of one datacenter, as another datacenter may see it. All names are in lower case.
+ *
+ * @param reader the datacenter that imports it; a gateway in transit keeps a copy for each reader
+ */
+record TopicName(String datacenter, String service, String reader) {
   /** In place of a service: the topic whose keys are the names of all exported services. */
   static final String DIRECTORY = "*";
 

@@ -108,7 +108,7 @@ final class WanCodec {
   }
 
   private static void writeTopic(MsgpackWriter out, TopicName topic) {
-    out.string(topic.datacenter()).string(topic.service());
+    out.string(topic.datacenter()).string(topic.service()).string(topic.reader());
   }
 
   private static void writeNanos(MsgpackWriter out, long nanos) {
@@ -175,7 +175,7 @@ final class WanCodec {
   }
 
   private static TopicName topic(MsgpackReader in) throws WireFormatException {
-    return new TopicName(folded(in), folded(in));
+    return new TopicName(folded(in), folded(in), folded(in));
   }
 
   private static Map<String, Bytes> entries(MsgpackReader in) throws WireFormatException {

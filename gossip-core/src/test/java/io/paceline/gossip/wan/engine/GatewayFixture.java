@@ -23,9 +23,9 @@ import java.util.SplittableRandom;
 
 /** The only gateway of the datacenter "east", which imports "web". The test plays its peers. */
 final class GatewayFixture implements WanOutbox {
-  static final TopicName WEB = new TopicName("west", "web");
+  static final TopicName WEB = new TopicName("west", "web", "east");
 
-  static final TopicName DIRECTORY = new TopicName("west", TopicName.DIRECTORY);
+  static final TopicName DIRECTORY = new TopicName("west", TopicName.DIRECTORY, "east");
 
   final WanEngine engine;
   final List<String> warnings = new ArrayList<>();

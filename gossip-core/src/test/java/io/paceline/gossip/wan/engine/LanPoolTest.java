@@ -48,7 +48,7 @@ class LanPoolTest {
     List.of("a", "b").forEach(name -> put(name, CANDIDATE, MemberStatus.ALIVE));
     put("a", CANDIDATE, MemberStatus.LEFT);
     put("b", CANDIDATE, MemberStatus.FAILED);
-    assertThat(pool.exports()).containsExactly("web");
+    assertThat(pool.exports()).containsExactly(ExportRule.parse("web"));
     assertThat(pool.joins()).hasSize(1);
 
     put("b", CANDIDATE, MemberStatus.LEFT);

@@ -85,7 +85,7 @@ final class WanEngineTest {
     gateway.engine.onImports(gateway.nowNanos, Map.of("*", true));
     assertThat(imports().freshness().isUnknown()).isTrue();
 
-    west.update(new TopicName("west", "db"), false, encoded("db", "b"));
+    west.update(new TopicName("west", "db", "east"), false, encoded("db", "b"));
     assertThat(imports().freshness()).isEqualTo(Freshness.CURRENT);
 
     west.update(DIRECTORY, false, Map.of("new", Bytes.utf8("1")));
@@ -103,7 +103,7 @@ final class WanEngineTest {
 
   @Test
   void a_catalog_that_is_not_current_removes_nothing_and_replaces_no_copy() {
-    TopicName exported = new TopicName("east", "web");
+    TopicName exported = new TopicName("east", "web", "west");
     SnapshotBuilder catalog = new SnapshotBuilder();
     catalog.put(entry("east", "web", "a"));
     gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
@@ -141,7 +141,7 @@ final class WanEngineTest {
 
     gateway.engine.onImports(gateway.nowNanos, Map.of("*", true));
     west.update(DIRECTORY, false, Map.of("db", Bytes.utf8("1")));
-    west.update(new TopicName("west", "db"), false, encoded("db", "a"));
+    west.update(new TopicName("west", "db", "east"), false, encoded("db", "a"));
 
     west.update(DIRECTORY, false, Map.of("db", Bytes.EMPTY));
 
@@ -181,7 +181,7 @@ final class WanEngineTest {
       gateway.linkTo("dc" + i);
     }
     for (int i = 0; i < WanLimits.TOPICS; i++) {
-      west.deliver(new Subscribe(new TopicName("unknown", "s" + i), i, false, 0));
+      west.deliver(new Subscribe(new TopicName("unknown", "s" + i, "east"), i, false, 0));
     }
 
     assertThat(gateway.engine.datacenters()).hasSize(WanLimits.DATACENTERS);
@@ -227,7 +227,7 @@ final class WanEngineTest {
     catalog.put(ServiceEntry.of(entry("east", "web", "b").instance(), large));
     gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
 
-    west.deliver(new Subscribe(new TopicName("east", "web"), 1, false, 0));
+    west.deliver(new Subscribe(new TopicName("east", "web", "west"), 1, false, 0));
 
     assertThat(west.received(Update.class).get(0).entries()).containsOnlyKeys("node\na");
     assertThat(gateway.warnings).singleElement().asString().contains("not exporting instance b");
@@ -261,7 +261,7 @@ final class WanEngineTest {
     catalog.put(entry("north", "web", "b"));
     gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
 
-    west.deliver(new Subscribe(new TopicName("east", "web"), 1, false, 0));
+    west.deliver(new Subscribe(new TopicName("east", "web", "west"), 1, false, 0));
 
     assertThat(west.received(Update.class).get(0).entries()).containsOnlyKeys("node\na");
   }
@@ -285,7 +285,7 @@ final class WanEngineTest {
   void a_subscription_has_the_documented_bytes() {
     assertThat(
             HexFormat.of().formatHex(WanCodec.encode(new Subscribe(WEB, 7, true, 0)).toByteArray()))
-        .isEqualTo("05a477657374a377656207c300");
+        .isEqualTo("05a477657374a3776562a46561737407c300");
   }
 
   private void sendEndlessUpdate() {

@@ -68,6 +68,23 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void an_export_for_a_named_datacenter_is_shown_only_there_also_through_transit() {
+    pool(WEST, config -> config.exports(List.of("web@EAST", "db@far")));
+    register(web("a"));
+    register(ServiceInstance.builder("db"));
+    pool(EAST, joining(WEST));
+    federation.network.cut(FAR::has, WEST::has);
+    pool(FAR, joining(EAST));
+
+    RemoteDatacenter throughEast = plain(FAR).view(WEST).orElseThrow();
+    assertThat(throughEast.via()).containsExactly("east");
+    assertThat(Federation.instances(throughEast.catalog()).map(ServiceInstance::id))
+        .containsExactly("db");
+    assertThat(throughEast.catalog().service("web").isAbsent()).isTrue();
+    assertThat(imported()).containsExactly("a");
+  }
+
+  @Test
   void a_change_arrives_within_half_a_second_and_an_idle_link_is_cheap() {
     link();
     register(web("b"));

@@ -1,0 +1,36 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceFilter;
+import io.paceline.gossip.wan.limits.WanNames;
+
+/**
+ * One export of a pool, such as {@code api-*@berlin}.
+ *
+ * @param pattern {@code NAME}, {@code PREFIX*} or {@code tag:TAG}
+ * @param reader the datacenter that may see the matching instances; empty for all
+ */
+record ExportRule(String pattern, String reader) {
+  private static final String BY_TAG = "tag:";
+
+  static ExportRule parse(String text) {
+    int at = text.lastIndexOf('@');
+    return at < 0 || at == text.length() - 1
+        ? new ExportRule(text, "")
+        : new ExportRule(text.substring(0, at), WanNames.fold(text.substring(at + 1)));
+  }
+
+  boolean exports(ServiceEntry entry, String datacenter) {
+    return (reader.isEmpty() || reader.equals(datacenter)) && matches(entry);
+  }
+
+  private boolean matches(ServiceEntry entry) {
+    if (pattern.startsWith(BY_TAG)) {
+      return ServiceFilter.tag(pattern.substring(BY_TAG.length())).test(entry);
+    }
+    String service = entry.instance().service();
+    return pattern.endsWith("*")
+        ? service.regionMatches(true, 0, pattern, 0, pattern.length() - 1)
+        : service.equalsIgnoreCase(pattern);
+  }
+}
