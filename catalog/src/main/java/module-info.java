@@ -65,6 +65,7 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.validation to
+      io.paceline.http,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,

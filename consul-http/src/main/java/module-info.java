@@ -21,6 +21,7 @@ open module io.paceline.http {
   requires org.slf4j;
 
   exports io.paceline.http;
+  exports io.paceline.http.access;
   exports io.paceline.http.checks;
   exports io.paceline.http.proxy;
   exports io.paceline.http.routing;

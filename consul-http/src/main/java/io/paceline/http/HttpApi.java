@@ -7,6 +7,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.gossip.GossipNode;
+import io.paceline.http.access.Right;
 import io.paceline.http.agent.AgentServiceApi;
 import io.paceline.http.agent.RegistryApi;
 import io.paceline.http.blocking.BlockingQueries;
@@ -36,6 +37,7 @@ import io.paceline.http.unsupported.UnsupportedApi;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -76,6 +78,11 @@ public final class HttpApi implements HttpHandler {
     Router.Builder routes = Router.builder();
     new RegistryApi(registry, node, datacenter, targets).addTo(routes);
     return routes;
+  }
+
+  /** See {@link Router#rights}. */
+  public Map<String, Right> rights() {
+    return router.rights();
   }
 
   /** Never fails: an error becomes a response with a status of 400 or above. */

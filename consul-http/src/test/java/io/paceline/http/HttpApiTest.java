@@ -8,6 +8,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.catalog.local.RegistryOwner;
 import io.paceline.catalog.local.StoredService;
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ class HttpApiTest {
   void an_added_route_may_not_replace_one_of_the_api() {
     HttpApi.Builder builder =
         HttpApi.builder(catalog, registry, ConsulFixture.SELF)
-            .routes(routes -> routes.get("/v1/catalog/nodes", api));
+            .routes(routes -> routes.get("/v1/catalog/nodes", Right.READ, api));
     assertThatIllegalArgumentException().isThrownBy(builder::build);
   }
 

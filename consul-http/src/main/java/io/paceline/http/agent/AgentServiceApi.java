@@ -12,6 +12,7 @@ import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.NullIfEmpty;
 import io.paceline.consul.json.RawJson;
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.ContentHash;
 import io.paceline.http.health.ShownChecks;
@@ -82,9 +83,15 @@ public final class AgentServiceApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/service/", this::watchService)
-        .get("/v1/agent/health/service/id/", c -> CompletableFuture.completedStage(byId(c)))
-        .get("/v1/agent/health/service/name/", c -> CompletableFuture.completedStage(byName(c)));
+        .get("/v1/agent/service/", Right.READ, this::watchService)
+        .get(
+            "/v1/agent/health/service/id/",
+            Right.READ,
+            c -> CompletableFuture.completedStage(byId(c)))
+        .get(
+            "/v1/agent/health/service/name/",
+            Right.READ,
+            c -> CompletableFuture.completedStage(byName(c)));
   }
 
   HttpReply byId(HttpCall call) {

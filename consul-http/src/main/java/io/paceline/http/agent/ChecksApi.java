@@ -8,6 +8,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ConsulJson;
+import io.paceline.http.access.Right;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.health.ShownChecks;
@@ -37,15 +38,15 @@ final class ChecksApi {
 
   void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/checks", call -> CompletableFuture.completedStage(list(call)))
-        .write("/v1/agent/check/register", this::register)
-        .write("/v1/agent/check/deregister/", this::deregister)
-        .write("/v1/agent/check/pass/", call -> report(call, HealthStatus.PASSING))
-        .write("/v1/agent/check/warn/", call -> report(call, HealthStatus.WARNING))
-        .write("/v1/agent/check/fail/", call -> report(call, HealthStatus.CRITICAL))
-        .write("/v1/agent/check/update/", this::update)
-        .write("/v1/agent/service/maintenance/", this::serviceMaintenance)
-        .write("/v1/agent/maintenance", this::nodeMaintenance);
+        .get("/v1/agent/checks", Right.READ, call -> CompletableFuture.completedStage(list(call)))
+        .write("/v1/agent/check/register", Right.REGISTER, this::register)
+        .write("/v1/agent/check/deregister/", Right.REGISTER, this::deregister)
+        .write("/v1/agent/check/pass/", Right.REGISTER, call -> report(call, HealthStatus.PASSING))
+        .write("/v1/agent/check/warn/", Right.REGISTER, call -> report(call, HealthStatus.WARNING))
+        .write("/v1/agent/check/fail/", Right.REGISTER, call -> report(call, HealthStatus.CRITICAL))
+        .write("/v1/agent/check/update/", Right.REGISTER, this::update)
+        .write("/v1/agent/service/maintenance/", Right.REGISTER, this::serviceMaintenance)
+        .write("/v1/agent/maintenance", Right.REGISTER, this::nodeMaintenance);
   }
 
   private HttpReply list(HttpCall call) {

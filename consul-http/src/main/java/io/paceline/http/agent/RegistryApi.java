@@ -4,6 +4,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.consul.json.AgentServiceJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
+import io.paceline.http.access.Right;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.local.LocalAgent;
@@ -42,9 +43,12 @@ public final class RegistryApi {
   /** Adds the endpoints. */
   public void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/services", call -> CompletableFuture.completedStage(services(call)))
-        .write("/v1/agent/service/register", this::register)
-        .write("/v1/agent/service/deregister/", this::deregister);
+        .get(
+            "/v1/agent/services",
+            Right.READ,
+            call -> CompletableFuture.completedStage(services(call)))
+        .write("/v1/agent/service/register", Right.REGISTER, this::register)
+        .write("/v1/agent/service/deregister/", Right.REGISTER, this::deregister);
     new ChecksApi(registry, node, targets).addTo(routes);
   }
 

@@ -10,6 +10,7 @@ import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.json.RawJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.json.ServiceNodeJson;
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.filter.ConsulFilters;
@@ -44,14 +45,18 @@ public final class CatalogApi {
 
   public void addTo(Router.Builder routes) {
     routes.get(
-        "/v1/catalog/datacenters", call -> CompletableFuture.completedStage(datacenters(call)));
+        "/v1/catalog/datacenters",
+        Right.READ,
+        call -> CompletableFuture.completedStage(datacenters(call)));
     routes.get(
         "/v1/catalog/service/",
+        Right.READ,
         imports.ofService(
             call ->
                 blocking.answer(call, this::service, now -> CatalogRead.inputs(now, call.rest()))));
     routes.get(
         "/v1/catalog/nodes",
+        Right.READ,
         imports.ofAll(
             call ->
                 blocking.answer(
@@ -68,7 +73,10 @@ public final class CatalogApi {
 
   /** A read that may show any part of the catalog. */
   private void get(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
-    routes.get(path, imports.ofAll(call -> blocking.answer(call, read, CatalogSnapshot::version)));
+    routes.get(
+        path,
+        Right.READ,
+        imports.ofAll(call -> blocking.answer(call, read, CatalogSnapshot::version)));
   }
 
   /**

@@ -8,6 +8,7 @@ import io.paceline.catalog.selection.Locality;
 import io.paceline.catalog.selection.SelectionContext;
 import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.catalog.selection.Selector;
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
@@ -34,9 +35,11 @@ public final class PacelineApi {
     routes
         .get(
             "/v1/paceline/services",
+            Right.READ,
             imports.ofAll(call -> blocking.answer(call, this::services, CatalogSnapshot::version)))
         .get(
             "/v1/paceline/choose/",
+            Right.READ,
             imports.ofService(
                 call -> true, call -> CompletableFuture.completedStage(choose(call))));
   }

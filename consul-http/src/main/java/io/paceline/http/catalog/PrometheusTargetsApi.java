@@ -7,6 +7,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.json.ServiceJson;
+import io.paceline.http.access.Right;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
@@ -33,6 +34,7 @@ public final class PrometheusTargetsApi {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/targets",
+        Right.READ,
         new ImportingReads(agent).ofAll(call -> CompletableFuture.completedStage(targets(call))));
   }
 

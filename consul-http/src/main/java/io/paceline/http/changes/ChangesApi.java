@@ -4,6 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -54,7 +55,7 @@ public final class ChangesApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/v1/paceline/changes", this::follow);
+    routes.get("/v1/paceline/changes", Right.READ, this::follow);
   }
 
   private CompletionStage<HttpReply> follow(HttpCall call) {

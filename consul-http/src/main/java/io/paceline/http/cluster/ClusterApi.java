@@ -7,6 +7,7 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.QueryProgress.Finished;
 import io.paceline.gossip.cluster.QueryRequest;
 import io.paceline.gossip.cluster.SuspicionEvent;
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
@@ -37,11 +38,11 @@ public final class ClusterApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .write("/v1/agent/force-leave/", this::forceLeave)
-        .get("/v1/paceline/why/", this::why)
-        .get("/v1/paceline/rtt/", this::rtt)
-        .put("/v1/paceline/query/", this::query)
-        .write("/v1/paceline/tags", this::setTags);
+        .write("/v1/agent/force-leave/", Right.OPERATE, this::forceLeave)
+        .get("/v1/paceline/why/", Right.READ, this::why)
+        .get("/v1/paceline/rtt/", Right.READ, this::rtt)
+        .put("/v1/paceline/query/", Right.OPERATE, this::query)
+        .write("/v1/paceline/tags", Right.OPERATE, this::setTags);
   }
 
   private CompletionStage<HttpReply> forceLeave(HttpCall call) {

@@ -10,6 +10,7 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.NetworkCoordinate;
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.catalog.CatalogRead;
@@ -56,9 +57,9 @@ public final class CoordinateApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/v1/coordinate/nodes", this::read)
-        .get("/v1/coordinate/node/", this::read)
-        .put("/v1/coordinate/update", this::update);
+        .get("/v1/coordinate/nodes", Right.READ, this::read)
+        .get("/v1/coordinate/node/", Right.READ, this::read)
+        .put("/v1/coordinate/update", Right.OPERATE, this::update);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.wan.WanStatus;
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.time.Duration;
@@ -24,6 +25,7 @@ public final class DatacentersApi {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/datacenters",
+        Right.READ,
         call -> node.wan().status().thenApply(status -> HttpReply.json(call, overview(status))));
   }
 

@@ -7,6 +7,7 @@ import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.ClusterKeyring;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -32,7 +33,7 @@ public final class KeyringApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.any("/v1/operator/keyring", this::operate);
+    routes.any("/v1/operator/keyring", Right.KEYS, this::operate);
   }
 
   private CompletionStage<HttpReply> operate(HttpCall call) {

@@ -7,6 +7,7 @@ import io.paceline.consul.json.RawJson;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.http.access.Right;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
@@ -38,11 +39,15 @@ public final class MembersApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/self", call -> CompletableFuture.completedStage(self(call)))
-        .get("/v1/agent/members", call -> CompletableFuture.completedStage(members(call)))
-        .write("/v1/agent/join/", this::join)
-        .get("/v1/status/leader", call -> CompletableFuture.completedStage(leader(call)))
-        .get("/v1/status/peers", call -> CompletableFuture.completedStage(peers(call)));
+        .get("/v1/agent/self", Right.READ, call -> CompletableFuture.completedStage(self(call)))
+        .get(
+            "/v1/agent/members",
+            Right.READ,
+            call -> CompletableFuture.completedStage(members(call)))
+        .write("/v1/agent/join/", Right.OPERATE, this::join)
+        .get(
+            "/v1/status/leader", Right.READ, call -> CompletableFuture.completedStage(leader(call)))
+        .get("/v1/status/peers", Right.READ, call -> CompletableFuture.completedStage(peers(call)));
   }
 
   private record Self(

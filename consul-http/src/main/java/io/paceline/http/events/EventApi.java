@@ -4,6 +4,7 @@ import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.json.RawJson;
 import io.paceline.gossip.GossipNode;
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.QueryIndexes;
 import io.paceline.http.local.Datacenters;
@@ -36,7 +37,9 @@ public final class EventApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.put("/v1/event/fire/", this::fire).get("/v1/event/list", this::list);
+    routes
+        .put("/v1/event/fire/", Right.OPERATE, this::fire)
+        .get("/v1/event/list", Right.READ, this::list);
   }
 
   /** The id depends on the Lamport time, which is known when the event is delivered here. */

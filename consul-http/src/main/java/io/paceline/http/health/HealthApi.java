@@ -7,6 +7,7 @@ import io.paceline.catalog.snapshot.ChangeToken;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.HealthEntryJson;
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.catalog.CatalogRead;
@@ -41,8 +42,10 @@ public final class HealthApi {
 
   public void addTo(Router.Builder routes) {
     routes.get(
-        "/v1/health/service/", imports.ofService(CatalogRead::passing, ofService(this::service)));
-    routes.get("/v1/health/checks/", imports.ofService(ofService(this::checks)));
+        "/v1/health/service/",
+        Right.READ,
+        imports.ofService(CatalogRead::passing, ofService(this::service)));
+    routes.get("/v1/health/checks/", Right.READ, imports.ofService(ofService(this::checks)));
     get(routes, "/v1/health/node/", this::node);
     get(routes, "/v1/health/state/", this::state);
   }
@@ -59,6 +62,7 @@ public final class HealthApi {
   private void get(Router.Builder routes, String path, Function<HttpCall, HttpReply> read) {
     routes.get(
         path,
+        Right.READ,
         imports.ofAll(
             call ->
                 blocking.answer(

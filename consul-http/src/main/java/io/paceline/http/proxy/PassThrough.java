@@ -6,6 +6,7 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.proxy.ConsulProxy;
 import io.paceline.consul.proxy.ForwardedRequest;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.routing.HttpCall;
@@ -61,12 +62,12 @@ public final class PassThrough implements AutoCloseable {
 
   /** Adds the endpoints that are forwarded. */
   public void addTo(Router.Builder routes) {
-    MissingStoreApi.STORE_PATHS.forEach(path -> routes.any(path, this::forward));
+    MissingStoreApi.STORE_PATHS.forEach(path -> routes.any(path, Right.READ, this::forward));
     sessionNode.ifPresent(node -> addSessions(routes, node));
     if (catalogWrites) {
       routes
-          .put("/v1/catalog/register", this::forward)
-          .put("/v1/catalog/deregister", this::forward);
+          .put("/v1/catalog/register", Right.REGISTER, this::forward)
+          .put("/v1/catalog/deregister", Right.REGISTER, this::forward);
     }
   }
 
@@ -84,10 +85,14 @@ public final class PassThrough implements AutoCloseable {
 
   private void addSessions(Router.Builder routes, SessionNode node) {
     routes
-        .put("/v1/session/create", call -> forward(call, node.assign(call.body())))
-        .get("/v1/session/list", call -> forward(call).thenApply(node::withoutOwnSession))
+        .put("/v1/session/create", Right.REGISTER, call -> forward(call, node.assign(call.body())))
+        .get(
+            "/v1/session/list",
+            Right.READ,
+            call -> forward(call).thenApply(node::withoutOwnSession))
         .get(
             SESSIONS_OF_NODE,
+            Right.READ,
             call ->
                 sessionsOf(node.nameInConsul(call.rest()), call)
                     .thenApply(node::withoutOwnSession));

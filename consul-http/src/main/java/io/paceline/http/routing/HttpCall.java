@@ -2,15 +2,22 @@ package io.paceline.http.routing;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Right;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** One request, read whole and decoded. */
 @AutoValue
 public abstract class HttpCall {
+  /** The ID of a session or of a prepared query grants access, so it is not logged. */
+  private static final Pattern SECRET_ID = Pattern.compile("^(/v1/session/[^/]*/|/v1/query/).+");
+
   HttpCall() {}
 
   /** A request of this client. */
@@ -25,10 +32,10 @@ public abstract class HttpCall {
         method, path, rest, Collections.unmodifiableMap(new LinkedHashMap<>(query)), body, caller);
   }
 
-  /** A request without headers. */
+  /** A request of this process: it has no headers, and every right. */
   public static HttpCall of(
       String method, String path, String rest, Map<String, List<String>> query, Bytes body) {
-    return of(method, path, rest, query, body, HttpCaller.anonymous());
+    return of(method, path, rest, query, body, HttpCaller.inProcess());
   }
 
   /** The method, in upper case. */
@@ -49,9 +56,54 @@ public abstract class HttpCall {
   /** The client that sent it. */
   public abstract HttpCaller caller();
 
-  /** The caller's token for Consul. It is never the token that protects this server. */
+  /**
+   * The caller's token for Consul, which is never a token of this server. Call it before the
+   * handler returns.
+   */
   public Optional<String> aclToken() {
     return caller().aclToken(parameter("token"));
+  }
+
+  /** Whether the method is one that changes nothing. */
+  public boolean isRead() {
+    return method().equals("GET") || method().equals("HEAD");
+  }
+
+  /**
+   * Checks a right of the client. For any thread.
+   *
+   * @throws HttpProblem with status 403 if the client lacks it
+   */
+  public void require(Right right) {
+    if (!caller().identity().has(right)) {
+      throw refuse(
+          right == Right.KEYS
+              ? "needs a token with the right operate"
+              : "lacks the right " + right.name().toLowerCase(Locale.ROOT));
+    }
+  }
+
+  /**
+   * Writes a refusal to the audit log, and returns its 403 to be thrown. For any thread.
+   *
+   * @param reason continues a sentence whose subject is the client
+   */
+  public HttpProblem refuse(String reason) {
+    Identity client = caller().identity();
+    caller().audit().refused(client, toString(), reason);
+    return new HttpProblem(
+        403, "Permission denied: " + client + " " + reason); // as Consul's begins
+  }
+
+  /** Writes the request to the audit log. The router does that for every change. For any thread. */
+  public void audit(String detail) {
+    caller()
+        .audit()
+        .allowed(caller().identity(), detail.isEmpty() ? toString() : this + " (" + detail + ")");
+  }
+
+  void auditChange(int status) {
+    caller().change().ifPresent(what -> audit(status < 400 ? what : (what + " failed").strip()));
   }
 
   HttpCall withRest(String value) {
@@ -81,6 +133,6 @@ public abstract class HttpCall {
   /** Omits the query and the body, which may hold a token. */
   @Override
   public final String toString() {
-    return method() + " " + path();
+    return method() + " " + SECRET_ID.matcher(path()).replaceFirst("$1...");
   }
 }

@@ -1,5 +1,7 @@
 package io.paceline.http.routing;
 
+import io.paceline.http.access.AuditLog;
+import io.paceline.http.access.Identity;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -8,28 +10,60 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client of one request, for handlers that act on its behalf. Used on the connection's event
- * loop only.
+ * loop only, except where a method says otherwise.
  */
 public final class HttpCaller {
   private static final String BEARER = "Bearer ";
 
   private Function<String, @Nullable String> headers;
   private final Predicate<String> isServerToken;
+  private final Identity identity;
+  private final AuditLog audit;
   private @Nullable Runnable onDisconnect;
+  private volatile @Nullable String change = ""; // null if the request has changed nothing
 
   /**
    * The client of a request that a server has read.
    *
    * @param headers the first value of a request header, in any letter case
-   * @param isServerToken recognizes the token that protects the server, which is never forwarded
+   * @param isServerToken recognizes a token of this server, which is never forwarded
    */
-  public HttpCaller(Function<String, @Nullable String> headers, Predicate<String> isServerToken) {
+  public HttpCaller(
+      Function<String, @Nullable String> headers,
+      Predicate<String> isServerToken,
+      Identity identity,
+      AuditLog audit) {
     this.headers = headers;
     this.isServerToken = isServerToken;
+    this.identity = identity;
+    this.audit = audit;
   }
 
-  static HttpCaller anonymous() {
-    return new HttpCaller(name -> null, token -> false);
+  static HttpCaller inProcess() {
+    return new HttpCaller(name -> null, token -> false, Identity.IN_PROCESS, AuditLog.NONE);
+  }
+
+  /** The name of the client's token, and its rights at this agent. For any thread. */
+  public Identity identity() {
+    return identity;
+  }
+
+  /** Names for the audit log what the request changes, if its path does not. For any thread. */
+  public void changes(String what) {
+    change = what;
+  }
+
+  /** Keeps a heartbeat, or a read that is sent as a PUT, out of the audit log. For any thread. */
+  public void changesNothing() {
+    change = null;
+  }
+
+  Optional<String> change() {
+    return Optional.ofNullable(change);
+  }
+
+  AuditLog audit() {
+    return audit;
   }
 
   /** The first value of a request header. Call it before the handler returns. */

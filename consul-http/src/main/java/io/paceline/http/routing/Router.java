@@ -1,7 +1,10 @@
 package io.paceline.http.routing;
 
+import static java.util.Objects.requireNonNull;
+
 import io.paceline.concurrent.Futures;
 import io.paceline.consul.json.UnsupportedFieldException;
+import io.paceline.http.access.Right;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,13 +18,16 @@ import org.slf4j.LoggerFactory;
  * Dispatches a request by method and path, and turns every failure into a response. A route that
  * ends in {@code /} matches all paths below it; the remainder is {@link HttpCall#rest}. The route
  * {@code /} matches only itself. Immutable and thread-safe.
+ *
+ * <p>No route exists without a {@link Right}. The router refuses a client that lacks it, and writes
+ * every change to the audit log.
  */
 public final class Router implements HttpHandler {
   private static final Logger log = LoggerFactory.getLogger(Router.class);
 
   private static final String ANY = "*";
 
-  private record Route(String method, HttpHandler handler) {
+  private record Route(String method, Right right, HttpHandler handler) {
     boolean takes(String asked) {
       return method.equals(ANY) || method.equals(asked);
     }
@@ -36,6 +42,13 @@ public final class Router implements HttpHandler {
   /** Starts without a route. */
   public static Builder builder() {
     return new Builder();
+  }
+
+  /** The right of each route, by method ({@code *} for all) and path: {@code GET /metrics}. */
+  public Map<String, Right> rights() {
+    Map<String, Right> rights = new LinkedHashMap<>();
+    routes.forEach((path, route) -> rights.put(route.method() + " " + path, route.right()));
+    return rights;
   }
 
   /** Never fails: an error becomes a response with a status of 400 or above. */
@@ -67,7 +80,18 @@ public final class Router implements HttpHandler {
           HttpReply.text(405, "method " + call.method() + " not allowed")
               .withHeader("Allow", allow(route)));
     }
-    return route.handler().handle(call.withRest(call.path().substring(key.length())));
+    call.require(route.right());
+    CompletionStage<HttpReply> reply =
+        route.handler().handle(call.withRest(call.path().substring(key.length())));
+    return call.isRead() ? reply : reply.thenApply(made -> audited(call, made));
+  }
+
+  /** A handler returns 500 for a change that may have been applied in part. */
+  private static HttpReply audited(HttpCall call, HttpReply reply) {
+    if (reply.status() < 400 || reply.status() == 500) {
+      call.auditChange(reply.status());
+    }
+    return reply;
   }
 
   /** The whole path, or the longest part of it that ends in a slash; "" if there is none. */
@@ -120,31 +144,33 @@ public final class Router implements HttpHandler {
     }
 
     /** Adds a route for GET. */
-    public Builder get(String path, HttpHandler handler) {
-      return add("GET", path, handler);
+    public Builder get(String path, Right right, HttpHandler handler) {
+      return add("GET", path, right, handler);
     }
 
     /** Adds a route for PUT. */
-    public Builder put(String path, HttpHandler handler) {
-      return add("PUT", path, handler);
+    public Builder put(String path, Right right, HttpHandler handler) {
+      return add("PUT", path, right, handler);
     }
 
     /** Adds a PUT that changes what other routes read. It is answered when they show the change. */
-    public Builder write(String path, HttpHandler handler) {
+    public Builder write(String path, Right right, HttpHandler handler) {
       Supplier<CompletionStage<Void>> awaited = visible;
       return put(
           path,
+          right,
           call ->
               handler.handle(call).thenCompose(reply -> awaited.get().thenApply(shown -> reply)));
     }
 
-    /** Adds a route for all methods. */
-    public Builder any(String path, HttpHandler handler) {
-      return add(ANY, path, handler);
+    /** Adds a route for all methods. The handler may {@link HttpCall#require} more for some. */
+    public Builder any(String path, Right right, HttpHandler handler) {
+      return add(ANY, path, right, handler);
     }
 
-    private Builder add(String method, String path, HttpHandler handler) {
-      if (routes.putIfAbsent(path, new Route(method, handler)) != null) {
+    private Builder add(String method, String path, Right right, HttpHandler handler) {
+      if (routes.putIfAbsent(path, new Route(method, requireNonNull(right, "right"), handler))
+          != null) {
         throw new IllegalArgumentException("two routes for " + path);
       }
       return this;

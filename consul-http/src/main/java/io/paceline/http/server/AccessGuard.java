@@ -4,6 +4,9 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import io.paceline.http.access.AuditLog;
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpCaller;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -45,14 +48,20 @@ final class AccessGuard {
       boolean ours = hosts.isEmpty() || host.admits(hosts.get(0));
       return ours ? Optional.empty() : Optional.of(Rejection.FOREIGN_HOST);
     }
-    return isOpen(request.uri()) || token.get().isShownBy(caller(request), request.uri())
+    return isOpen(request.uri())
+            || token.get().isShownBy(caller(request, AuditLog.NONE), request.uri())
         ? Optional.empty()
         : Optional.of(Rejection.NO_TOKEN);
   }
 
-  HttpCaller caller(HttpRequest request) {
+  HttpCaller caller(HttpRequest request, AuditLog audit) {
     return new HttpCaller(
-        request.headers()::get, guess -> token.isPresent() && token.get().matches(guess));
+        request.headers()::get,
+        guess -> token.isPresent() && token.get().matches(guess),
+        token.isPresent()
+            ? Identity.ofToken("agent", Rights.OPERATE)
+            : Identity.ofToken("loopback", Rights.OPERATE),
+        audit);
   }
 
   /** A cross-origin POST needs no CORS preflight, unlike PUT and DELETE. */

@@ -104,7 +104,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Without the query, which may hold a token. */
   private void count(ChannelHandlerContext ctx, Rejection cause, HttpCall call) {
-    faults.count(cause.kind(), ctx.channel().remoteAddress(), call.method() + " " + call.path());
+    faults.count(cause.kind(), ctx.channel().remoteAddress(), call.toString());
   }
 
   /** Continues reading an incomplete request. */

@@ -201,7 +201,7 @@ public final class HttpServer implements AutoCloseable {
       channel.closeFuture().addListener(closed -> slots.release(deadline));
       connections.add(channel);
 
-      RequestReader reader = new RequestReader(guard, bodies);
+      RequestReader reader = new RequestReader(guard, new ClientAuditLog(client, faults), bodies);
       ChannelPipeline pipeline = channel.pipeline();
       tls.ifPresent(files -> pipeline.addLast(new SslHandler(files.serverEngine())));
       pipeline.addLast(deadline);

@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.paceline.catalog.Bytes;
+import io.paceline.http.access.AuditLog;
 import io.paceline.http.routing.HttpCall;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,7 @@ final class RequestReader {
   private static final HttpCall UNREADABLE = HttpCall.of("", "", "", Map.of(), Bytes.EMPTY);
 
   private final AccessGuard guard;
+  private final AuditLog audit;
   private final MemoryBudget bodies;
 
   private @Nullable HttpCall call; // without its body, while that is read
@@ -49,8 +51,9 @@ final class RequestReader {
   private boolean rejected;
   private boolean ended = true;
 
-  RequestReader(AccessGuard guard, MemoryBudget bodies) {
+  RequestReader(AccessGuard guard, AuditLog audit, MemoryBudget bodies) {
     this.guard = guard;
+    this.audit = audit;
     this.bodies = bodies;
   }
 
@@ -80,7 +83,9 @@ final class RequestReader {
           new QueryStringDecoder(
               head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX);
       String method = head.method().name();
-      call = HttpCall.of(method, uri.path(), "", uri.parameters(), Bytes.EMPTY, guard.caller(head));
+      call =
+          HttpCall.of(
+              method, uri.path(), "", uri.parameters(), Bytes.EMPTY, guard.caller(head, audit));
     } catch (IllegalArgumentException e) {
       return Optional.of(Rejection.MALFORMED_URL);
     }

@@ -1,5 +1,6 @@
 package io.paceline.http.unsupported;
 
+import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
@@ -35,7 +36,7 @@ public final class MissingStoreApi {
   private final Map<String, TokenBucket> warnings = new HashMap<>();
 
   public void addTo(Router.Builder routes) {
-    STORE_PATHS.forEach(api -> routes.any(api, call -> reject(api, call)));
+    STORE_PATHS.forEach(api -> routes.any(api, Right.READ, call -> reject(api, call)));
   }
 
   /** A blocking query is held for its wait time, so that a watcher does not spin. */

@@ -1,5 +1,6 @@
 package io.paceline.http.unsupported;
 
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -25,7 +26,7 @@ public final class UnsupportedApi {
 
   private static void refuse(Router.Builder routes, String reason, String... paths) {
     for (String path : paths) {
-      routes.any("/v1/" + path, call -> missing(reason));
+      routes.any("/v1/" + path, Right.READ, call -> missing(reason));
     }
   }
 

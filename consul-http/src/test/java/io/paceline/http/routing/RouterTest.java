@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.http.access.AuditLog;
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Right;
+import io.paceline.http.access.Rights;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -11,12 +15,18 @@ import org.junit.jupiter.api.Test;
 class RouterTest {
   private final Router router =
       Router.builder()
-          .get("/v1/things", call -> echo("things", call))
-          .get("/v1/thing/", call -> echo("thing", call))
-          .put("/v1/thing/register", call -> echo("register", call))
-          .get("/v1/throws", call -> fail(new IllegalStateException("secret detail")))
-          .get("/v1/refuses", call -> fail(new IllegalArgumentException("port (-1) must be 0")))
-          .get("/v1/late", call -> CompletableFuture.failedStage(new HttpProblem(409, "taken")))
+          .get("/v1/things", Right.READ, call -> echo("things", call))
+          .get("/v1/thing/", Right.READ, call -> echo("thing", call))
+          .put("/v1/thing/register", Right.OPERATE, call -> echo("register", call))
+          .get("/v1/throws", Right.READ, call -> fail(new IllegalStateException("secret detail")))
+          .get(
+              "/v1/refuses",
+              Right.READ,
+              call -> fail(new IllegalArgumentException("port (-1) must be 0")))
+          .get(
+              "/v1/late",
+              Right.READ,
+              call -> CompletableFuture.failedStage(new HttpProblem(409, "taken")))
           .build();
 
   @Test
@@ -78,8 +88,8 @@ class RouterTest {
 
   @Test
   void two_routes_for_one_path_are_a_bug() {
-    Router.Builder routes = Router.builder().get("/a", call -> echo("a", call));
-    assertThatThrownBy(() -> routes.put("/a", call -> echo("b", call)))
+    Router.Builder routes = Router.builder().get("/a", Right.READ, call -> echo("a", call));
+    assertThatThrownBy(() -> routes.put("/a", Right.OPERATE, call -> echo("b", call)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("/a");
   }
@@ -104,13 +114,27 @@ class RouterTest {
   }
 
   @Test
+  void handler_does_not_run_for_a_client_without_the_right_of_its_route() {
+    HttpCaller reader =
+        new HttpCaller(
+            name -> null,
+            token -> false,
+            Identity.ofToken("r", Rights.parse("read")),
+            AuditLog.NONE);
+    HttpCall call = HttpCall.of("PUT", "/v1/thing/register", "", Map.of(), Bytes.EMPTY, reader);
+    HttpReply reply = router.handle(call).toCompletableFuture().join();
+    assertThat(reply.status()).isEqualTo(403);
+    assertThat(reply.body().utf8()).isEqualTo("Permission denied: token r lacks the right operate");
+  }
+
+  @Test
   void only_a_write_waits_until_its_change_is_visible() {
     CompletableFuture<Void> visible = new CompletableFuture<>();
     Router routes =
         Router.builder()
             .afterWrite(() -> visible)
-            .write("/write", call -> echo("write", call))
-            .put("/put", call -> echo("put", call))
+            .write("/write", Right.OPERATE, call -> echo("write", call))
+            .put("/put", Right.OPERATE, call -> echo("put", call))
             .build();
     var write = routes.handle(HttpCall.of("PUT", "/write", "", Map.of(), Bytes.EMPTY));
     assertThat(routes.handle(HttpCall.of("PUT", "/put", "", Map.of(), Bytes.EMPTY))).isCompleted();

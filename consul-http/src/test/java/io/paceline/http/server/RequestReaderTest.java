@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.paceline.http.access.AuditLog;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.server.RequestReader.Received;
 import java.net.InetAddress;
@@ -30,7 +31,7 @@ class RequestReaderTest {
 
   private RequestReader reader() {
     var own = new InetSocketAddress(InetAddress.getLoopbackAddress(), 8500);
-    return new RequestReader(new AccessGuard(own, Optional.empty()), bodies);
+    return new RequestReader(new AccessGuard(own, Optional.empty()), AuditLog.NONE, bodies);
   }
 
   private static HttpRequest head(String host) {

@@ -1,6 +1,7 @@
 package io.paceline.sidecar.api;
 
 import com.google.gson.annotations.SerializedName;
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -35,12 +36,22 @@ public final class AgentProcessApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .put("/v1/agent/leave", call -> onLeave.get().thenApply(left -> HttpReply.empty()))
-        .get("/v1/agent/version", call -> CompletableFuture.completedStage(version(call)))
+        .put(
+            "/v1/agent/leave",
+            Right.OPERATE,
+            call -> onLeave.get().thenApply(left -> HttpReply.empty()))
+        .get(
+            "/v1/agent/version",
+            Right.READ,
+            call -> CompletableFuture.completedStage(version(call)))
         .get(
             "/v1/agent/host",
+            Right.READ,
             call -> CompletableFuture.completedStage(HttpReply.json(call, host())))
-        .write("/v1/agent/reload", call -> onReload.get().thenApply(AgentProcessApi::reloaded));
+        .write(
+            "/v1/agent/reload",
+            Right.OPERATE,
+            call -> onReload.get().thenApply(AgentProcessApi::reloaded));
   }
 
   private record Version(

@@ -2,6 +2,7 @@ package io.paceline.sidecar.api;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -33,9 +34,9 @@ public final class DiagnosticsApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/debug/threads", call -> command("threadPrint"))
-        .get("/debug/heap", call -> command("gcClassHistogram"))
-        .get("/debug/jfr", this::record);
+        .get("/debug/threads", Right.OPERATE, call -> command("threadPrint"))
+        .get("/debug/heap", Right.OPERATE, call -> command("gcClassHistogram"))
+        .get("/debug/jfr", Right.OPERATE, this::record);
   }
 
   /** What {@code jcmd} would print. */

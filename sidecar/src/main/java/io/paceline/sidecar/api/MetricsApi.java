@@ -4,6 +4,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -38,10 +39,10 @@ public final class MetricsApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/metrics", call -> all().thenApply(this::text))
-        .get("/v1/agent/metrics", this::consulMetrics)
-        .get("/healthz", call -> done(HttpReply.text(200, "ok\n")))
-        .get("/readyz", call -> done(readiness()));
+        .get("/metrics", Right.READ, call -> all().thenApply(this::text))
+        .get("/v1/agent/metrics", Right.READ, this::consulMetrics)
+        .get("/healthz", Right.NONE, call -> done(HttpReply.text(200, "ok\n")))
+        .get("/readyz", Right.NONE, call -> done(readiness()));
   }
 
   /** A stale agent stays ready: a partition must not take every agent out of service. */

@@ -2,6 +2,7 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.time.InstantSource;
@@ -28,6 +29,7 @@ public final class OverviewApi {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/v1/paceline/overview",
+        Right.READ,
         call -> CompletableFuture.completedStage(HttpReply.json(call, overview())));
   }
 

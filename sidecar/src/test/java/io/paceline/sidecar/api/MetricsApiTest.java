@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.http.access.AuditLog;
+import io.paceline.http.access.Identity;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpCaller;
 import io.paceline.http.routing.HttpReply;
@@ -62,7 +64,9 @@ class MetricsApiTest {
   private static HttpReply get(GossipNode node, String path, String accept) {
     Router.Builder routes = Router.builder();
     new MetricsApi(node, node.catalog(), List::of).addTo(routes);
-    HttpCaller caller = new HttpCaller(Map.of("Accept", accept)::get, token -> false);
+    HttpCaller caller =
+        new HttpCaller(
+            Map.of("Accept", accept)::get, token -> false, Identity.IN_PROCESS, AuditLog.NONE);
     HttpCall call = HttpCall.of("GET", path, "", Map.of(), Bytes.EMPTY, caller);
     return routes.build().handle(call).toCompletableFuture().join();
   }

@@ -8,6 +8,7 @@ import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.http.HttpApi;
+import io.paceline.http.access.Right;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.routing.HttpCall;
@@ -47,7 +48,10 @@ final class InProcessAgent implements AutoCloseable {
     // The library reads no datacenter.
     Router.Builder routes = HttpApi.registryRoutes(registry, LOCAL, "", CheckTargets.ANYWHERE);
     HttpReply unsupported = HttpReply.text(501, "this client has no agent to administer");
-    local = routes.any("/v1/agent/", call -> CompletableFuture.completedStage(unsupported)).build();
+    local =
+        routes
+            .any("/v1/agent/", Right.OPERATE, call -> CompletableFuture.completedStage(unsupported))
+            .build();
   }
 
   /** Cancelling the future aborts a forwarded request. */

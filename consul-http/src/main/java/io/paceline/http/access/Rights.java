@@ -1,0 +1,94 @@
+package io.paceline.http.access;
+
+import com.google.auto.value.AutoValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * What a token, or a request without one, is granted. The text form is {@code none}, or a list such
+ * as {@code read,register:web,register:batch-*,operate}.
+ */
+@AutoValue
+public abstract class Rights {
+  /** No right. */
+  public static final Rights NONE = new AutoValue_Rights(false, List.of(), false);
+
+  /** Every right. */
+  public static final Rights OPERATE = new AutoValue_Rights(false, List.of(), true);
+
+  private static final String REGISTER = "register:";
+  private static final String ALL = "*";
+  private static final Pattern SERVICES = Pattern.compile("[!-~&&[^*]]+\\*?|\\*");
+
+  Rights() {}
+
+  /**
+   * Reads the text form.
+   *
+   * @throws IllegalArgumentException if a part is no right; the message does not show it, because
+   *     it may be a misplaced secret
+   */
+  public static Rights parse(String text) {
+    if (text.equals("none")) {
+      return NONE;
+    }
+    boolean read = false;
+    boolean operate = false;
+    List<String> services = new ArrayList<>();
+    for (String right : text.split(",", -1)) {
+      if (right.equals("read")) {
+        read = true;
+      } else if (right.equals("operate")) {
+        operate = true;
+      } else if (right.startsWith(REGISTER)
+          && SERVICES.matcher(right.substring(REGISTER.length())).matches()) {
+        services.add(right.substring(REGISTER.length()));
+      } else {
+        throw new IllegalArgumentException(
+            "rights must be none, or a list of read, register:SERVICE, register:PREFIX* and"
+                + " operate, separated by commas");
+      }
+    }
+    return new AutoValue_Rights(read, List.copyOf(services), operate);
+  }
+
+  abstract boolean read();
+
+  /** Names, and prefixes that end in {@code *}. */
+  abstract List<String> services();
+
+  abstract boolean operate();
+
+  /** Whether the instances of this service may be changed. Names ignore the case of ASCII. */
+  public boolean covers(String service) {
+    return operate() || services().stream().anyMatch(granted -> matches(granted, service));
+  }
+
+  /** Whether every service is covered, as a change of a whole node requires. */
+  public boolean coversAllServices() {
+    return operate() || services().contains(ALL);
+  }
+
+  private static boolean matches(String granted, String service) {
+    boolean prefix = granted.endsWith(ALL);
+    int length = granted.length() - (prefix ? 1 : 0);
+    return (prefix || service.length() == length)
+        && service.regionMatches(true, 0, granted, 0, length)
+        && service.chars().limit(length).allMatch(c -> c < 0x80); // U+017F would match "s"
+  }
+
+  /** The text form. */
+  @Override
+  public final String toString() {
+    List<String> parts = new ArrayList<>();
+    if (read()) {
+      parts.add("read");
+    }
+    services().forEach(service -> parts.add(REGISTER + service));
+    if (operate()) {
+      parts.add("operate");
+    }
+    return parts.isEmpty() ? "none" : String.join(",", parts);
+  }
+}

@@ -1,0 +1,44 @@
+package io.paceline.http.server;
+
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.transport.Faults;
+import io.paceline.http.access.AuditLog;
+import io.paceline.http.access.Identity;
+import io.paceline.validation.DisplayText;
+import java.net.InetSocketAddress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the requests of one connection with the client's address. Any client can cause a refusal, so
+ * those are counted as faults, which limits their rate in the log. Thread-safe.
+ */
+final class ClientAuditLog implements AuditLog {
+  private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
+
+  /** Two kinds, so that a flood without a token does not hide the refusal of a token. */
+  private static final String ANONYMOUS = "request refused: no known token";
+
+  private static final String TOKEN = "request refused: the token lacks a right";
+
+  private final InetSocketAddress address;
+  private final Faults faults;
+
+  ClientAuditLog(InetSocketAddress address, Faults faults) {
+    this.address = address;
+    this.faults = faults;
+  }
+
+  @Override
+  public void allowed(Identity client, String request) {
+    log.info("{} at {}: {}", client, PeerAddress.of(address), DisplayText.excerpt(request));
+  }
+
+  @Override
+  public void refused(Identity client, String request, String reason) {
+    faults.count(
+        client.tokenName().isPresent() ? TOKEN : ANONYMOUS,
+        PeerAddress.of(address),
+        client + " " + reason + ": " + request);
+  }
+}
