@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
  * 70). It sends nothing.
  *
  * <p>When a peer is declared dead, it looks at the time since that peer became suspect. The member
- * is isolated if it has lost more peers in that time than it has heard from. Suspect peers count as
- * lost, so the verdict comes with the first death. Peers that were not probed yet count for neither
- * side: a member that is cut off from a thousand peers needs hours to probe them all.
+ * is isolated if it has heard from fewer peers in that time than it has lost, or than half of its
+ * peers. Suspect peers count as lost, so the verdict comes with the first death. In a large cluster
+ * a member hears from few peers within seconds, so there {@link #WITNESSES} stand in for half.
  */
 final class IsolationDetector {
   /** After this time, members that still reach each other accept that the lost ones are dead. */
   static final Duration HOLD = Duration.ofMinutes(5);
+
+  /** Probes and the broadcasts of one suspicion bring packets from about twice as many peers. */
+  private static final int WITNESSES = 6;
 
   private record Death(String peer, long suspectedNanos) {}
 
@@ -42,7 +45,7 @@ final class IsolationDetector {
 
   /** Whether {@link #onHeard} matters at the moment. */
   boolean isListening() {
-    return lost() > 0;
+    return lost() > 0 || isolatedSinceNanos != null;
   }
 
   void onHeard(long nowNanos, String peer) {
@@ -63,7 +66,10 @@ final class IsolationDetector {
   }
 
   void onDead(long nowNanos, String peer) {
-    unjudged.add(new Death(peer, suspects.getOrDefault(peer, nowNanos)));
+    Long suspectedNanos = suspects.get(peer);
+    if (suspectedNanos != null) { // otherwise a peer has reported it, so there is contact
+      unjudged.add(new Death(peer, suspectedNanos));
+    }
     forget(peer);
     dead.put(peer, nowNanos);
   }
@@ -113,7 +119,9 @@ final class IsolationDetector {
 
   /** In a cluster of two, a cut looks like a crash, and a crash must remove the instances. */
   private boolean isOutnumbered(long peersHeard, int peersUp) {
-    return lost() > peersHeard && dead.size() + peersUp > 1;
+    int peers = dead.size() + peersUp;
+    int needed = Math.max(lost(), Math.min(WITNESSES, (peers + 1) / 2));
+    return peers > 1 && lost() > 0 && peersHeard < needed;
   }
 
   private int lost() {

@@ -27,8 +27,11 @@ final class CatchUp {
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How long to wait for an owner that only the peer considers alive. It may never be admitted. */
-  private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /**
+   * How long to wait for an owner that only the peer considers alive. After a partition it may take
+   * a push/pull to return; one that the join policy rejects never does.
+   */
+  private static final long OWNER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(40);
 
   /** A peer's response, with the logs in which it is still ahead. */
   private record Target(String peer, Completeness completeness, List<LogState> missing) {}

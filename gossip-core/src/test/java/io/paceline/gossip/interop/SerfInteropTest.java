@@ -52,6 +52,7 @@ final class SerfInteropTest {
       GossipNode node = cluster.node("node", config -> config.tag("role", "web").tag("dc", "dc1"));
 
       assertThat(node.join(List.of(agent.seed())).join()).isEqualTo(1);
+      assertThat(node.catalog().ready()).succeedsWithin(Duration.ofSeconds(20)); // Serf has none
 
       agent.awaitStatus("node", "alive");
       SerfAgent.Row row = agent.member("node").orElseThrow();

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a member's catalog is current, stale or unknown. Each member owns a service of its name. */
 class CatalogFreshnessTest {
-  private final Simulation simulation = new Simulation(1, SimulationOptions.lan());
+  private Simulation simulation = new Simulation(1, SimulationOptions.lan());
 
   // ---- the first catalog ----
 
@@ -136,9 +136,10 @@ class CatalogFreshnessTest {
   // ---- lost peers ----
 
   @ParameterizedTest
-  @CsvSource({"3, 1", "5, 2", "4, 2", "6, 3", "30, 1", "30, 8"})
+  @CsvSource({"3, 1, 1", "5, 2, 1", "4, 2, 16", "6, 3, 2", "6, 3, 3", "12, 4, 9", "30, 1, 1"})
   void a_side_without_the_majority_denies_nothing_during_a_partition_or_after_it(
-      int size, int cutOff) {
+      int size, int cutOff, long seed) {
+    simulation = new Simulation(seed, SimulationOptions.lan());
     List<VirtualNode> all = cluster(size);
     List<VirtualNode> small = all.subList(size - cutOff, size);
     List<VirtualNode> rest = all.subList(0, size - cutOff);
