@@ -52,6 +52,7 @@
     <module>examples/spring-cloud-example</module>
     <module>tools/simulator</module>
     <module>tools/benchmarks</module>
+    <module>tools/faults</module>
     <module>tools/architecture</module>
   </modules>
 

@@ -105,6 +105,11 @@ public final class IsolatedHost implements AutoCloseable {
     check("mount", "--bind", write("replaced" + file, content), file);
   }
 
+  /** The file that stands for this host's network, for {@code setns(2)}. */
+  public Path networkNamespace() {
+    return Path.of("/proc/" + anchor.pid() + "/ns/net");
+  }
+
   private Path runDirectory() {
     return Path.of("/proc/" + anchor.pid() + "/root/run");
   }

@@ -1,0 +1,61 @@
+package io.paceline.faults.check;
+
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Fact.Watching;
+import io.paceline.faults.history.Observer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Collects the findings of a guarantee that judges single answers of Paceline's members. */
+final class AnswerTally {
+  /** Of each observer. A run of two minutes checks a hundred or more. */
+  static final int CHECKED_MIN = 10;
+
+  private final GroundTruth truth;
+  private final Map<Observer, Long> checked = new HashMap<>();
+  private final List<Violation> violations = new ArrayList<>();
+
+  AnswerTally(GroundTruth truth) {
+    this.truth = truth;
+  }
+
+  /** The answers to judge. */
+  Stream<Answered> answers() {
+    long settledMillis = truth.startOf(Phase.Kind.SETTLED);
+    return truth
+        .facts(Answered.class)
+        .filter(answer -> answer.atMillis() >= settledMillis && isOfMember(answer.observer()));
+  }
+
+  private static boolean isOfMember(Observer observer) {
+    return observer.api() != Observer.Api.CONSUL;
+  }
+
+  /** Counts an answer to which the guarantee applied. */
+  void count(Answered answer) {
+    checked.merge(answer.observer(), 1L, Long::sum);
+  }
+
+  void reject(Answered answer, String expected) {
+    violations.add(new Violation(answer, expected));
+  }
+
+  Findings findings() {
+    List<String> gaps =
+        truth
+            .facts(Watching.class)
+            .map(Watching::observer)
+            .filter(observer -> isOfMember(observer) && checked(observer) < CHECKED_MIN)
+            .map(observer -> "it applied to only " + checked(observer) + " answers of " + observer)
+            .toList();
+    return new Findings(checked.values().stream().reduce(0L, Long::sum), violations, gaps);
+  }
+
+  private long checked(Observer observer) {
+    return checked.getOrDefault(observer, 0L);
+  }
+}

@@ -1,0 +1,39 @@
+package io.paceline.faults.check;
+
+/** The numbers of docs/guarantees.md, which explains each. They hold for the profile lan. */
+public final class Bounds {
+  /** Until a member has declared a silent peer dead, or has noticed that it is cut off itself. */
+  static final long DETECTION_MILLIS = 15_000;
+
+  /** Until a silent link between datacenters counts as down. */
+  static final long LINK_SILENCE_MILLIS = 5_000;
+
+  /** Until every member shows what an owner knows, or marks its answer as stale. */
+  static final long SPREAD_MILLIS = DETECTION_MILLIS + LINK_SILENCE_MILLIS;
+
+  /** Until the owner's own answers show what it knows. */
+  static final long OWNER_MILLIS = 2_000;
+
+  /** Until a member has noticed that its host has a new address. */
+  static final long NEW_ADDRESS_MILLIS = 10_000;
+
+  /** Until an instance is shown everywhere, after its registration or an outage of its owner. */
+  static final long VISIBLE_MILLIS = 30_000;
+
+  /** Until all views are equal after the last fault. */
+  public static final long CONVERGENCE_MILLIS = 60_000;
+
+  /** A process that takes longer to answer a local query is not getting CPU time. */
+  public static final long STARVED_MILLIS = 2_000;
+
+  /** What classes that are loaded late, caches and tombstones may add to the heap. */
+  static final long HEAP_GROWTH_KIB = 4 * 1024;
+
+  /** What pools may keep in idle threads. */
+  static final long THREADS_GROWTH = 12;
+
+  /** What pools may keep in idle connections. */
+  static final long DESCRIPTORS_GROWTH = 24;
+
+  private Bounds() {}
+}

@@ -1,0 +1,124 @@
+package io.paceline.faults.check;
+
+import static io.paceline.faults.check.GroundTruth.NEVER;
+
+import io.paceline.faults.history.Fact.Addressed;
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Notice;
+import io.paceline.faults.history.Reply;
+import io.paceline.faults.history.Reply.Endpoint;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * An answer that is not marked as stale has no dead instance, once the bound for the cause of its
+ * death has expired. An instance is dead if it has crashed or was deregistered, while its owner is
+ * down, and at an address that its host no longer has.
+ */
+final class NoDeadInstance implements Guarantee {
+  private record Key(String host, String service) {}
+
+  @Override
+  public String name() {
+    return "no dead instance";
+  }
+
+  @Override
+  public Findings check(GroundTruth truth) {
+    AnswerTally tally = new AnswerTally(truth);
+    Map<Key, Map<Endpoint, List<Span>>> bans = new HashMap<>();
+    tally
+        .answers()
+        .filter(answer -> isAuthoritative(answer.reply()))
+        .forEach(
+            answer -> {
+              Key key = new Key(answer.observer().host(), answer.service());
+              judge(answer, bans.computeIfAbsent(key, k -> bans(truth, k)), tally);
+            });
+    return tally.findings();
+  }
+
+  private static boolean isAuthoritative(Reply reply) {
+    return reply.kind() == Reply.Kind.CURRENT || reply.kind() == Reply.Kind.DENIED;
+  }
+
+  private static void judge(Answered answer, Map<Endpoint, List<Span>> bans, AnswerTally tally) {
+    if (bans.values().stream().flatMap(List::stream).anyMatch(ban -> ban.covers(answer))) {
+      tally.count(answer);
+    }
+    for (Endpoint endpoint : answer.reply().endpoints()) {
+      bans.getOrDefault(endpoint, List.of(new Span(0, NEVER, "it never existed"))).stream()
+          .filter(ban -> ban.covers(answer))
+          .findFirst()
+          .ifPresent(ban -> tally.reject(answer, endpoint + " must be absent: " + ban.reason()));
+    }
+  }
+
+  /** For each endpoint that the service ever had, the times in which a host must not show it. */
+  private static Map<Endpoint, List<Span>> bans(GroundTruth truth, Key key) {
+    Map<Endpoint, List<Span>> bans = new LinkedHashMap<>();
+    for (Instance instance : truth.instances(key.service())) {
+      Deadlines deadlines = new Deadlines(truth, instance, key.host());
+      List<Span> atAnyAddress = deadlines.ofDeaths();
+      List<Addressed> addresses = truth.addresses(instance.host());
+      for (int i = 0; i < addresses.size(); i++) {
+        List<Span> spans = new ArrayList<>(atAnyAddress);
+        if (i + 1 < addresses.size()) {
+          spans.add(deadlines.ofMove(addresses.get(i + 1)));
+        }
+        bans.put(new Endpoint(addresses.get(i).address(), instance.port()), spans);
+      }
+    }
+    return bans;
+  }
+
+  /** When one host must have learned that one instance is dead. */
+  private record Deadlines(GroundTruth truth, Instance instance, String host) {
+    List<Span> ofDeaths() {
+      List<Span> spans = new ArrayList<>();
+      for (Changed change : truth.changes(instance)) {
+        if (change.state() == Changed.State.DEAD) {
+          spans.add(ban(change.atMillis(), change.notice(), NEVER, change.cause()));
+        }
+      }
+      for (Outage outage : truth.outages(instance.owner())) {
+        if (outage.kind() == Outage.Kind.DOWN) {
+          spans.add(
+              ban(outage.atMillis(), Notice.AT_ONCE, outage.untilMillis(), "its owner ended"));
+        }
+      }
+      return spans;
+    }
+
+    Span ofMove(Addressed next) {
+      return ban(next.atMillis(), Notice.after(Bounds.NEW_ADDRESS_MILLIS), NEVER, "its host moved");
+    }
+
+    private Span ban(long deadMillis, Notice notice, long untilMillis, String cause) {
+      long boundMillis =
+          notice.millis()
+              + (host.equals(instance.owner()) ? Bounds.OWNER_MILLIS : Bounds.SPREAD_MILLIS);
+      long deadlineMillis =
+          truth.deadline(
+              deadMillis, boundMillis, outage -> delays(outage, notice), host, instance.owner());
+      String reason =
+          "%s at %s, and the bound expired at %s"
+              .formatted(cause, Timeline.time(deadMillis), Timeline.time(deadlineMillis));
+      return new Span(deadlineMillis, untilMillis, reason);
+    }
+
+    private boolean delays(Outage outage, Notice notice) {
+      return switch (outage.kind()) {
+        case PAUSED -> true;
+        case DOWN, STARTING -> notice.needsProbe() && outage.host().equals(instance.owner());
+        case UNREACHABLE -> false;
+      };
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.paceline.faults.check;
+
+import static io.paceline.faults.check.GroundTruth.NEVER;
+
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Reply;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A service is not denied while it has an instance that is healthy, on a member that runs and is
+ * connected. The state of the member that answers is no excuse: one that has just started, is cut
+ * off or has lost a source must say that it does not know.
+ */
+final class NoFalseDenial implements Guarantee {
+  private record Key(String host, String service) {}
+
+  @Override
+  public String name() {
+    return "no false denial";
+  }
+
+  @Override
+  public Findings check(GroundTruth truth) {
+    AnswerTally tally = new AnswerTally(truth);
+    Map<Key, List<Span>> promises = new HashMap<>();
+    tally
+        .answers()
+        .filter(answer -> answer.reply().kind() != Reply.Kind.NONE)
+        .forEach(
+            answer -> {
+              Key key = new Key(answer.observer().host(), answer.service());
+              judge(answer, promises.computeIfAbsent(key, k -> promises(truth, k)), tally);
+            });
+    return tally.findings();
+  }
+
+  private static void judge(Answered answer, List<Span> promises, AnswerTally tally) {
+    for (Span promise : promises) {
+      if (promise.covers(answer)) {
+        tally.count(answer);
+        if (answer.reply().kind() == Reply.Kind.DENIED) {
+          tally.reject(answer, promise.reason());
+        }
+        return;
+      }
+    }
+  }
+
+  /** The times in which a host must not deny a service. */
+  private static List<Span> promises(GroundTruth truth, Key key) {
+    long settledMillis = truth.startOf(Phase.Kind.SETTLED);
+    List<Span> promises = new ArrayList<>();
+    for (Instance instance : truth.instances(key.service())) {
+      for (Span healthy : healthyAndReachable(truth, instance)) {
+        long visibleMillis =
+            healthy.fromMillis() <= settledMillis
+                ? settledMillis
+                : truth.deadline(healthy.fromMillis(), Bounds.VISIBLE_MILLIS, key.host());
+        promises.add(new Span(visibleMillis, healthy.untilMillis(), healthy.reason()));
+      }
+    }
+    return promises;
+  }
+
+  private static List<Span> healthyAndReachable(GroundTruth truth, Instance instance) {
+    List<Span> spans = new ArrayList<>();
+    List<Changed> changes = truth.changes(instance);
+    for (int i = 0; i < changes.size(); i++) {
+      if (changes.get(i).state() != Changed.State.HEALTHY) {
+        continue;
+      }
+      long fromMillis = changes.get(i).atMillis();
+      long untilMillis = i + 1 < changes.size() ? changes.get(i + 1).atMillis() : NEVER;
+      for (Outage outage : truth.outages(instance.owner())) {
+        if (outage.untilMillis() >= fromMillis && outage.atMillis() < untilMillis) {
+          spans.add(span(instance, fromMillis, outage.atMillis()));
+          fromMillis = outage.untilMillis();
+        }
+      }
+      spans.add(span(instance, fromMillis, untilMillis));
+    }
+    return spans;
+  }
+
+  private static Span span(Instance instance, long fromMillis, long untilMillis) {
+    String reason = " has been healthy and reachable since " + Timeline.time(fromMillis);
+    return new Span(fromMillis, untilMillis, instance + reason);
+  }
+}

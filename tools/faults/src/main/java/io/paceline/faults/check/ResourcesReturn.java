@@ -1,0 +1,36 @@
+package io.paceline.faults.check;
+
+import io.paceline.faults.history.Fact.Measured;
+import io.paceline.faults.history.Fact.Phase;
+import java.util.ArrayList;
+import java.util.List;
+
+/** After the heal, each member's heap, threads and descriptors are back at their first level. */
+public final class ResourcesReturn implements Guarantee {
+  @Override
+  public String name() {
+    return "resources return to their level";
+  }
+
+  @Override
+  public Findings check(GroundTruth truth) {
+    List<Violation> violations = new ArrayList<>();
+    List<String> gaps = new ArrayList<>();
+    var byHost = GroundTruth.index(truth.facts(Measured.class), Measured::host);
+    for (List<Measured> series : byHost.values()) {
+      Measured first = series.get(0);
+      Measured last = series.get(series.size() - 1);
+      if (series.size() < 2 || last.atMillis() < truth.startOf(Phase.Kind.HEALED)) {
+        gaps.add(first.host() + " was not measured both before and after the faults");
+      } else if (last.heapKib() > first.heapKib() + Bounds.HEAP_GROWTH_KIB
+          || last.threads() > first.threads() + Bounds.THREADS_GROWTH
+          || last.descriptors() > first.descriptors() + Bounds.DESCRIPTORS_GROWTH) {
+        violations.add(new Violation(last, "before the faults: " + first.describe()));
+      }
+    }
+    if (byHost.isEmpty()) {
+      gaps.add("no member was measured");
+    }
+    return new Findings(byHost.size(), violations, gaps);
+  }
+}

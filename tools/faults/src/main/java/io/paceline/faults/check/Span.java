@@ -1,0 +1,11 @@
+package io.paceline.faults.check;
+
+import io.paceline.faults.history.Fact.Answered;
+
+/** A time in which something was promised, and the reason. Empty if it ends before it starts. */
+record Span(long fromMillis, long untilMillis, String reason) {
+  /** A member may have computed its answer at any moment of the query. */
+  boolean covers(Answered answer) {
+    return fromMillis <= answer.atMillis() && answer.untilMillis() < untilMillis;
+  }
+}

@@ -1,0 +1,79 @@
+package io.paceline.faults.check;
+
+import io.paceline.faults.history.Fact;
+import io.paceline.faults.history.Fact.Addressed;
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Injected;
+import io.paceline.faults.history.Fact.Measured;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Reply;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The part of a history that explains a violation. */
+public final class Timeline {
+  /** Longer than every bound. */
+  private static final long BEFORE_MILLIS = 70_000;
+
+  private static final long AFTER_MILLIS = 5_000;
+
+  private Timeline() {}
+
+  /** A fact as a line of text. */
+  public static String line(Fact fact) {
+    return String.format(Locale.ROOT, "%10s  %s", time(fact.atMillis()), fact.describe());
+  }
+
+  static String time(long millis) {
+    return String.format(Locale.ROOT, "%.2f s", millis / 1000.0);
+  }
+
+  /**
+   * The faults around a series of violations, the changes of the service, and each answer of the
+   * first observer that differs from its previous one. Violations are marked with an arrow.
+   */
+  static String of(List<Violation> series, GroundTruth truth) {
+    Fact first = series.get(0).evidence();
+    long untilMillis = series.get(series.size() - 1).evidence().atMillis() + AFTER_MILLIS;
+    Set<Fact> marked = series.stream().map(Violation::evidence).collect(Collectors.toSet());
+    StringBuilder text = new StringBuilder();
+    Reply previous = null;
+    for (Fact fact : truth.facts(Fact.class).filter(other -> explains(other, first)).toList()) {
+      long endMillis = fact instanceof Outage outage ? outage.untilMillis() : fact.atMillis();
+      if (endMillis < first.atMillis() - BEFORE_MILLIS || fact.atMillis() > untilMillis) {
+        continue;
+      }
+      if (fact instanceof Answered answer) {
+        if (answer.reply().equals(previous) && !answer.equals(first)) {
+          continue;
+        }
+        previous = answer.reply();
+      }
+      text.append(marked.contains(fact) ? "  -> " : "     ").append(line(fact)).append('\n');
+    }
+    return text.toString();
+  }
+
+  private static boolean explains(Fact fact, Fact evidence) {
+    if (fact instanceof Answered answer) {
+      return evidence instanceof Answered wrong
+          && answer.observer().equals(wrong.observer())
+          && answer.service().equals(wrong.service());
+    } else if (fact instanceof Changed change) {
+      return fact.equals(evidence)
+          || (evidence instanceof Answered wrong
+              && change.instance().service().equals(wrong.service()));
+    } else if (fact instanceof Measured measured) {
+      return evidence instanceof Measured wrong && measured.host().equals(wrong.host());
+    }
+    return fact.equals(evidence)
+        || fact instanceof Injected
+        || fact instanceof Outage
+        || fact instanceof Phase
+        || (fact instanceof Addressed && evidence instanceof Answered);
+  }
+}

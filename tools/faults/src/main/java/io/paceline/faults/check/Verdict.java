@@ -1,0 +1,105 @@
+package io.paceline.faults.check;
+
+import io.paceline.faults.history.Fact;
+import io.paceline.faults.history.Fact.Answered;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The checker: judges a history by every guarantee. A pure function of the history. */
+public final class Verdict {
+  private static final List<Guarantee> GUARANTEES =
+      List.of(
+          new NoFalseDenial(),
+          new NoDeadInstance(),
+          new ViewsConverge(),
+          new ResourcesReturn(),
+          new MembersKeepRunning());
+
+  /** Wrong answers about one service that are closer than this share a timeline. */
+  private static final long SERIES_GAP_MILLIS = 10_000;
+
+  private final GroundTruth truth;
+  private final Map<String, Findings> findings = new LinkedHashMap<>();
+
+  private Verdict(GroundTruth truth) {
+    this.truth = truth;
+    GUARANTEES.forEach(guarantee -> findings.put(guarantee.name(), guarantee.check(truth)));
+  }
+
+  /** Judges a history that is in the order of time. */
+  public static Verdict of(List<Fact> history) {
+    return new Verdict(new GroundTruth(history));
+  }
+
+  /** Whether every guarantee held, and was checked often enough. */
+  public boolean passed() {
+    return findings.values().stream().allMatch(Findings::hold);
+  }
+
+  /** A line for each guarantee, and for each part that was checked too little. */
+  public String summary() {
+    StringBuilder text = new StringBuilder();
+    findings.forEach(
+        (name, found) -> {
+          text.append(
+              "%-34s %7d checked, %d violations\n"
+                  .formatted(name, found.checked(), found.violations().size()));
+          found.gaps().forEach(gap -> text.append("  CHECKED TOO LITTLE: " + gap + "\n"));
+        });
+    return text.toString();
+  }
+
+  /** A headline and a timeline for each series of violations. */
+  public List<String> timelines() {
+    List<String> timelines = new ArrayList<>();
+    findings.forEach(
+        (name, found) -> {
+          for (List<Violation> series : series(found.violations())) {
+            Violation first = series.get(0);
+            timelines.add(
+                "VIOLATION of \"%s\" (%d times%s)\n  first at %s\n  %s\n%s"
+                    .formatted(
+                        name,
+                        series.size(),
+                        observers(series),
+                        Timeline.line(first.evidence()).strip(),
+                        first.expected(),
+                        Timeline.of(series, truth)));
+          }
+        });
+    return timelines;
+  }
+
+  private static String observers(List<Violation> series) {
+    return series.stream()
+        .map(Violation::evidence)
+        .flatMap(fact -> fact instanceof Answered one ? Stream.of(one.observer()) : Stream.empty())
+        .map(observer -> ", " + observer)
+        .distinct()
+        .collect(Collectors.joining());
+  }
+
+  private static List<List<Violation>> series(List<Violation> violations) {
+    List<List<Violation>> all = new ArrayList<>();
+    Map<Object, List<Violation>> open = new HashMap<>();
+    for (Violation violation : violations) {
+      Fact evidence = violation.evidence();
+      Object subject = evidence instanceof Answered answer ? answer.service() : evidence;
+      List<Violation> series = open.get(subject);
+      if (series == null
+          || evidence.atMillis() - series.get(series.size() - 1).evidence().atMillis()
+              > SERIES_GAP_MILLIS) {
+        series = new ArrayList<>();
+        open.put(subject, series);
+        all.add(series);
+      }
+      series.add(violation);
+    }
+    return all;
+  }
+}

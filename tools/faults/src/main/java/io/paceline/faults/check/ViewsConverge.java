@@ -1,0 +1,97 @@
+package io.paceline.faults.check;
+
+import io.paceline.faults.history.Fact.Addressed;
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Fact.Watching;
+import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Observer;
+import io.paceline.faults.history.Reply;
+import io.paceline.faults.history.Reply.Endpoint;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * After the heal, the last answer of every observer is current, and has exactly the healthy
+ * instances: those of its own datacenter if there are any, else those of the other one. Consul's
+ * catalog has exactly those of its datacenter.
+ */
+public final class ViewsConverge implements Guarantee {
+  private record Query(Observer observer, String service) {}
+
+  @Override
+  public String name() {
+    return "equal views after the heal";
+  }
+
+  @Override
+  public Findings check(GroundTruth truth) {
+    return between(truth.startOf(Phase.Kind.HEALED), deadline(truth), truth);
+  }
+
+  /** Whether the views are complete for the first time, before any fault. */
+  public Findings checkSettled(GroundTruth truth) {
+    return between(0, GroundTruth.NEVER, truth);
+  }
+
+  /** Compares the last answers of a time with the final state. */
+  private static Findings between(long fromMillis, long untilMillis, GroundTruth truth) {
+    Map<Query, Answered> last = new HashMap<>();
+    truth
+        .facts(Answered.class)
+        .filter(answer -> answer.atMillis() >= fromMillis && answer.atMillis() < untilMillis)
+        .filter(answer -> answer.reply().kind() != Reply.Kind.NONE)
+        .forEach(answer -> last.put(new Query(answer.observer(), answer.service()), answer));
+    List<Violation> violations = new ArrayList<>();
+    List<String> gaps = new ArrayList<>();
+    for (Watching watching : truth.facts(Watching.class).toList()) {
+      for (String service : watching.services()) {
+        Answered answer = last.get(new Query(watching.observer(), service));
+        if (answer == null) {
+          gaps.add(watching.observer() + " gave no answer for " + service);
+          continue;
+        }
+        Reply expected = expected(truth, watching.observer(), service);
+        if (answer.reply().kind() != expected.kind()
+            || !answer.reply().endpoints().equals(expected.endpoints())) {
+          violations.add(new Violation(answer, "expected " + expected));
+        }
+      }
+    }
+    for (Instance instance : truth.instances()) {
+      Changed state = last(truth.changes(instance));
+      if (state.state() == Changed.State.UNCERTAIN) {
+        violations.add(new Violation(state, "its owner should have accepted the request"));
+      }
+    }
+    return new Findings(last.size(), violations, gaps);
+  }
+
+  /** When the views must be equal, given the pauses of the machine so far. */
+  public long deadline(GroundTruth truth) {
+    return truth.deadline(truth.startOf(Phase.Kind.HEALED), Bounds.CONVERGENCE_MILLIS);
+  }
+
+  private static Reply expected(GroundTruth truth, Observer observer, String service) {
+    List<Instance> healthy =
+        truth.instances(service).stream()
+            .filter(instance -> last(truth.changes(instance)).state() == Changed.State.HEALTHY)
+            .toList();
+    List<Instance> local =
+        healthy.stream().filter(one -> one.datacenter().equals(observer.datacenter())).toList();
+    boolean failsOver = local.isEmpty() && observer.api() != Observer.Api.CONSUL;
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (Instance instance : failsOver ? healthy : local) {
+      Addressed host = last(truth.addresses(instance.host()));
+      endpoints.add(new Endpoint(host.address(), instance.port()));
+    }
+    return Reply.of(endpoints, /* stale= */ false, "what really runs");
+  }
+
+  private static <T> T last(List<T> list) {
+    return list.get(list.size() - 1);
+  }
+}

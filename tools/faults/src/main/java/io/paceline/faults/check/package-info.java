@@ -1,0 +1,5 @@
+/** The guarantees of docs/guarantees.md, as pure functions of a recorded history. */
+@NullMarked
+package io.paceline.faults.check;
+
+import org.jspecify.annotations.NullMarked;

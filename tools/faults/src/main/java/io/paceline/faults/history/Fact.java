@@ -1,0 +1,120 @@
+package io.paceline.faults.history;
+
+import java.util.List;
+
+/**
+ * One entry of a history: something that was done to the system, or observed in it. Times are
+ * milliseconds since the start of the run, on one monotonic clock.
+ */
+public sealed interface Fact {
+  long atMillis();
+
+  /** A line for the timeline. */
+  String describe();
+
+  /** The nemesis began a fault. */
+  record Injected(long atMillis, String fault, String target) implements Fact {
+    @Override
+    public String describe() {
+      return "nemesis: " + fault + " at " + target;
+    }
+  }
+
+  /** The run entered a phase. */
+  record Phase(long atMillis, Phase.Kind kind) implements Fact {
+    public enum Kind {
+      /** All views were complete, and no fault had been injected yet. */
+      SETTLED,
+      /** The last fault has ended, and the applications no longer change. */
+      HEALED
+    }
+
+    @Override
+    public String describe() {
+      return "the system is " + kind;
+    }
+  }
+
+  /** A time in which a host did not work normally. Outages of one host may overlap. */
+  record Outage(long atMillis, long untilMillis, String host, Outage.Kind kind) implements Fact {
+    /** The host of an outage that affects all hosts: the test's machine was overloaded. */
+    public static final String ALL_HOSTS = "all hosts";
+
+    public enum Kind {
+      /** Its process certainly did not exist. */
+      DOWN,
+      /** Its process was started, and did not respond yet. */
+      STARTING,
+      /** Its process did not run: it was stopped by a signal, or got no CPU time. */
+      PAUSED,
+      /** Its peers may have been unable to reach it. */
+      UNREACHABLE
+    }
+
+    @Override
+    public String describe() {
+      return "%s: %s for %.1f s".formatted(host, kind, (untilMillis - atMillis) / 1000.0);
+    }
+  }
+
+  /** A host got an address, and lost its previous one. */
+  record Addressed(long atMillis, String host, String address) implements Fact {
+    @Override
+    public String describe() {
+      return host + " has the address " + address;
+    }
+  }
+
+  /** What is really true of an instance from now on. */
+  record Changed(long atMillis, Instance instance, State state, Notice notice, String cause)
+      implements Fact {
+    public enum State {
+      /** A request that changes it is under way, or its outcome is unknown. */
+      UNCERTAIN,
+      /** It is registered, and passes its checks. */
+      HEALTHY,
+      /** It has crashed or was deregistered. It never returns. */
+      DEAD
+    }
+
+    @Override
+    public String describe() {
+      return instance + " is " + state + ": " + cause;
+    }
+  }
+
+  /** A client began to query these services continuously. */
+  record Watching(long atMillis, Observer observer, List<String> services) implements Fact {
+    @Override
+    public String describe() {
+      return observer + " watches " + services;
+    }
+  }
+
+  /** A query for the healthy instances of a service, from its start to its end. */
+  record Answered(long atMillis, long untilMillis, Observer observer, String service, Reply reply)
+      implements Fact {
+    @Override
+    public String describe() {
+      return observer + ", " + service + ": " + reply;
+    }
+  }
+
+  /** The resources of a member's process; the heap is that after a full collection. */
+  record Measured(long atMillis, String host, long heapKib, long threads, long descriptors)
+      implements Fact {
+    @Override
+    public String describe() {
+      return "%s uses %d KiB of heap, %d threads and %d descriptors"
+          .formatted(host, heapKib, threads, descriptors);
+    }
+  }
+
+  /** Something failed that no fault explains: a process ended, or did not start. */
+  record Failed(long atMillis, String host, String problem) implements Fact {
+    @Override
+    public String describe() {
+      return host + ": " + problem;
+    }
+  }
+}

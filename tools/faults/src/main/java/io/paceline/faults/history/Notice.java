@@ -1,0 +1,19 @@
+package io.paceline.faults.history;
+
+/**
+ * How long the owner of an instance may take to notice that it is dead.
+ *
+ * @param needsProbe whether the owner must run a check for that, so that the time starts again with
+ *     its process. A TTL also runs while the process is down
+ */
+public record Notice(long millis, boolean needsProbe) {
+  public static final Notice AT_ONCE = after(0);
+
+  public static Notice after(long millis) {
+    return new Notice(millis, false);
+  }
+
+  public static Notice byProbe(long millis) {
+    return new Notice(millis, true);
+  }
+}

@@ -1,0 +1,57 @@
+package io.paceline.faults.history;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The result of a query, in the same terms for every API.
+ *
+ * @param endpoints ordered by port; empty unless the kind is {@link Kind#CURRENT} or {@link
+ *     Kind#STALE}
+ * @param detail the API's own words, such as a response code
+ */
+public record Reply(Kind kind, List<Endpoint> endpoints, String detail) {
+  public enum Kind {
+    /** Healthy instances. */
+    CURRENT,
+    /** Healthy instances, marked as stale. */
+    STALE,
+    /** The service has no healthy instance: NXDOMAIN, no records, or an empty list. */
+    DENIED,
+    /** The member says that it does not know. */
+    UNKNOWN,
+    /** No response arrived. */
+    NONE
+  }
+
+  /** Where a client would connect. */
+  public record Endpoint(String address, int port) {
+    @Override
+    public String toString() {
+      return address + ":" + port;
+    }
+  }
+
+  public Reply {
+    endpoints = endpoints.stream().sorted(Comparator.comparingInt(Endpoint::port)).toList();
+  }
+
+  /** A successful response. Without instances it is a denial, even if it is marked as stale. */
+  public static Reply of(List<Endpoint> endpoints, boolean stale, String detail) {
+    Kind found = stale ? Kind.STALE : Kind.CURRENT;
+    return new Reply(endpoints.isEmpty() ? Kind.DENIED : found, endpoints, detail);
+  }
+
+  public static Reply unknown(String reason) {
+    return new Reply(Kind.UNKNOWN, List.of(), reason);
+  }
+
+  public static Reply none(String reason) {
+    return new Reply(Kind.NONE, List.of(), reason);
+  }
+
+  @Override
+  public String toString() {
+    return kind + (endpoints.isEmpty() ? "" : " " + endpoints) + " (" + detail + ")";
+  }
+}

@@ -1,0 +1,123 @@
+package io.paceline.faults.testbed;
+
+import com.google.gson.JsonParser;
+import io.paceline.faults.history.Observer;
+import io.paceline.faults.history.Reply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The packaged agent, used through its HTTP API. */
+final class AgentDaemon implements MemberDaemon {
+  private static final int ALIVE = 1;
+
+  private final Path jar;
+  private final Machine.Io<List<String>> options;
+  private final LocalHttp http;
+
+  /**
+   * @param options those that not every agent has; called for each start
+   */
+  AgentDaemon(Machine machine, Path jar, Machine.Io<List<String>> options) {
+    this.jar = jar;
+    this.options = options;
+    this.http = new LocalHttp(machine, Map.of());
+  }
+
+  @Override
+  public List<String> command() throws IOException {
+    Machine machine = http.machine();
+    List<String> command =
+        MemberDaemon.java(
+            "-jar",
+            jar.toString(),
+            "agent",
+            "--node=" + machine.name(),
+            "--dc=" + machine.datacenter(),
+            "--bind=" + machine.name() + ":7946",
+            "--http=127.0.0.1:" + http.port(),
+            "--data-dir=" + Machine.DATA,
+            "--skip-leave-on-interrupt=true",
+            "--leave-on-terminate=true",
+            "--diagnostics");
+    command.addAll(options.call());
+    return command;
+  }
+
+  @Override
+  public boolean responds() throws IOException {
+    return http.get("/healthz").status() == 200;
+  }
+
+  @Override
+  public Observer.Api api() {
+    return Observer.Api.HTTP;
+  }
+
+  @Override
+  public Reply find(String service) throws IOException {
+    return new HealthQuery(http).find(service);
+  }
+
+  @Override
+  public void register(Deployment deployment) throws IOException {
+    String interval = Deployment.CHECK_INTERVAL.toSeconds() + "s";
+    String timeout = Deployment.CHECK_TIMEOUT.toSeconds() + "s";
+    List<Map<String, String>> checks = new ArrayList<>();
+    for (String url : deployment.checkUrls()) {
+      checks.add(Map.of("HTTP", url, "Interval", interval, "Timeout", timeout));
+    }
+    if (deployment.hasTtl()) {
+      checks.add(Map.of("CheckID", ttlId(deployment), "TTL", Deployment.TTL.toSeconds() + "s"));
+    }
+    Map<String, Object> body =
+        Map.of(
+            "ID", deployment.id(),
+            "Name", deployment.service(),
+            "Port", deployment.port(),
+            "Meta", deployment.meta(),
+            "Checks", checks);
+    http.put("/v1/agent/service/register", body).ok();
+  }
+
+  @Override
+  public void heartbeat(Deployment deployment) throws IOException {
+    http.put("/v1/agent/check/update/" + ttlId(deployment), Map.of("Status", "passing")).ok();
+  }
+
+  private static String ttlId(Deployment deployment) {
+    return "ttl-" + deployment.port();
+  }
+
+  @Override
+  public void deregister(Deployment deployment) throws IOException {
+    LocalHttp.Response response =
+        http.send("PUT", "/v1/agent/service/deregister/" + deployment.id(), null);
+    if (response.status() != 404) {
+      response.ok();
+    }
+  }
+
+  /** The last word of the class histogram is the sum of all bytes. */
+  @Override
+  public long heapKib() throws IOException {
+    String histogram = http.get("/debug/heap").ok().strip();
+    return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) / 1024;
+  }
+
+  /** Installs (POST), uses (PUT) or removes (DELETE) a gossip key on all alive members. */
+  void keyring(String method, String key) throws IOException {
+    http.send(method, "/v1/operator/keyring", Map.of("Key", key)).ok();
+  }
+
+  long aliveMembers() throws IOException {
+    return JsonParser.parseString(http.get("/v1/agent/members").ok())
+        .getAsJsonArray()
+        .asList()
+        .stream()
+        .filter(member -> member.getAsJsonObject().get("Status").getAsInt() == ALIVE)
+        .count();
+  }
+}

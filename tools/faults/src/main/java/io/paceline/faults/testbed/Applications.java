@@ -1,0 +1,243 @@
+package io.paceline.faults.testbed;
+
+import com.sun.net.httpserver.HttpServer;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Notice;
+import io.paceline.faults.history.Recorder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.random.RandomGenerator;
+
+/**
+ * The applications of one machine. They register, pass or fail their checks, and are replaced, and
+ * they record what is really true of each instance. Each request is repeated until it succeeds.
+ * Thread-safe.
+ */
+public final class Applications {
+  /** How an instance is checked. */
+  enum Check {
+    NONE,
+    HTTP,
+    TTL,
+    /** Many HTTP checks whose target never responds. */
+    HANGING
+  }
+
+  /**
+   * A service that has one instance on this machine.
+   *
+   * @param churns whether {@link #churn} replaces its instance
+   */
+  record Service(String name, Registrar registrar, Check check, boolean churns) {}
+
+  /** Long enough for every bound to expire while only its check hides a crashed instance. */
+  private static final long CLEANUP_MILLIS = 45_000;
+
+  private static final long HEARTBEAT_MILLIS = 2_000;
+  private static final int PORTS_OF_MACHINE = 6_000;
+  private static final int HANGING_INSTANCES = 8;
+  private static final int HANGING_CHECKS_EACH = 20;
+
+  private final Machine machine;
+  private final String owner;
+  private final Recorder recorder;
+  private final HttpServer healthEndpoint;
+  private final ServerSocket neverAccepts;
+  private final Set<String> healthyPaths = ConcurrentHashMap.newKeySet();
+
+  private final List<Running> instances = new ArrayList<>(); // guarded by this
+  private int started; // guarded by this
+
+  /**
+   * @param owner see {@link Instance}
+   */
+  Applications(Machine machine, String owner, Recorder recorder) throws IOException {
+    this.machine = machine;
+    this.owner = owner;
+    this.recorder = recorder;
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    neverAccepts = machine.inside(() -> new ServerSocket(0, 1, loopback));
+    healthEndpoint = machine.inside(() -> HttpServer.create(new InetSocketAddress(loopback, 0), 0));
+    healthEndpoint.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            boolean healthy = healthyPaths.contains(exchange.getRequestURI().getPath());
+            exchange.sendResponseHeaders(healthy ? 200 : 503, -1);
+          }
+        });
+    healthEndpoint.start();
+  }
+
+  synchronized void start(Service service) {
+    int port = machine.number() * PORTS_OF_MACHINE + ++started;
+    List<String> urls =
+        switch (service.check()) {
+          case NONE, TTL -> List.of();
+          case HTTP -> List.of(url(healthEndpoint.getAddress().getPort(), port));
+          case HANGING ->
+              Collections.nCopies(HANGING_CHECKS_EACH, url(neverAccepts.getLocalPort(), port));
+        };
+    boolean hasTtl = service.check() == Check.TTL;
+    instances.add(
+        new Running(service, new Deployment(service.name(), port, urls, hasTtl, Map.of())));
+  }
+
+  private static String url(int serverPort, int instancePort) {
+    return "http://127.0.0.1:" + serverPort + "/" + instancePort;
+  }
+
+  /** Sends the requests that are due. After a failure, the rest waits for the next call. */
+  synchronized void reconcile() {
+    try {
+      for (Running instance : List.copyOf(instances)) {
+        instance.reconcile();
+      }
+    } catch (IOException expectedDuringFaults) {
+      // Every instance that the request could have changed is recorded as uncertain.
+    }
+    instances.forEach(Running::noticeLapse);
+  }
+
+  /** Replaces one instance. If it has a check, it may crash instead of deregistering. */
+  synchronized void churn(RandomGenerator random) {
+    int choice = random.nextInt(Integer.MAX_VALUE);
+    boolean crashes = random.nextBoolean();
+    List<Running> candidates = alive().stream().filter(one -> one.service.churns()).toList();
+    if (!candidates.isEmpty()) {
+      replace(candidates.get(choice % candidates.size()), crashes);
+    }
+  }
+
+  /** Replaces the instances that churn. Those with a check crash. */
+  public synchronized void crash() {
+    alive().stream().filter(one -> one.service.churns()).forEach(one -> replace(one, true));
+  }
+
+  /** Deregisters every instance, and starts a successor. */
+  public synchronized void redeploy() {
+    alive().forEach(one -> replace(one, false));
+  }
+
+  private void replace(Running instance, boolean crashes) {
+    if (crashes && instance.service.check() != Check.NONE) {
+      instance.crash();
+    } else {
+      instance.retire();
+    }
+    start(instance.service);
+  }
+
+  synchronized void startHangingChecks(Registrar registrar) {
+    for (int i = 0; i < HANGING_INSTANCES; i++) {
+      start(new Service("hanging", registrar, Check.HANGING, false));
+    }
+  }
+
+  synchronized void endHangingChecks() {
+    alive().stream().filter(one -> one.service.check() == Check.HANGING).forEach(Running::retire);
+  }
+
+  private List<Running> alive() {
+    return instances.stream().filter(one -> one.isAlive).toList();
+  }
+
+  void close() throws IOException {
+    healthEndpoint.stop(0);
+    neverAccepts.close();
+  }
+
+  /** One instance, from before its registration until it is deregistered. */
+  private final class Running {
+    final Service service;
+    final Deployment deployment;
+
+    boolean isAlive = true;
+    private boolean isRegistered;
+    private Changed.State recorded = Changed.State.UNCERTAIN;
+    private long heartbeatMillis; // when the last successful one was sent
+    private long deregisterAtMillis;
+
+    Running(Service service, Deployment deployment) {
+      this.service = service;
+      this.deployment = deployment;
+      healthyPaths.add("/" + deployment.port());
+      add(recorder.nowMillis(), recorded, Notice.AT_ONCE, "it starts");
+    }
+
+    void reconcile() throws IOException {
+      long nowMillis = recorder.nowMillis();
+      if (!isAlive) {
+        if (nowMillis >= deregisterAtMillis) {
+          service.registrar().deregister(deployment);
+          become(Changed.State.DEAD, service.registrar().notice(), "it was deregistered");
+          healthyPaths.remove("/" + deployment.port());
+          instances.remove(this);
+        }
+        return;
+      }
+      if (!isRegistered) {
+        service.registrar().register(deployment);
+        isRegistered = true;
+      }
+      if (!deployment.hasTtl()) {
+        become(Changed.State.HEALTHY, Notice.AT_ONCE, "it is registered");
+      } else if (nowMillis - heartbeatMillis >= HEARTBEAT_MILLIS) {
+        service.registrar().heartbeat(deployment);
+        noticeLapse();
+        heartbeatMillis = nowMillis;
+        become(Changed.State.HEALTHY, Notice.AT_ONCE, "its heartbeat was accepted");
+      }
+    }
+
+    /** If heartbeats have failed for a whole TTL, the check may have expired. */
+    void noticeLapse() {
+      long expiryMillis = heartbeatMillis + Deployment.TTL.toMillis();
+      if (deployment.hasTtl()
+          && recorded == Changed.State.HEALTHY
+          && recorder.nowMillis() >= expiryMillis) {
+        recorded = Changed.State.UNCERTAIN;
+        add(expiryMillis, recorded, Notice.AT_ONCE, "no heartbeat was accepted within its TTL");
+      }
+    }
+
+    void retire() {
+      noticeLapse();
+      isAlive = false;
+      become(Changed.State.UNCERTAIN, Notice.AT_ONCE, "it deregisters");
+    }
+
+    void crash() {
+      noticeLapse();
+      isAlive = false;
+      deregisterAtMillis = recorder.nowMillis() + CLEANUP_MILLIS;
+      become(Changed.State.DEAD, deployment.notice(), "it crashed");
+      healthyPaths.remove("/" + deployment.port());
+    }
+
+    private void become(Changed.State state, Notice notice, String cause) {
+      if (recorded != state) {
+        recorded = state;
+        add(recorder.nowMillis(), state, notice, cause);
+      }
+    }
+
+    private void add(long atMillis, Changed.State state, Notice notice, String cause) {
+      Instance instance =
+          new Instance(
+              service.name(), deployment.port(), machine.name(), owner, machine.datacenter());
+      if (service.check() != Check.HANGING) { // no client asks for those
+        recorder.add(new Changed(atMillis, instance, state, notice, cause));
+      }
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.paceline.faults.testbed;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Threads that each repeat a step until they are stopped together. None is interrupted, so a fault
+ * always ends completely. If a step throws, all threads stop.
+ */
+public final class Background {
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final List<Thread> threads = new ArrayList<>();
+  private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
+
+  /** Starts a thread that waits for the pause before each step. */
+  public void repeat(String name, Duration pause, Machine.Step step) {
+    Thread thread = new Thread(() -> loop(name, pause, step), name);
+    thread.setDaemon(true);
+    threads.add(thread);
+    thread.start();
+  }
+
+  private void loop(String name, Duration pause, Machine.Step step) {
+    try {
+      while (sleep(pause)) {
+        step.run();
+      }
+    } catch (IOException | RuntimeException | AssertionError e) {
+      failure.compareAndSet(null, new IOException(name + " failed: " + e, e));
+      stopped.countDown();
+    }
+  }
+
+  /** Waits for this time; returns false, and early, once the threads are to stop. */
+  public boolean sleep(Duration time) {
+    try {
+      return !stopped.await(time.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /**
+   * Waits until each thread has finished its current step.
+   *
+   * @throws IOException if a step has failed
+   */
+  public void stop() throws IOException, InterruptedException {
+    stopped.countDown();
+    for (Thread thread : threads) {
+      thread.join();
+    }
+    IOException first = failure.get();
+    if (first != null) {
+      throw first;
+    }
+  }
+}

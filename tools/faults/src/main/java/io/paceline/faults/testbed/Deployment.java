@@ -1,0 +1,33 @@
+package io.paceline.faults.testbed;
+
+import io.paceline.faults.history.Notice;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What an application registers.
+ *
+ * @param checkUrls each gets an HTTP check
+ */
+record Deployment(
+    String service, int port, List<String> checkUrls, boolean hasTtl, Map<String, String> meta) {
+  static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
+  static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration TTL = Duration.ofSeconds(10);
+
+  Deployment(String service, int port) {
+    this(service, port, List.of(), false, Map.of());
+  }
+
+  String id() {
+    return service + "-" + port;
+  }
+
+  /** How long its checks may take to notice that it has crashed. */
+  Notice notice() {
+    return hasTtl
+        ? Notice.after(TTL.toMillis())
+        : Notice.byProbe(CHECK_INTERVAL.plus(CHECK_TIMEOUT).toMillis());
+  }
+}

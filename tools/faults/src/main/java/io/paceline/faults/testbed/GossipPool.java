@@ -1,0 +1,82 @@
+package io.paceline.faults.testbed;
+
+import io.paceline.testing.Secrets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/** The members of one datacenter, and their gossip key. One fault at a time may use it. */
+public final class GossipPool {
+  private final String datacenter;
+  private final Path keyFile;
+  private final List<MemberHost> members = new ArrayList<>();
+  private String key = newKey();
+
+  GossipPool(String datacenter, Path directory) throws IOException {
+    this.datacenter = datacenter;
+    this.keyFile = Secrets.write(directory.resolve(datacenter + ".key"), key);
+  }
+
+  private static String newKey() {
+    byte[] bytes = new byte[32];
+    new SecureRandom().nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  void add(MemberHost member) {
+    members.add(member);
+  }
+
+  public String datacenter() {
+    return datacenter;
+  }
+
+  Path keyFile() {
+    return keyFile;
+  }
+
+  public List<MemberHost> members() {
+    return List.copyOf(members);
+  }
+
+  public MemberHost member(MemberHost.Role role) {
+    return members.stream().filter(member -> member.role() == role).findFirst().orElseThrow();
+  }
+
+  /** The current addresses of the agents, as seeds for this pool and for the other datacenter. */
+  List<String> agentAddresses() {
+    return members.stream()
+        .filter(member -> member.role() != MemberHost.Role.EMBEDDED)
+        .map(member -> member.machine().address())
+        .toList();
+  }
+
+  /**
+   * Replaces the key as docs/operations.md describes. The key file keeps the first key, so a member
+   * that restarts depends on its data directory.
+   */
+  public void rotateKey() throws IOException {
+    String old = key;
+    key = newKey();
+    onAllMembers("POST", key);
+    onAllMembers("PUT", key);
+    onAllMembers("DELETE", old);
+  }
+
+  /** A round skips members that are not alive, so it counts only if all were. */
+  private void onAllMembers(String method, String roundKey) throws IOException {
+    AgentDaemon agent = (AgentDaemon) member(MemberHost.Role.SEED).daemon();
+    Retry.until(
+        "all members of " + datacenter + " accept " + method + " of a key",
+        () -> {
+          if (agent.aliveMembers() < members.size()) {
+            return false;
+          }
+          agent.keyring(method, roundKey);
+          return agent.aliveMembers() == members.size();
+        });
+  }
+}

@@ -1,0 +1,31 @@
+package io.paceline.faults.testbed;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.paceline.faults.history.Reply;
+import io.paceline.faults.history.Reply.Endpoint;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Asks Consul's HTTP API, of an agent or of Consul itself, for the passing instances. */
+record HealthQuery(LocalHttp http) implements Lookup {
+  @Override
+  public Reply find(String service) throws IOException {
+    LocalHttp.Response response = http.get("/v1/health/service/" + service + "?passing");
+    if (response.status() == 500) {
+      return Reply.unknown("500 " + response.body().strip());
+    }
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (JsonElement entry : JsonParser.parseString(response.ok()).getAsJsonArray()) {
+      JsonObject instance = entry.getAsJsonObject().getAsJsonObject("Service");
+      JsonObject node = entry.getAsJsonObject().getAsJsonObject("Node");
+      String own = instance.get("Address").getAsString();
+      String address = own.isEmpty() ? node.get("Address").getAsString() : own;
+      endpoints.add(new Endpoint(address, instance.get("Port").getAsInt()));
+    }
+    boolean stale = response.header().apply("X-Consul-KnownLeader").equals("false");
+    return Reply.of(endpoints, stale, stale ? "200, marked as stale" : "200");
+  }
+}

@@ -1,0 +1,118 @@
+package io.paceline.faults.testbed;
+
+import io.paceline.faults.history.Reply;
+import io.paceline.faults.history.Reply.Endpoint;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.EDNSOption;
+import org.xbill.DNS.ExtendedErrorCodeOption;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.TSIG;
+import org.xbill.DNS.Type;
+import org.xbill.DNS.Update;
+
+/** Queries and updates the DNS server on a machine's loopback interface. Thread-safe. */
+record LocalDns(Machine machine) implements Lookup, Registrar {
+  private static final int PORT = 8600;
+  private static final int BYTES_MAX = 4096;
+  private static final String ZONE = "dnssd.consul.";
+  private static final String SECRET = "dGhpcyBrZXkgZXhpc3RzIG9ubHkgaW4gYSB0ZXN0Li4=";
+
+  /** The content of an agent's {@code --dns-update-key}. */
+  static final String KEY_FILE =
+      "key \"lease\" { algorithm hmac-sha256; secret \"%s\"; services { lease-*; }; };\n"
+          .formatted(SECRET);
+
+  @Override
+  public Reply find(String service) throws IOException {
+    Name name = Name.fromString(service + ".service.consul.");
+    Message query = Message.newQuery(org.xbill.DNS.Record.newRecord(name, Type.SRV, DClass.IN));
+    query.addRecord(new OPTRecord(BYTES_MAX, 0, 0), Section.ADDITIONAL);
+    Message response = exchange(query);
+    List<EDNSOption> errors =
+        response.getOPT() == null
+            ? List.of()
+            : response.getOPT().getOptions(EDNSOption.Code.EDNS_EXTENDED_ERROR);
+    String detail = Rcode.string(response.getRcode()) + (errors.isEmpty() ? "" : " " + errors);
+    return switch (response.getRcode()) {
+      case Rcode.SERVFAIL -> Reply.unknown(detail);
+      case Rcode.NOERROR, Rcode.NXDOMAIN ->
+          Reply.of(endpoints(response), errors.stream().anyMatch(LocalDns::marksStale), detail);
+      default -> throw new IOException(detail);
+    };
+  }
+
+  private static boolean marksStale(EDNSOption option) {
+    return option instanceof ExtendedErrorCodeOption error
+        && error.getErrorCode() == ExtendedErrorCodeOption.STALE_ANSWER;
+  }
+
+  private static List<Endpoint> endpoints(Message response) {
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (var answer : response.getSection(Section.ANSWER)) {
+      if (answer instanceof SRVRecord srv) {
+        String address =
+            response.getSection(Section.ADDITIONAL).stream()
+                .filter(
+                    extra -> extra instanceof ARecord && extra.getName().equals(srv.getTarget()))
+                .map(extra -> extra.rdataToString())
+                .findFirst()
+                .orElse(srv.getTarget().toString());
+        endpoints.add(new Endpoint(address, srv.getPort()));
+      }
+    }
+    return endpoints;
+  }
+
+  @Override
+  public void register(Deployment deployment) throws IOException {
+    Update update = new Update(Name.fromString(ZONE));
+    Name target = Name.fromString(machine.name() + ".node.consul.");
+    update.add(new SRVRecord(name(deployment), DClass.IN, 0, 0, 1, deployment.port(), target));
+    send(update);
+  }
+
+  @Override
+  public void deregister(Deployment deployment) throws IOException {
+    Update update = new Update(Name.fromString(ZONE));
+    update.delete(name(deployment));
+    send(update);
+  }
+
+  private static Name name(Deployment deployment) throws IOException {
+    return Name.fromString(deployment.id() + "._" + deployment.service() + "._tcp." + ZONE);
+  }
+
+  private void send(Update update) throws IOException {
+    new TSIG(TSIG.HMAC_SHA256, "lease.", SECRET).apply(update, null);
+    int code = exchange(update).getRcode();
+    if (code != Rcode.NOERROR) {
+      throw new IOException(Rcode.string(code));
+    }
+  }
+
+  /** Each exchange has its own socket, so a late response is never taken for the next one. */
+  private Message exchange(Message request) throws IOException {
+    try (DatagramSocket socket = machine.inside(DatagramSocket::new)) {
+      socket.setSoTimeout(LocalHttp.TIMEOUT_MILLIS);
+      socket.connect(InetAddress.getLoopbackAddress(), PORT);
+      byte[] wire = request.toWire();
+      socket.send(new DatagramPacket(wire, wire.length));
+      DatagramPacket response = new DatagramPacket(new byte[BYTES_MAX], BYTES_MAX);
+      socket.receive(response);
+      return new Message(Arrays.copyOf(response.getData(), response.getLength()));
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.paceline.faults.testbed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the HTTP server on a machine's loopback interface. Thread-safe.
+ *
+ * @param headers sent with each request
+ */
+record LocalHttp(Machine machine, Map<String, String> headers) {
+  static final Gson JSON = new Gson();
+
+  /** Longer than the time after which the checker considers a process starved. */
+  static final int TIMEOUT_MILLIS = 3_000;
+
+  /**
+   * @param header returns the value of a header, or an empty text
+   */
+  record Response(int status, String body, UnaryOperator<String> header) {
+    /** The body of a successful response. */
+    String ok() throws IOException {
+      if (status != 200) {
+        throw new IOException("HTTP " + status + ": " + body.strip());
+      }
+      return body;
+    }
+  }
+
+  /** Each machine has another one, because the JVM pools its connections by address and port. */
+  int port() {
+    return 8500 + machine.number();
+  }
+
+  Response get(String path) throws IOException {
+    return send("GET", path, null);
+  }
+
+  Response put(String path, Object body) throws IOException {
+    return send("PUT", path, body);
+  }
+
+  /** Unlike the JDK's newer client, this one opens its sockets on the calling thread. */
+  Response send(String method, String path, @Nullable Object body) throws IOException {
+    URI uri = URI.create("http://127.0.0.1:" + port() + path);
+    HttpURLConnection call = (HttpURLConnection) uri.toURL().openConnection();
+    call.setConnectTimeout(TIMEOUT_MILLIS);
+    call.setReadTimeout(TIMEOUT_MILLIS);
+    call.setRequestMethod(method);
+    call.setRequestProperty("Content-Type", "application/json");
+    headers.forEach(call::setRequestProperty);
+    call.setDoOutput(body != null);
+    return machine.inside(
+        () -> {
+          if (body != null) {
+            try (OutputStream out = call.getOutputStream()) {
+              out.write(JSON.toJson(body).getBytes(UTF_8));
+            }
+          }
+          int status = call.getResponseCode();
+          try (InputStream in = status < 400 ? call.getInputStream() : call.getErrorStream()) {
+            String text = in == null ? "" : new String(in.readAllBytes(), UTF_8);
+            return new Response(status, text, name -> header(call, name));
+          }
+        });
+  }
+
+  private static String header(HttpURLConnection call, String name) {
+    String value = call.getHeaderField(name);
+    return value == null ? "" : value;
+  }
+}

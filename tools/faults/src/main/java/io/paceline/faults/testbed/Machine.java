@@ -1,0 +1,236 @@
+package io.paceline.faults.testbed;
+
+import static java.util.Objects.requireNonNull;
+
+import com.sun.jna.LastErrorException;
+import com.sun.jna.Library;
+import com.sun.jna.Native;
+import io.paceline.faults.history.Fact.Addressed;
+import io.paceline.faults.history.Fact.Failed;
+import io.paceline.faults.history.Fact.Measured;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Recorder;
+import io.paceline.faults.history.Recorder.OpenOutage;
+import io.paceline.testing.IsolatedHost;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A host with one network interface, one small disk and one daemon. Each method that disturbs it
+ * records the outage. One fault at a time may use it; {@link #inside} is thread-safe.
+ */
+public final class Machine {
+  static final String DISK = "/run/disk";
+  static final String DATA = DISK + "/data";
+
+  private static final int CLONE_NEWNET = 0x40000000;
+  private static final int O_CLOEXEC = 0x80000;
+  private static final LibC LIBC = Native.load("c", LibC.class);
+  private static final int HOME = LIBC.open("/proc/self/ns/net", O_CLOEXEC);
+
+  interface LibC extends Library {
+    int open(String path, int flags) throws LastErrorException;
+
+    int setns(int descriptor, int type) throws LastErrorException;
+
+    int close(int descriptor);
+  }
+
+  /** The program of a machine. */
+  interface Daemon {
+    /** Called for each start. */
+    List<String> command() throws IOException;
+
+    /** Whether it has started. It need not have reached any peer. */
+    boolean responds() throws IOException;
+  }
+
+  /** Code that does I/O. */
+  interface Io<T> {
+    T call() throws IOException;
+  }
+
+  /** A part of a fault. */
+  public interface Step {
+    void run() throws IOException;
+  }
+
+  private final String name;
+  private final int number;
+  private final Lan lan;
+  private final Recorder recorder;
+  private final Path log;
+  private final IsolatedHost host = new IsolatedHost();
+  private final int namespace = LIBC.open(host.networkNamespace().toString(), O_CLOEXEC);
+
+  private final AtomicInteger generation = new AtomicInteger(1);
+  private @Nullable Daemon daemon;
+  private volatile @Nullable Process process; // null while it is meant to be down
+
+  /**
+   * @param number unique among all machines, 1 to 9
+   */
+  Machine(String name, int number, Lan lan, Recorder recorder, Path directory) throws IOException {
+    this.name = name;
+    this.number = number;
+    this.lan = lan;
+    this.recorder = recorder;
+    this.log = directory.resolve(name + ".log");
+    lan.plugIn(host, name);
+    configureAddress();
+    shell("mkdir " + DISK + " && mount -t tmpfs -o size=128m,mode=700 tmpfs " + DISK);
+  }
+
+  /** Also the name of its network interface. */
+  public String name() {
+    return name;
+  }
+
+  int number() {
+    return number;
+  }
+
+  String datacenter() {
+    return lan.datacenter();
+  }
+
+  String address() {
+    return lan.address(number, generation.get());
+  }
+
+  /** Runs code of this JVM as a program of this host: the sockets that it opens are the host's. */
+  <T> T inside(Io<T> code) throws IOException {
+    LIBC.setns(namespace, CLONE_NEWNET); // affects only the calling thread
+    try {
+      return code.call();
+    } finally {
+      LIBC.setns(HOME, CLONE_NEWNET);
+    }
+  }
+
+  void shell(String script) throws IOException {
+    host.check("sh", "-c", script);
+  }
+
+  /** Starts the daemon without waiting for it. */
+  void launch(Daemon program) throws IOException {
+    daemon = program;
+    String mark = "=== started %.2f s after the run began\n".formatted(recorder.nowMillis() / 1e3);
+    Files.writeString(log, mark, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    // A shell's background job ignores SIGINT, and its children would inherit that.
+    List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    command.addAll(program.command());
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    Process started = host.start(builder.redirectOutput(Redirect.appendTo(log.toFile())));
+    process = started;
+    started.onExit().thenAccept(this::onExit);
+  }
+
+  private void onExit(Process ended) {
+    if (ended.equals(process)) {
+      recorder.add(new Failed(recorder.nowMillis(), name, "exit code " + ended.exitValue()));
+    }
+  }
+
+  void awaitStart() throws IOException {
+    Retry.until(name + " starts", requireNonNull(daemon)::responds);
+  }
+
+  /** Ends the daemon with a signal, such as KILL, and starts it again afterwards. */
+  public void stopped(String signal, Step meanwhile) throws IOException {
+    OpenOutage unreachable = recorder.begin(name, Outage.Kind.UNREACHABLE);
+    try {
+      Process ending = requireNonNull(process);
+      process = null;
+      signal(ending, signal);
+      Retry.until(name + " ends after SIG" + signal, () -> !ending.isAlive());
+      OpenOutage down = recorder.begin(name, Outage.Kind.DOWN);
+      meanwhile.run();
+      down.end();
+      OpenOutage starting = recorder.begin(name, Outage.Kind.STARTING);
+      launch(requireNonNull(daemon));
+      awaitStart();
+      starting.end();
+    } finally {
+      unreachable.end();
+    }
+  }
+
+  /** Freezes the daemon. */
+  public void paused(Step meanwhile) throws IOException {
+    OpenOutage paused = recorder.begin(name, Outage.Kind.PAUSED);
+    signal(requireNonNull(process), "STOP");
+    meanwhile.run();
+    signal(requireNonNull(process), "CONT");
+    paused.end();
+  }
+
+  private void signal(Process target, String signal) throws IOException {
+    shell("kill -" + signal + " " + target.pid());
+  }
+
+  /** Drops all its packets at the switch. Its interface stays up. */
+  public void cutOff(Step meanwhile) throws IOException {
+    OpenOutage unreachable = recorder.begin(name, Outage.Kind.UNREACHABLE);
+    try {
+      lan.disconnect(name);
+      meanwhile.run();
+      lan.connect(name);
+    } finally {
+      unreachable.end();
+    }
+  }
+
+  /** Leaves no room on the disk of its data directory. */
+  public void withFullDisk(Step meanwhile) throws IOException {
+    shell("cat /dev/zero >" + DISK + "/filler; true");
+    meanwhile.run();
+    shell("rm " + DISK + "/filler");
+  }
+
+  /** Deletes the data directory of a daemon that is stopped. */
+  public void eraseData() throws IOException {
+    shell("rm -r " + DATA);
+  }
+
+  /** Replaces its address with one that was never used. */
+  public void move() throws IOException {
+    OpenOutage unreachable = recorder.begin(name, Outage.Kind.UNREACHABLE);
+    host.ip("address delete " + address() + "/16 dev " + name);
+    generation.incrementAndGet();
+    configureAddress();
+    unreachable.end();
+  }
+
+  private void configureAddress() throws IOException {
+    recorder.add(new Addressed(recorder.nowMillis(), name, address()));
+    host.ip("address add " + address() + "/16 dev " + name);
+    host.ip("route replace default via " + lan.router());
+  }
+
+  void recordResources(long heapKib) throws IOException {
+    recorder.add(new Measured(recorder.nowMillis(), name, heapKib, count("task"), count("fd")));
+  }
+
+  private long count(String folder) throws IOException {
+    String pid = Long.toString(requireNonNull(process).pid());
+    try (Stream<Path> entries = Files.list(Path.of("/proc", pid, folder))) {
+      return entries.count();
+    }
+  }
+
+  /** Kills its processes, which removes the host. */
+  void close() {
+    process = null;
+    host.close();
+    LIBC.close(namespace);
+  }
+}

@@ -1,0 +1,24 @@
+package io.paceline.faults.testbed;
+
+import io.paceline.faults.history.Notice;
+import java.io.IOException;
+
+/**
+ * One way to publish an instance. Each call may be repeated. After an exception, it is unknown
+ * whether the call had an effect.
+ */
+interface Registrar {
+  void register(Deployment deployment) throws IOException;
+
+  void deregister(Deployment deployment) throws IOException;
+
+  /** Reports to the instance's TTL check. */
+  default void heartbeat(Deployment deployment) throws IOException {
+    throw new UnsupportedOperationException("no TTL checks");
+  }
+
+  /** How long after {@link #deregister} has returned the owner may still show the instance. */
+  default Notice notice() {
+    return Notice.AT_ONCE;
+  }
+}

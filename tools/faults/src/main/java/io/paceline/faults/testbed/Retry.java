@@ -1,0 +1,44 @@
+package io.paceline.faults.testbed;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/** Repeats a step until it succeeds, as an operator would. */
+final class Retry {
+  /** Generous, because no guarantee depends on it. */
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  private Retry() {}
+
+  /** Repeats a step until it throws no exception. */
+  static void untilDone(String goal, Machine.Step step) throws IOException {
+    until(
+        goal,
+        () -> {
+          step.run();
+          return true;
+        });
+  }
+
+  /**
+   * @throws IOException naming the goal, if the step did not return true in time
+   */
+  static void until(String goal, Machine.Io<Boolean> step) throws IOException {
+    long startNanos = System.nanoTime();
+    IOException last = null;
+    while (System.nanoTime() - startNanos < LIMIT.toNanos()) {
+      try {
+        if (step.call()) {
+          return;
+        }
+      } catch (IOException e) {
+        last = e;
+      }
+      LockSupport.parkNanos(INTERVAL.toNanos());
+    }
+    throw new IOException("waited in vain until " + goal + (last == null ? "" : ": " + last));
+  }
+}

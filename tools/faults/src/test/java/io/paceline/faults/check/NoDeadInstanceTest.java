@@ -1,0 +1,91 @@
+package io.paceline.faults.check;
+
+import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
+import static io.paceline.faults.check.HandMadeHistory.OWNER;
+import static io.paceline.faults.check.HandMadeHistory.PEER;
+import static io.paceline.faults.check.HandMadeHistory.SHOWN;
+import static io.paceline.faults.check.HandMadeHistory.STALE;
+import static io.paceline.faults.check.HandMadeHistory.WEB;
+import static io.paceline.faults.check.HandMadeHistory.shown;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.faults.history.Fact.Addressed;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Notice;
+import io.paceline.faults.history.Reply.Endpoint;
+import org.junit.jupiter.api.Test;
+
+class NoDeadInstanceTest {
+  private final Guarantee guarantee = new NoDeadInstance();
+  private final HandMadeHistory history = new HandMadeHistory();
+
+  @Test
+  void a_deregistered_instance_is_gone_after_2_seconds_at_its_owner_and_after_20_elsewhere() {
+    history.change(10, WEB, Changed.State.DEAD);
+    history.answers(OWNER, SHOWN, 11, 12).answers(PEER, SHOWN, 29, 30);
+
+    assertThat(history.violations(guarantee)).containsExactly(12, 30);
+  }
+
+  @Test
+  void a_stale_answer_may_have_a_dead_instance() {
+    history.change(10, WEB, Changed.State.DEAD).answers(PEER, STALE, 100);
+
+    assertThat(history.violations(guarantee)).isEmpty();
+    assertThat(history.check(guarantee).checked()).isZero();
+  }
+
+  @Test
+  void a_ttl_runs_while_the_owner_is_down() {
+    history.add(new Changed(10_000, WEB, Changed.State.DEAD, Notice.after(10_000), "it crashed"));
+    history.outage(10, 15, "owner", Outage.Kind.DOWN).answers(OWNER, SHOWN, 21, 22);
+
+    assertThat(history.violations(guarantee)).containsExactly(22);
+  }
+
+  @Test
+  void a_probe_gets_its_time_again_after_a_restart() {
+    history.add(new Changed(10_000, WEB, Changed.State.DEAD, Notice.byProbe(7_000), "it crashed"));
+    history.outage(10, 15, "owner", Outage.Kind.DOWN).outage(15, 20, "owner", Outage.Kind.STARTING);
+
+    assertThat(history.answers(OWNER, SHOWN, 28, 29).violations(guarantee)).containsExactly(29);
+  }
+
+  @Test
+  void the_instances_of_a_killed_owner_are_dead_until_it_starts_again() {
+    history.outage(10, 40, "owner", Outage.Kind.DOWN).answers(PEER, SHOWN, 29, 30, 39, 40);
+
+    assertThat(history.violations(guarantee)).containsExactly(30, 39);
+  }
+
+  @Test
+  void an_instance_is_dead_at_an_address_that_its_host_has_lost() {
+    history.add(new Addressed(10_000, "owner", "10.0.0.2")).answers(PEER, SHOWN, 39, 40);
+    history.answers(PEER, shown(new Endpoint("10.0.0.2", 80)), 41);
+
+    assertThat(history.violations(guarantee)).containsExactly(40);
+  }
+
+  @Test
+  void an_instance_that_never_existed_violates_it_at_once() {
+    history.answers(PEER, shown(AT_OWNER, new Endpoint("10.0.0.1", 81)), 2);
+
+    assertThat(history.violations(guarantee)).containsExactly(2);
+  }
+
+  @Test
+  void a_pause_restarts_the_bound_and_a_cut_does_not() {
+    history.change(10, WEB, Changed.State.DEAD).outage(15, 50, "peer", Outage.Kind.PAUSED);
+    history.outage(55, 99, "peer", Outage.Kind.UNREACHABLE).answers(PEER, SHOWN, 69, 70);
+
+    assertThat(history.violations(guarantee)).containsExactly(70);
+  }
+
+  @Test
+  void a_pause_after_the_bound_does_not_revive_an_instance() {
+    history.change(10, WEB, Changed.State.DEAD).outage(40, 50, "peer", Outage.Kind.PAUSED);
+
+    assertThat(history.answers(PEER, SHOWN, 50).violations(guarantee)).containsExactly(50);
+  }
+}

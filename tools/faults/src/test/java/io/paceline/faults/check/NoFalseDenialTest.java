@@ -1,0 +1,82 @@
+package io.paceline.faults.check;
+
+import static io.paceline.faults.check.HandMadeHistory.DENIED;
+import static io.paceline.faults.check.HandMadeHistory.OWNER;
+import static io.paceline.faults.check.HandMadeHistory.PEER;
+import static io.paceline.faults.check.HandMadeHistory.SHOWN;
+import static io.paceline.faults.check.HandMadeHistory.STALE;
+import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
+import static io.paceline.faults.check.HandMadeHistory.WEB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Reply;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class NoFalseDenialTest {
+  private final Guarantee guarantee = new NoFalseDenial();
+  private final HandMadeHistory history = new HandMadeHistory();
+
+  @Test
+  void only_a_denial_violates_it() {
+    history.answers(PEER, SHOWN, 2).answers(PEER, STALE, 3).answers(PEER, UNKNOWN, 4);
+    history.answers(PEER, Reply.none("refused"), 5).answers(PEER, DENIED, 6);
+
+    assertThat(history.violations(guarantee)).containsExactly(6);
+    assertThat(history.check(guarantee).checked()).isEqualTo(4);
+  }
+
+  @Test
+  void an_empty_answer_is_a_denial_even_if_it_is_marked_as_stale() {
+    history.answers(PEER, Reply.of(List.of(), true, ""), 6);
+
+    assertThat(history.violations(guarantee)).containsExactly(6);
+  }
+
+  @Test
+  void a_member_that_has_restarted_is_cut_off_or_was_paused_must_not_deny() {
+    history
+        .outage(10, 20, "peer", Outage.Kind.DOWN)
+        .outage(30, 90, "peer", Outage.Kind.UNREACHABLE);
+    history.outage(100, 120, "peer", Outage.Kind.PAUSED).answers(PEER, DENIED, 20, 80, 120);
+
+    assertThat(history.violations(guarantee)).containsExactly(20, 80, 120);
+  }
+
+  @Test
+  void the_promise_resumes_30_seconds_after_an_outage_of_the_owner() {
+    history.outage(10, 20, "owner", Outage.Kind.UNREACHABLE);
+    history.outage(12, 15, "owner", Outage.Kind.DOWN).answers(PEER, DENIED, 9, 10, 49, 50);
+
+    assertThat(history.violations(guarantee)).containsExactly(9, 50);
+  }
+
+  @Test
+  void an_instance_that_is_deregistering_may_be_denied() {
+    history.change(10, WEB, Changed.State.UNCERTAIN).answers(PEER, DENIED, 9, 10, 100);
+
+    assertThat(history.violations(guarantee)).containsExactly(9);
+  }
+
+  @Test
+  void a_new_instance_is_promised_once_the_observer_has_run_for_the_bound() {
+    history.change(5, WEB, Changed.State.DEAD);
+    history.change(10, new Instance("web", 81, "owner", "owner", "paris"), Changed.State.HEALTHY);
+    history.outage(11, 60, "peer", Outage.Kind.PAUSED).answers(PEER, DENIED, 60, 89, 90);
+
+    assertThat(history.violations(guarantee)).containsExactly(90);
+  }
+
+  @Test
+  void an_overloaded_machine_and_a_starved_owner_count_as_outages() {
+    history.outage(10, 15, Outage.ALL_HOSTS, Outage.Kind.PAUSED);
+    history.add(new Answered(50_000, 53_000, OWNER, "web", Reply.none("timed out")));
+    history.answers(PEER, DENIED, 44, 45, 82, 83);
+
+    assertThat(history.violations(guarantee)).containsExactly(45, 83);
+  }
+}

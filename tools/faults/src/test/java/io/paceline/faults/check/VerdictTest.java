@@ -1,0 +1,105 @@
+package io.paceline.faults.check;
+
+import static io.paceline.faults.check.HandMadeHistory.DENIED;
+import static io.paceline.faults.check.HandMadeHistory.PEER;
+import static io.paceline.faults.check.HandMadeHistory.SHOWN;
+import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Failed;
+import io.paceline.faults.history.Fact.Injected;
+import io.paceline.faults.history.Fact.Measured;
+import io.paceline.faults.history.Instance;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class VerdictTest {
+  private static final Instance OLD = new Instance("web", 79, "owner", "owner", "paris");
+
+  /** It passes once it has answers. */
+  private final HandMadeHistory history =
+      new HandMadeHistory()
+          .add(new Measured(1_000, "peer", 10_000, 30, 50))
+          .change(2, OLD, Changed.State.DEAD)
+          .add(new Injected(10_000, "restart", "peer"))
+          .healed(100)
+          .add(new Measured(102_000, "peer", 11_000, 31, 49))
+          .answers(PEER, SHOWN, 101);
+
+  private HandMadeHistory withAnswers() {
+    return history.answers(PEER, SHOWN, LongStream.range(30, 50).toArray());
+  }
+
+  @Test
+  void a_correct_history_passes() {
+    Verdict verdict = Verdict.of(withAnswers().facts());
+
+    assertThat(verdict.passed()).as(verdict.summary()).isTrue();
+    assertThat(verdict.timelines()).isEmpty();
+  }
+
+  @Test
+  void a_run_with_few_answers_fails() {
+    Verdict verdict = Verdict.of(history.facts());
+
+    assertThat(verdict.passed()).isFalse();
+    assertThat(verdict.summary())
+        .contains("TOO LITTLE: it applied to only 1 answers of DNS at peer");
+  }
+
+  @Test
+  void a_member_that_never_knows_fails() {
+    history.answers(PEER, UNKNOWN, LongStream.range(30, 50).toArray());
+
+    assertThat(Verdict.of(history.facts()).passed()).isFalse();
+  }
+
+  @Test
+  void an_empty_history_fails() {
+    assertThat(Verdict.of(List.of()).passed()).isFalse();
+  }
+
+  @Test
+  void a_process_that_exits_fails_the_run() {
+    Verdict verdict = Verdict.of(withAnswers().add(new Failed(60_000, "peer", "exit")).facts());
+
+    assertThat(verdict.passed()).isFalse();
+  }
+
+  @Test
+  void growth_of_the_heap_the_threads_or_the_descriptors_violates_the_level() {
+    Guarantee level = new ResourcesReturn();
+
+    history.add(new Measured(103_000, "peer", 15_000, 30, 50));
+    assertThat(history.violations(level)).containsExactly(103);
+    history.add(new Measured(104_000, "peer", 10_000, 43, 50));
+    assertThat(history.violations(level)).containsExactly(104);
+    history.add(new Measured(105_000, "peer", 10_000, 30, 75));
+    assertThat(history.violations(level)).containsExactly(105);
+    history.add(new Measured(106_000, "peer", 10_000, 30, 50));
+    assertThat(history.violations(level)).isEmpty();
+  }
+
+  @Test
+  void a_series_of_violations_has_one_timeline_without_repeated_answers() {
+    withAnswers().answers(PEER, DENIED, 60, 61, 62).answers(PEER, SHOWN, 63);
+
+    assertThat(Verdict.of(history.facts()).timelines())
+        .containsExactly(
+            """
+            VIOLATION of "no false denial" (3 times, DNS at peer)
+              first at 60.00 s  DNS at peer, web: DENIED ()
+              web at owner:80 has been healthy and reachable since 0.00 s
+                     0.00 s  owner has the address 10.0.0.1
+                     0.00 s  web at owner:80 is HEALTHY: a change
+                     1.00 s  the system is SETTLED
+                     2.00 s  web at owner:79 is DEAD: a change
+                    10.00 s  nemesis: restart at peer
+                    30.00 s  DNS at peer, web: CURRENT [10.0.0.1:80] ()
+              ->    60.00 s  DNS at peer, web: DENIED ()
+                    63.00 s  DNS at peer, web: CURRENT [10.0.0.1:80] ()
+            """);
+  }
+}

@@ -1,0 +1,65 @@
+package io.paceline.faults.check;
+
+import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
+import static io.paceline.faults.check.HandMadeHistory.DENIED;
+import static io.paceline.faults.check.HandMadeHistory.PEER;
+import static io.paceline.faults.check.HandMadeHistory.SHOWN;
+import static io.paceline.faults.check.HandMadeHistory.STALE;
+import static io.paceline.faults.check.HandMadeHistory.WEB;
+import static io.paceline.faults.check.HandMadeHistory.shown;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Watching;
+import io.paceline.faults.history.Observer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ViewsConvergeTest {
+  private final Guarantee guarantee = new ViewsConverge();
+  private final HandMadeHistory history = new HandMadeHistory().healed(100);
+
+  @Test
+  void the_last_answer_counts() {
+    history.answers(PEER, DENIED, 101).answers(PEER, SHOWN, 102);
+
+    assertThat(history.check(guarantee).hold()).isTrue();
+    assertThat(history.answers(PEER, DENIED, 103).violations(guarantee)).containsExactly(103);
+  }
+
+  @Test
+  void an_answer_that_stays_stale_for_a_minute_violates_it() {
+    history.answers(PEER, STALE, 159).answers(PEER, SHOWN, 160);
+
+    assertThat(history.violations(guarantee)).containsExactly(159);
+  }
+
+  @Test
+  void an_instance_that_is_listed_twice_violates_it() {
+    history.answers(PEER, shown(AT_OWNER, AT_OWNER), 101);
+
+    assertThat(history.violations(guarantee)).containsExactly(101);
+  }
+
+  @Test
+  void members_fail_over_to_the_other_datacenter_and_consul_does_not() {
+    Observer member = new Observer("far", "berlin", Observer.Api.JAVA);
+    Observer consul = new Observer("consul", "berlin", Observer.Api.CONSUL);
+    history.add(new Watching(0, member, List.of("web"))).answers(member, DENIED, 101);
+    history.add(new Watching(0, consul, List.of("web"))).answers(consul, DENIED, 102);
+
+    assertThat(history.violations(guarantee)).containsExactly(101);
+  }
+
+  @Test
+  void a_request_that_was_never_accepted_violates_it() {
+    history.change(90, WEB, Changed.State.UNCERTAIN).answers(PEER, DENIED, 101);
+
+    assertThat(history.violations(guarantee)).containsExactly(90);
+  }
+
+  @Test
+  void answers_from_before_the_heal_prove_nothing() {
+    assertThat(history.answers(PEER, SHOWN, 99).check(guarantee).gaps()).hasSize(1);
+  }
+}
