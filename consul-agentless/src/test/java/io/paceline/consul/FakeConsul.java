@@ -123,7 +123,7 @@ public final class FakeConsul implements BufferedTransport {
     }
     raftEntries++;
     String node = LenientJson.text(body, "Node");
-    if (!body.get("SkipNodeUpdate").getAsBoolean()) {
+    if (!body.get("SkipNodeUpdate").getAsBoolean() || !nodes.containsKey(node)) {
       JsonObject stored = new JsonObject();
       stored.addProperty("Node", node);
       stored.add("ID", body.get("ID"));

@@ -117,15 +117,19 @@ public final class OwnNode {
         /* skipNodeUpdate= */ false);
   }
 
-  /** A register request that leaves the node as it is. Some servers want its address even so. */
+  /**
+   * A register request that leaves the node as it is. If the servers have lost the node, they
+   * create it from this request: the meta then shows that it is ours, and the incarnation 0 that it
+   * must be written again.
+   */
   RegisterJson update(ServiceInstance instance) {
     return new RegisterJson(
-        null,
+        isServers() ? null : id(),
         name(),
         address(),
         null,
         null,
-        null,
+        isServers() ? null : meta(0),
         service(instance),
         null,
         checks(instance),

@@ -164,6 +164,17 @@ final class RegistrationLoopTest {
   }
 
   @Test
+  void node_that_an_update_has_created_again_is_still_recognized() throws ConsulException {
+    want(service("a"));
+    run(Duration.ofSeconds(2));
+    consul.put("catalog/deregister", "{\"Node\":\"" + NODE + "\"}");
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(40));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+  }
+
+  @Test
   void externally_removed_or_changed_service_is_repaired() throws ConsulException {
     want(service("a"), service("b"));
     run(Duration.ofSeconds(2));
