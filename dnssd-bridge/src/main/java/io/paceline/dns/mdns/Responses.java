@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
@@ -77,17 +78,16 @@ final class Responses {
     return due.isEmpty() ? MdnsResponder.NEVER : Collections.min(due.values());
   }
 
-  /** Sends everything that is due, in as few packets as possible (section 6.4). */
+  /** Sends everything that is due, aggregated (section 6.4). */
   void onDeadline(long now) {
     List<RecordGroup> answers =
         due.entrySet().stream().filter(e -> e.getValue() <= now).map(Map.Entry::getKey).toList();
-    Set<RecordGroup> additional = zone.additional(answers);
-    additional.removeIf(group -> wasMulticast(now, group, MULTICAST_INTERVAL_MILLIS));
-    send(answers, additional, outbox::multicast).forEach(group -> onMulticast(now, group));
+    send(answers, group -> !wasMulticast(now, group, MULTICAST_INTERVAL_MILLIS), outbox::multicast)
+        .forEach(group -> onMulticast(now, group));
   }
 
   void unicast(long now, PacketSource to, List<RecordGroup> answers) {
-    send(answers, zone.additional(answers), packet -> sendLimited(now, to, packet));
+    send(answers, group -> true, packet -> sendLimited(now, to, packet));
   }
 
   /** A conventional resolver expects NODATA instead of an NSEC record. */
@@ -110,18 +110,40 @@ final class Responses {
     }
   }
 
-  /** Returns what was sent: the answers, and the additional records that fit the last packet. */
+  /**
+   * Returns what was sent. An answer shares its packet with its additional records, because simple
+   * clients ignore a PTR record that arrives without them.
+   */
   private List<RecordGroup> send(
-      List<RecordGroup> answers, Set<RecordGroup> additional, Consumer<byte[]> destination) {
-    List<PacketWriter> packets =
-        PacketWriter.split(PacketWriter.Kind.RESPONSE, answers, outbox.packetBytesMax());
+      List<RecordGroup> answers, Predicate<RecordGroup> mayAdd, Consumer<byte[]> destination) {
     List<RecordGroup> sent = new ArrayList<>(answers);
-    for (RecordGroup group : additional) {
-      if (packets.get(packets.size() - 1).add(Section.ADDITIONAL, group.records())) {
-        sent.add(group);
+    for (List<RecordGroup> rest = answers; !rest.isEmpty(); ) {
+      int count = 1;
+      while (count < rest.size() && fitsOnePacket(rest.subList(0, count + 1), mayAdd)) {
+        count++;
       }
+      List<RecordGroup> batch = rest.subList(0, count);
+      rest = rest.subList(count, rest.size());
+      List<PacketWriter> packets =
+          PacketWriter.split(PacketWriter.Kind.RESPONSE, batch, outbox.packetBytesMax());
+      for (RecordGroup group : additional(batch, mayAdd)) {
+        if (packets.get(packets.size() - 1).add(Section.ADDITIONAL, group.records())) {
+          sent.add(group);
+        }
+      }
+      packets.forEach(packet -> destination.accept(packet.toBytes()));
     }
-    packets.forEach(packet -> destination.accept(packet.toBytes()));
     return sent;
+  }
+
+  private boolean fitsOnePacket(List<RecordGroup> answers, Predicate<RecordGroup> mayAdd) {
+    PacketWriter packet = new PacketWriter(PacketWriter.Kind.RESPONSE, outbox.packetBytesMax());
+    return answers.stream().allMatch(group -> packet.add(Section.ANSWER, group.records()))
+        && additional(answers, mayAdd).stream()
+            .allMatch(group -> packet.add(Section.ADDITIONAL, group.records()));
+  }
+
+  private List<RecordGroup> additional(List<RecordGroup> answers, Predicate<RecordGroup> mayAdd) {
+    return zone.additional(answers).stream().filter(mayAdd).toList();
   }
 }

@@ -83,6 +83,23 @@ class RespondingTest {
   }
 
   @Test
+  void each_packet_of_a_large_response_resolves_its_own_instances() {
+    host.publish(
+        IntStream.range(0, 80).mapToObj(i -> web("i" + i).build()).toArray(ServiceInstance[]::new));
+    link.run(5_000);
+    link.receive(CLIENT, query(BROWSE));
+    List<Sent> packets = link.run(2_000);
+    assertThat(packets).hasSizeGreaterThan(1).flatMap(Sent::answers).hasSize(80);
+    for (Sent packet : packets) {
+      for (Record pointer : packet.message().getSection(Section.ANSWER)) {
+        String name = pointer.rdataToString();
+        assertThat(packet.section(Section.ADDITIONAL))
+            .contains(name + " SRV 120 flush", name + " TXT 4500 flush", "h.local. A 120 flush");
+      }
+    }
+  }
+
+  @Test
   void several_questions_are_delayed_and_aggregated_with_other_queries() {
     link.receive(CLIENT, query("h.local. A", "other.local. A"));
     link.receive(source("10.9.0.8", 5353), query("_services._dns-sd._udp.local. PTR"));
