@@ -1,5 +1,7 @@
 package io.paceline.dns.records;
 
+import static io.paceline.catalog.snapshot.MirroredInstances.isMirrored;
+
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import java.nio.charset.StandardCharsets;
@@ -11,12 +13,13 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * The Instance part of a service instance name (RFC 6763 section 4.1.1): one label of any text
  * without control characters. It is the meta {@value #META} or the attribute {@value #ATTRIBUTE} if
- * that is valid and unique in the service type. Otherwise it is {@code id@node}, which is unique in
- * a cluster.
+ * that is valid and unique in the service type. Otherwise it is {@code id@node}, with hyphens for
+ * dots unless that makes two names equal.
  */
 public final class InstanceName {
   /** The attribute that requests a name. */
@@ -31,17 +34,30 @@ public final class InstanceName {
 
   /** The names of instances of one service, in the same order. */
   public static List<String> of(List<ServiceEntry> entries) {
-    Map<String, Integer> uses = new HashMap<>();
-    for (ServiceEntry entry : entries) {
-      uses.merge(key(entry, requested(entry)), 1, Integer::sum);
+    List<String> names = new ArrayList<>(entries.stream().map(InstanceName::requested).toList());
+    // A copy gives way first, so that a host on an mDNS link cannot rename a registered instance.
+    if (replaceDuplicates(
+            entries, names, e -> isMirrored(e.instance()) ? defaultName(e) : requested(e))
+        && replaceDuplicates(entries, names, InstanceName::defaultName)) {
+      replaceDuplicates(entries, names, InstanceName::exactName);
     }
-    List<String> names = new ArrayList<>(entries.size());
-    for (ServiceEntry entry : entries) {
-      String requested = requested(entry);
-      boolean unique = uses.getOrDefault(key(entry, requested), 0) == 1;
-      names.add(shortened(unique ? requested : defaultName(entry)));
-    }
+    names.replaceAll(InstanceName::shortened);
     return names;
+  }
+
+  /** Returns whether there were any. */
+  private static boolean replaceDuplicates(
+      List<ServiceEntry> entries, List<String> names, Function<ServiceEntry, String> fallback) {
+    Map<String, Integer> uses = new HashMap<>();
+    for (int i = 0; i < names.size(); i++) {
+      uses.merge(key(entries.get(i), names.get(i)), 1, Integer::sum);
+    }
+    for (int i = 0; i < names.size(); i++) {
+      if (uses.getOrDefault(key(entries.get(i), names.get(i)), 0) > 1) {
+        names.set(i, fallback.apply(entries.get(i)));
+      }
+    }
+    return uses.size() < names.size();
   }
 
   private static String key(ServiceEntry entry, String name) {
@@ -61,7 +77,12 @@ public final class InstanceName {
     return !name.isEmpty() && name.codePoints().noneMatch(Character::isISOControl);
   }
 
+  /** Simple clients, such as npm's bonjour-service, take a dot for the end of the label. */
   private static String defaultName(ServiceEntry entry) {
+    return exactName(entry).replace('.', '-');
+  }
+
+  private static String exactName(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     return instance.id() + "@" + entry.node().name();
   }
