@@ -79,6 +79,7 @@ public final class GossipNode implements AutoCloseable {
   private final ClusterKeyring keyring;
   private final AddressMonitor addresses;
   private final RequestRules rules;
+  private final AnnouncedTags announcedTags;
 
   private final List<Command.LastPeer> lastPeers;
 
@@ -95,6 +96,12 @@ public final class GossipNode implements AutoCloseable {
     this.wan = new NodeWan(config.wan(), driver, events);
     this.catalog =
         new NodeCatalog(config.name(), driver, events, wan, store, config.checkTargets());
+    this.announcedTags =
+        new AnnouncedTags(
+            config.tags(),
+            tags ->
+                driver.command(
+                    new Command.SetTags(config.announced(tags, wan.port())), () -> null));
     this.rules = new RequestRules(config.serf(), config.name());
     this.queries = new NodeQueries(driver, events, rules);
     this.keyring = new ClusterKeyring(queries, keys.isPresent());
@@ -266,8 +273,19 @@ public final class GossipNode implements AutoCloseable {
    *     required by Consul's pool
    */
   public CompletableFuture<Void> setTags(Map<String, String> tags) {
-    Command set = new Command.SetTags(config.announced(tags, wan.port()));
-    return driver.command(set, () -> null);
+    return announcedTags.setOwn(tags);
+  }
+
+  /**
+   * Declares the services of which this member may have more instances than it has registered,
+   * because it imports them from a source that has not responded, such as multicast DNS. Every
+   * member shows them as unknown instead of absent, until a later call omits them.
+   *
+   * @throws IllegalArgumentException if a name has a comma, or the names do not fit in the 512
+   *     bytes of the member's tags
+   */
+  public CompletableFuture<Void> setIncompleteServices(Set<String> services) {
+    return announcedTags.setIncomplete(services);
   }
 
   /**

@@ -44,6 +44,9 @@ public final class CatalogProtocol {
   /** The tag that a member announces the catalog with; its value is {@link #VERSION}. */
   public static final String TAG = MemberNode.PROTOCOL_TAG;
 
+  /** The tag that lists, with commas, the services of which a member may lack instances. */
+  public static final String INCOMPLETE_TAG = "pl_inc";
+
   /** The version of the protocol, in the tag and in every message. */
   public static final int VERSION = 1;
 

@@ -7,6 +7,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ final class CatalogView {
   private final PeerTable peers;
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final ExternalNodes external = new ExternalNodes(builder, name -> up(name) != null);
+  private final IncompleteServices incomplete = new IncompleteServices(builder);
 
   /** The local member, which is not among the peers; null unless it is alive or suspect. */
   private @Nullable CatalogPeer local;
@@ -43,6 +45,7 @@ final class CatalogView {
   void show(CatalogPeer peer, List<ServiceInstance> instances) {
     builder.putNode(peer.node());
     external.onMember(peer.name());
+    incomplete.onMember(peer.name(), peer.node().meta());
     for (ServiceInstance instance : instances) {
       put(peer, instance);
     }
@@ -56,6 +59,7 @@ final class CatalogView {
     builder.removeNode(name);
     hideServices(name, instances);
     external.onMember(name);
+    incomplete.onMember(name, Map.of());
   }
 
   /** Hides the services of a member that stays visible. */
