@@ -62,6 +62,11 @@ public final class Paceline implements AutoCloseable {
     mdnsConfig = builder.mdns;
     node = GossipNode.bind(gossip);
     try {
+      // before the first answer: the link has not been asked yet
+      mdnsConfig
+          .map(MdnsConfig::browsedServices)
+          .filter(services -> !services.isEmpty())
+          .ifPresent(services -> node.setIncompleteServices(services).join());
       consul =
           builder.consul.map(own -> new ConsulIntegration(own, node, gossip, datacenter, parts));
       catalog =
@@ -123,7 +128,9 @@ public final class Paceline implements AutoCloseable {
   }
 
   private MdnsBridge startMdns(MdnsConfig config) {
-    return parts.add(MdnsBridge.start(config, node.name(), node.catalog(), registry(), catalog));
+    return parts.add(
+        MdnsBridge.start(
+            config, node.name(), node.catalog(), registry(), catalog, node::setIncompleteServices));
   }
 
   /**

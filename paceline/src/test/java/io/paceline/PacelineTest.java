@@ -9,6 +9,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.dns.config.DnsConfig;
+import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.testing.ConsulProcess;
@@ -16,8 +17,11 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
@@ -45,6 +49,42 @@ class PacelineTest {
       }
       eventually(() -> a.node().member("b").orElseThrow().status() == MemberStatus.LEFT);
       eventually(() -> srv(a, "web").isEmpty());
+    }
+  }
+
+  @Test
+  void no_member_denies_a_type_that_is_browsed_on_a_link_that_is_down() throws Exception {
+    MdnsConfig noLink =
+        MdnsConfig.builder(InetAddress.getByName("192.0.2.77"))
+            .browse(List.of("_ipp._tcp"))
+            .build();
+    try (Paceline a = member(gossip("a")).start()) {
+      try (Paceline b = member(gossip("b").seeds(address(a))).mdns(noLink).prepare()) {
+        assertThat(b.catalog().lookup("ipp").freshness().reason()).contains("imports of b");
+        b.start();
+        b.node().setTags(Map.of("role", "browser")).join();
+        eventually(
+            () ->
+                a.catalog()
+                    .snapshot()
+                    .node("b")
+                    .filter(n -> n.meta().containsKey("role"))
+                    .isPresent());
+        eventually(() -> a.catalog().lookup("web").isAbsent());
+        assertThat(a.catalog().lookup("ipp").isUnknown()).isTrue();
+      }
+      eventually(() -> a.catalog().lookup("ipp").isAbsent());
+    }
+  }
+
+  @Test
+  void a_service_is_incomplete_until_its_member_says_otherwise() throws Exception {
+    try (Paceline a = member(gossip("a").tag("role", "x")).start()) {
+      a.node().setIncompleteServices(Set.of("ipp", "smb")).join();
+      a.node().setIncompleteServices(Set.of("smb")).join();
+      assertThat(a.catalog().lookup("ipp").isAbsent()).isTrue();
+      assertThat(a.catalog().lookup("smb").isUnknown()).isTrue();
+      assertThat(a.node().localMember().tags()).containsEntry("role", "x");
     }
   }
 

@@ -7,25 +7,22 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.ImportCandidates;
-import io.paceline.dns.mdns.Importer;
-import io.paceline.dns.mdns.Publisher;
-import org.jspecify.annotations.Nullable;
+import io.paceline.dns.mdns.MdnsDriver;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Publishes selected services by multicast DNS (RFC 6762), and imports selected service types from
- * the link into the catalog. Instances that a peer on the same link has already registered are not
- * imported again.
+ * the link into the catalog. What a member of the cluster has published is not imported.
  *
- * <p>Publishing runs on one daemon thread. JmDNS and its threads are started only if a type is
- * browsed. Thread-safe.
+ * <p>It runs on one daemon thread. JmDNS, which adds another, is started only if a type is browsed.
+ * Thread-safe.
  */
 public final class MdnsBridge implements AutoCloseable {
-  private final Publisher publisher;
-  private final @Nullable Importer importer;
+  private final MdnsDriver driver;
 
-  private MdnsBridge(Publisher publisher, @Nullable Importer importer) {
-    this.publisher = publisher;
-    this.importer = importer;
+  private MdnsBridge(MdnsDriver driver) {
+    this.driver = driver;
   }
 
   /**
@@ -37,30 +34,34 @@ public final class MdnsBridge implements AutoCloseable {
    */
   public static MdnsBridge start(
       MdnsConfig config, String node, ServiceCatalog catalog, ServiceRegistry registry) {
-    return start(config, node, catalog, registry, catalog);
+    return start(config, node, catalog, registry, catalog, services -> {});
   }
 
   /**
    * Like {@link #start(MdnsConfig, String, ServiceCatalog, ServiceRegistry)}, but publishes from
    * another catalog, such as one that is merged with Consul's. The first catalog still decides
    * which node imports an instance.
+   *
+   * @param incomplete is told the browsed services whose imports may be incomplete, initially and
+   *     after each change; it must not block. With {@code GossipNode::setIncompleteServices}, no
+   *     member denies such a service
    */
   public static MdnsBridge start(
       MdnsConfig config,
       String node,
       ServiceCatalog catalog,
       ServiceRegistry registry,
-      ServiceCatalog published) {
+      ServiceCatalog published,
+      Consumer<Set<String>> incomplete) {
     requireNonNull(node, "node");
     requireNonNull(catalog, "catalog");
     requireNonNull(registry, "registry");
-    var publisher = new Publisher(config, node, catalog, requireNonNull(published, "published"));
+    requireNonNull(published, "published");
+    requireNonNull(incomplete, "incomplete");
     if (config.browse().isEmpty()) {
       deregisterImports(registry);
-      return new MdnsBridge(publisher, null);
     }
-    return new MdnsBridge(
-        publisher, new Importer(config, node, catalog, registry, publisher::hostName));
+    return new MdnsBridge(new MdnsDriver(config, node, catalog, registry, published, incomplete));
   }
 
   /** Deregisters the imports of an earlier run. For a node that no longer imports. */
@@ -74,8 +75,7 @@ public final class MdnsBridge implements AutoCloseable {
 
   /** The current status, at most a few seconds old. */
   public MdnsStatus status() {
-
-    return MdnsStatus.of(publisher, importer == null ? Importer.Status.NONE : importer.status());
+    return MdnsStatus.of(driver);
   }
 
   /**
@@ -84,9 +84,6 @@ public final class MdnsBridge implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (importer != null) {
-      importer.close();
-    }
-    publisher.close();
+    driver.close();
   }
 }

@@ -1,8 +1,7 @@
 package io.paceline.dns;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.dns.mdns.Importer;
-import io.paceline.dns.mdns.Publisher;
+import io.paceline.dns.mdns.MdnsDriver;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,14 +11,15 @@ public abstract class MdnsStatus {
 
   MdnsStatus() {}
 
-  static MdnsStatus of(Publisher publisher, Importer.Status imports) {
+  static MdnsStatus of(MdnsDriver driver) {
     return new AutoValue_MdnsStatus(
-        publisher.hostName(),
-        publisher.published(),
-        publisher.rejected(),
-        imports.imported(),
-        imports.dropped(),
-        imports.restarts());
+        driver.hostName(),
+        driver.published(),
+        driver.rejected(),
+        driver.imported(),
+        driver.dropped(),
+        driver.overflows(),
+        driver.restarts());
   }
 
   /** This host's name on the link; empty until probing has succeeded. */
@@ -34,8 +34,11 @@ public abstract class MdnsStatus {
   /** IDs of instances that this node has imported into the catalog. */
   public abstract List<String> imported();
 
-  /** The number of instances that were not imported because there are too many. */
+  /** How many instances could not be imported, because of a limit of the bridge or the catalog. */
   public abstract long dropped();
+
+  /** How many responses and records the browser dropped because its queue or cache was full. */
+  public abstract long overflows();
 
   /** How often the browser was restarted. */
   public abstract long restarts();

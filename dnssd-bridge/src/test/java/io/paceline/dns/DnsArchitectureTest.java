@@ -15,7 +15,7 @@ final class DnsArchitectureTest {
   static final ArchRule onlyBrowsingUsesJmdns =
       noClasses()
           .that()
-          .haveNameNotMatching(".*\\.(Browser|SilentJmdns|Importer|DiscoveredInstance)(\\$.*)?")
+          .haveNameNotMatching(".*\\.(Browser|BrowserCache|SilentJmdns|QueryWriter)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("javax.jmdns..");

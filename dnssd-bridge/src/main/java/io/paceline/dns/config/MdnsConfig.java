@@ -6,7 +6,9 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The services to publish on a link and the types to import from it. Immutable. */
 @AutoValue
@@ -14,9 +16,8 @@ public abstract class MdnsConfig {
   private static final Pattern LABEL =
       Pattern.compile("[a-zA-Z0-9]([a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?");
 
-  /** RFC 6335 section 5.1: the service's name has 1 to 15 letters, digits and hyphens. */
-  private static final Pattern TYPE =
-      Pattern.compile("_[a-z0-9]([a-z0-9-]{0,13}[a-z0-9])?\\._(tcp|udp)");
+  /** Wider than RFC 6335 section 5.1: devices use longer names, and underscores. */
+  private static final Pattern TYPE = Pattern.compile("_[a-z0-9][a-z0-9_-]{0,61}\\._(tcp|udp)");
 
   MdnsConfig() {}
 
@@ -53,6 +54,13 @@ public abstract class MdnsConfig {
   /** The service types that are imported into the catalog, in lower case. */
   public abstract List<String> browse();
 
+  /** The names that the browsed types have in the catalog: {@code ipp} for {@code _ipp._tcp}. */
+  public Set<String> browsedServices() {
+    return browse().stream()
+        .map(type -> type.substring(1, type.indexOf('.')))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
   private static void requireUnicast(InetAddress address) {
     Arguments.require(
         !address.isAnyLocalAddress() && !address.isMulticastAddress(),
@@ -74,7 +82,7 @@ public abstract class MdnsConfig {
         TYPE.matcher(type).matches(),
         "mDNS type",
         type,
-        "look like _ipp._tcp (RFC 6763 section 7)");
+        "be _NAME._tcp or _NAME._udp, with 1 to 62 letters, digits, hyphens and underscores");
   }
 
   /** {@link #build} checks the values. Not thread-safe. */

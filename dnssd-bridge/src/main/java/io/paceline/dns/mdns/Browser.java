@@ -1,106 +1,368 @@
 package io.paceline.dns.mdns;
 
-import io.paceline.catalog.ServiceInstance;
-import io.paceline.dns.config.MdnsConfig;
+import static java.util.stream.Collectors.groupingBy;
+import static javax.jmdns.impl.constants.DNSRecordType.TYPE_A;
+import static javax.jmdns.impl.constants.DNSRecordType.TYPE_AAAA;
+import static javax.jmdns.impl.constants.DNSRecordType.TYPE_PTR;
+import static javax.jmdns.impl.constants.DNSRecordType.TYPE_SRV;
+import static javax.jmdns.impl.constants.DNSRecordType.TYPE_TXT;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.dns.records.InstanceName;
+import io.paceline.dns.records.Labels;
+import io.paceline.dns.records.TxtRecords;
 import java.io.IOException;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.util.Optional;
-import java.util.function.Consumer;
-import javax.jmdns.ServiceEvent;
-import javax.jmdns.ServiceInfo;
-import javax.jmdns.ServiceListener;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import javax.jmdns.impl.DNSQuestion;
+import javax.jmdns.impl.DNSRecord;
+import javax.jmdns.impl.constants.DNSRecordClass;
+import javax.jmdns.impl.constants.DNSRecordType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xbill.DNS.Name;
 
 /**
- * Browses service types on one link with JmDNS, and replaces a JmDNS that has failed. One thread
- * owns it; the listeners are also called on JmDNS's threads.
+ * Browses service types on one link with JmDNS. Each {@link #scan} derives the instances from the
+ * records that JmDNS has cached now, and queries those that are missing or expire soon (RFC 6762
+ * section 5.2). Times are in milliseconds. Not thread-safe.
  */
 final class Browser implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Browser.class);
 
-  private final MdnsConfig config;
-  private final Consumer<ServiceInfo> found;
-  private final Consumer<ServiceInfo> lost;
+  /** Any host on a link can announce an unlimited number of instances. */
+  static final int INSTANCES_MAX = 1_000;
+
+  /** Section 6: a unicast response counts only this soon after a query. */
+  private static final long UNICAST_MILLIS = 2_000;
+
+  /** Leaves time for the responses to two queries for the type, and for resolving the instances. */
+  static final long FIRST_RESPONSES_MILLIS = 3_000;
+
+  /**
+   * The result of a scan.
+   *
+   * @param complete whether the link is up and has had time to respond, and the limit is not
+   *     reached
+   * @param beyondLimit the instances that exceed {@link #INSTANCES_MAX}
+   */
+  record Scan(
+      List<DiscoveredInstance> instances, boolean complete, List<DiscoveredInstance> beyondLimit) {}
+
+  /** The name and type of an RRset or a question. */
+  private record Key(String name, DNSRecordType type) {}
+
+  /** An instance with the records that it depends on, the pointer first. */
+  private record Resolved(DiscoveredInstance instance, List<DNSRecord> records) {}
+
+  private final List<String> types;
+  private final List<Name> typeNames;
+  private final MdnsOutbox outbox;
+  private final LongSupplier wallClock;
+  private final BrowserCache cache;
+  private final QuerySchedule<Key> schedule = new QuerySchedule<>();
 
   private @Nullable SilentJmdns jmdns;
-  private int deviceIndex;
-  private int starts;
-  private String lastError = "";
+  private long restarts;
+  private long droppedPackets;
 
-  /** An instance is reported as found more than once, the first time perhaps incomplete. */
-  Browser(MdnsConfig config, Consumer<ServiceInfo> found, Consumer<ServiceInfo> lost) {
-    this.config = config;
-    this.found = found;
-    this.lost = lost;
+  /** The interface's latest addresses, which are kept while it is down. */
+  private List<LinkAddress> subnets = List.of();
+
+  private Map<String, Resolved> resolved = Map.of();
+  private long completeAt = MdnsResponder.NEVER;
+  private boolean complete;
+  private long unicastUntil = Long.MIN_VALUE;
+
+  /**
+   * @param browsed such as {@code _ipp._tcp}
+   * @param wallClock the clock of JmDNS's records
+   */
+  Browser(List<String> browsed, MdnsOutbox outbox, LongSupplier wallClock) {
+    this.outbox = outbox;
+    this.wallClock = wallClock;
+    types = browsed.stream().map(type -> type + ".local.").toList();
+    typeNames = types.stream().map(Name::fromConstantString).toList();
+    cache = new BrowserCache(types);
   }
 
-  /** Checks JmDNS and the interface; returns true if a new JmDNS was started. */
-  boolean supervise() {
-    try {
-      NetworkInterface device = NetworkInterface.getByInetAddress(config.address());
-      if (device == null || !device.isUp()) {
-        throw new SocketException("no running interface has this address");
-      }
-      if (jmdns != null && !jmdns.hasFailed() && device.getIndex() == deviceIndex) {
-        return false;
-      }
-      if (jmdns != null) {
-        log.warn("the mDNS browser failed; restarting it");
-      }
-      close();
-      start();
-      deviceIndex = device.getIndex();
-      return true;
-    } catch (IOException e) {
-      if (!e.toString().equals(lastError)) {
-        lastError = e.toString();
-        String address = config.address().getHostAddress();
-        log.warn("could not browse by mDNS on {}; retrying: {}", address, e.getMessage());
-      }
-      deviceIndex = -1; // the running JmDNS still expires its instances
+  /** Takes any packet of the link; returns whether it may change the result of a scan. */
+  boolean onMessage(long now, PacketSource from, MdnsMessage message, byte[] packet) {
+    // Section 11: routers do not forward the group, but any host can send to our address.
+    boolean onLink = !from.direct() || (from.isInSubnet() && now <= unicastUntil);
+    boolean response = message.isStandard() && message.has(MdnsMessage.RESPONSE);
+    if (jmdns == null || !onLink || !response || from.isLegacy() || !isRelevant(message)) {
       return false;
     }
+    if (!jmdns.offer(packet)) {
+      droppedPackets++;
+    }
+    return true;
   }
 
-  private void start() throws IOException {
-    SilentJmdns next = new SilentJmdns(config.address(), config.browse());
-    jmdns = next;
-    starts++;
-    lastError = "";
-    ServiceListener listener =
-        new ServiceListener() {
-          @Override
-          public void serviceAdded(ServiceEvent event) {
-            next.requestServiceInfo(event.getType(), event.getName(), true, 1);
-          }
-
-          @Override
-          public void serviceRemoved(ServiceEvent event) {
-            lost.accept(event.getInfo());
-          }
-
-          @Override
-          public void serviceResolved(ServiceEvent event) {
-            found.accept(event.getInfo());
-          }
-        };
-    config.browse().forEach(type -> next.addServiceListener(type + ".local.", listener));
+  private boolean isRelevant(MdnsMessage response) {
+    return response.entries().stream()
+        .map(MdnsMessage.Entry::record)
+        .anyMatch(r -> r.isAddress() || typeNames.stream().anyMatch(r.name()::subdomain));
   }
 
-  /** Polls JmDNS, which does not report every change of a known instance. */
-  void refresh(ServiceInstance instance) {
-    if (jmdns != null) {
-      String type = DiscoveredInstance.type(instance) + ".local.";
-      Optional.ofNullable(jmdns.getServiceInfo(type, DiscoveredInstance.name(instance), true, 1))
-          .ifPresent(found);
+  /**
+   * Reads the cache and sends the queries that are due.
+   *
+   * @param link the interface's addresses; empty while it is down
+   * @throws IOException if JmDNS cannot start; the next scan tries again
+   */
+  Scan scan(long now, List<LinkAddress> link) throws IOException {
+    boolean idle = runningJmdns().isIdle();
+    follow(now, link);
+    complete |= idle && now >= completeAt;
+
+    long wallMillis = wallClock.getAsLong();
+    Map<Key, List<DNSRecord>> records =
+        cache.evict(record -> record.isExpired(wallMillis)).stream()
+            .collect(groupingBy(r -> new Key(BrowserCache.nameOf(r), r.getRecordType())));
+    Set<Key> open = new LinkedHashSet<>();
+    types.forEach(type -> open.add(new Key(type, TYPE_PTR)));
+    List<DiscoveredInstance> beyondLimit = accept(resolveAll(records, open));
+    if (cache.isFull()) {
+      evictUnused();
+    }
+    if (!link.isEmpty()) {
+      query(now, wallMillis, schedule.due(now, open));
+    }
+    List<DiscoveredInstance> instances =
+        resolved.values().stream().map(Resolved::instance).toList();
+    return new Scan(instances, complete && instances.size() < INSTANCES_MAX, beyondLimit);
+  }
+
+  /** How often JmDNS was replaced. */
+  long restarts() {
+    return restarts;
+  }
+
+  /** How many responses and records were dropped at a limit. */
+  long overflows() {
+    return droppedPackets + cache.rejected();
+  }
+
+  /** Whether the next scan shows all responses so far. */
+  boolean isIdle() {
+    return jmdns == null || jmdns.isIdle();
+  }
+
+  private SilentJmdns runningJmdns() throws IOException {
+    if (jmdns != null && jmdns.hasFailed()) {
+      log.warn("the mDNS browser failed; restarting it");
+      restarts++;
+      close();
+    }
+    if (jmdns == null) {
+      jmdns = new SilentJmdns(cache);
+    }
+    return jmdns;
+  }
+
+  private void follow(long now, List<LinkAddress> link) {
+    if (link.isEmpty()) {
+      completeAt = MdnsResponder.NEVER;
+      complete = false;
+    } else if (completeAt == MdnsResponder.NEVER || !link.equals(subnets)) {
+      completeAt = now + FIRST_RESPONSES_MILLIS;
+      subnets = link;
+      schedule.restart();
     }
   }
 
-  long restarts() {
-    return Math.max(0, starts - 1);
+  /** The instances by ID in lower case. Adds the questions for missing records. */
+  private Map<String, Resolved> resolveAll(Map<Key, List<DNSRecord>> records, Set<Key> open) {
+    Map<String, Resolved> all = new LinkedHashMap<>();
+    for (String type : types) {
+      for (DNSRecord pointer : records.getOrDefault(new Key(type, TYPE_PTR), List.of())) {
+        Resolved one = resolve(type, pointer, records, open);
+        if (one != null) {
+          all.putIfAbsent(one.instance.id().toLowerCase(Locale.ROOT), one);
+        }
+      }
+    }
+    return all;
+  }
+
+  private @Nullable Resolved resolve(
+      String type, DNSRecord pointer, Map<Key, List<DNSRecord>> records, Set<Key> open) {
+    String label = label(type, ((DNSRecord.Pointer) pointer).getAlias());
+    if (label == null) {
+      return null;
+    }
+    String name = label.toLowerCase(Locale.ROOT) + "." + type;
+    DNSRecord service = latest(records.get(new Key(name, TYPE_SRV)));
+    DNSRecord text = latest(records.get(new Key(name, TYPE_TXT)));
+    if (text == null) {
+      open.add(new Key(fullName(label, type), TYPE_TXT));
+    }
+    if (!(service instanceof DNSRecord.Service srv)) {
+      open.add(new Key(fullName(label, type), TYPE_SRV));
+      return null;
+    }
+
+    String host = BrowserCache.hostOf(srv);
+    if (srv.getPort() == 0 || !host.endsWith(".local.")) {
+      return null;
+    }
+    List<Key> addressKeys = List.of(new Key(host, TYPE_A), new Key(host, TYPE_AAAA));
+    Map<InetAddress, DNSRecord> addresses = new HashMap<>();
+    for (Key key : addressKeys) {
+      for (DNSRecord record : records.getOrDefault(key, List.of())) {
+        for (InetAddress address : record.getServiceInfo().getInetAddresses()) {
+          addresses.put(address, record);
+        }
+      }
+    }
+    InetAddress address = DiscoveredInstance.choose(addresses.keySet(), subnets).orElse(null);
+    if (address == null) {
+      open.addAll(addressKeys);
+      return null;
+    }
+
+    List<DNSRecord> used = new ArrayList<>(List.of(pointer, srv, addresses.get(address)));
+    TxtAttributes attributes = TxtAttributes.NONE;
+    if (text != null) {
+      used.add(text);
+      attributes = TxtRecords.attributes(text.getServiceInfo().getTextBytes());
+    }
+    return new Resolved(
+        new DiscoveredInstance(label, type, host, address, srv.getPort(), attributes), used);
+  }
+
+  /** Null unless the name is a valid instance name of the type. */
+  private static @Nullable String label(String type, String name) {
+    int end = name.length() - type.length() - 1;
+    if (!name.regionMatches(true, end, "." + type, 0, type.length() + 1)) {
+      return null;
+    }
+    String label = name.substring(0, end);
+    boolean valid = InstanceName.isLegal(label) && Bytes.utf8(label).size() <= Labels.BYTES_MAX;
+    return valid ? label : null;
+  }
+
+  /** JmDNS decodes a dot in a label as it is, but needs an escape to encode it. */
+  private static String fullName(String label, String type) {
+    return label.replace(".", "\\.") + "." + type;
+  }
+
+  /** A replaced record stays in the cache for another second (section 10.2). */
+  private static @Nullable DNSRecord latest(@Nullable List<DNSRecord> set) {
+    return set == null
+        ? null
+        : Collections.max(
+            set,
+            Comparator.comparing((DNSRecord record) -> !isEnding(record))
+                .thenComparingLong(DNSRecord::getCreated));
+  }
+
+  private static boolean isEnding(DNSRecord record) {
+    return record.getTTL() <= 1;
+  }
+
+  /** Keeps the known instances before new ones, and returns those that exceed the limit. */
+  private List<DiscoveredInstance> accept(Map<String, Resolved> all) {
+    Map<String, Resolved> accepted = new LinkedHashMap<>();
+    resolved.forEach(
+        (id, before) -> {
+          Resolved current = all.remove(id);
+          if (current != null) {
+            accepted.put(id, current);
+          } else { // after a cut, the next regular query may be an hour away
+            schedule.restart(new Key(before.instance.type(), TYPE_PTR));
+          }
+        });
+    List<DiscoveredInstance> beyondLimit = new ArrayList<>();
+    all.forEach(
+        (id, added) -> {
+          if (accepted.size() < INSTANCES_MAX) {
+            accepted.put(id, added);
+          } else {
+            beyondLimit.add(added.instance);
+          }
+        });
+    resolved = accepted;
+    return beyondLimit;
+  }
+
+  private void evictUnused() {
+    Set<DNSRecord> used = Collections.newSetFromMap(new IdentityHashMap<>());
+    resolved.values().forEach(one -> used.addAll(one.records));
+    cache.evict(record -> !used.contains(record));
+  }
+
+  /**
+   * Asks the questions, and those for records that have reached 80, 85, 90 or 95 % of their TTL. A
+   * refresh also asks for the type, because JmDNS garbles some names and then cannot query them.
+   */
+  private void query(long now, long wallMillis, List<Key> due) {
+    Set<Key> questions = new LinkedHashSet<>(due);
+    Set<DNSRecord> expiring = Collections.newSetFromMap(new IdentityHashMap<>());
+    List<Resolved> known = new ArrayList<>();
+    for (Resolved one : resolved.values()) {
+      boolean fresh = !one.records.get(0).isStale(wallMillis) && !isEnding(one.records.get(0));
+      for (DNSRecord record : one.records) {
+        if (!isEnding(record) && record.isStaleAndShouldBeRefreshed(wallMillis)) {
+          expiring.add(record);
+          questions.add(question(one.instance, record.getRecordType()));
+          questions.add(question(one.instance, TYPE_PTR));
+          fresh = false;
+        }
+      }
+      if (fresh) {
+        known.add(one);
+      }
+    }
+    expiring.forEach(DNSRecord::incrementRefreshPercentage);
+    if (!questions.isEmpty()) {
+      unicastUntil = now + UNICAST_MILLIS;
+      send(questions, known);
+    }
+  }
+
+  private static Key question(DiscoveredInstance instance, DNSRecordType type) {
+    return switch (type) {
+      case TYPE_PTR -> new Key(instance.type(), type);
+      case TYPE_SRV, TYPE_TXT -> new Key(fullName(instance.label(), instance.type()), type);
+      default -> new Key(instance.host(), type);
+    };
+  }
+
+  /** The questions for types come last, so that their known answers follow them (section 7.2). */
+  private void send(Set<Key> questions, List<Resolved> known) {
+    QueryWriter writer = new QueryWriter(outbox);
+    questions.stream()
+        .sorted(Comparator.comparing(key -> key.type == TYPE_PTR))
+        .map(key -> DNSQuestion.newQuestion(key.name, key.type, DNSRecordClass.CLASS_IN, false))
+        .forEach(writer::addQuestion);
+    for (Resolved one : known) {
+      String type = one.instance.type();
+      if (questions.contains(new Key(type, TYPE_PTR))) {
+        DNSRecord pointer = one.records.get(0);
+        int ageSeconds = (int) ((wallClock.getAsLong() - pointer.getCreated()) / 1_000);
+        String name = fullName(one.instance.label(), type);
+        writer.addKnownAnswer(
+            new DNSRecord.Pointer(
+                type, DNSRecordClass.CLASS_IN, false, pointer.getTTL() - ageSeconds, name));
+      }
+    }
+    writer.flush();
   }
 
   @Override

@@ -1,79 +1,90 @@
 package io.paceline.dns.mdns;
 
+import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Transport;
+import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.snapshot.MirroredInstances;
-import io.paceline.dns.records.TxtRecords;
+import io.paceline.dns.records.InstanceName;
 import java.net.Inet4Address;
-import java.net.Inet6Address;
-import java.util.Locale;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.jmdns.ServiceInfo;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
 
-/** Converts an instance that JmDNS discovered to the catalog's form. */
-final class DiscoveredInstance {
-  private DiscoveredInstance() {}
+/**
+ * A resolved instance on the link.
+ *
+ * @param label its name within the type
+ * @param type such as {@code _ipp._tcp.local.}
+ * @param host the target of its SRV record, in lower case
+ */
+record DiscoveredInstance(
+    String label, String type, String host, InetAddress address, int port, TxtAttributes text) {
 
-  /** The catalog's id of an instance: its full name on the link. */
-  static String id(ServiceInfo info) {
-    return info.getName() + suffix(type(info));
+  /**
+   * The address to import: one in the link's subnets if possible, because many hosts also announce
+   * that of a Docker bridge; then IPv4 before IPv6. Empty if no member could use any of them.
+   */
+  static Optional<InetAddress> choose(Collection<InetAddress> announced, List<LinkAddress> link) {
+    return announced.stream()
+        .filter(address -> isUsable(address, link))
+        .min(
+            Comparator.comparing((InetAddress address) -> !isOnLink(address, link))
+                .thenComparing(address -> !(address instanceof Inet4Address))
+                .thenComparing(InetAddress::getAddress, Arrays::compareUnsigned));
+  }
+
+  private static boolean isUsable(InetAddress address, List<LinkAddress> link) {
+    if (address.isLoopbackAddress() || address.isMulticastAddress()) {
+      return false;
+    }
+    if (address instanceof Inet4Address) {
+      int first = address.getAddress()[0] & 0xff;
+      boolean reserved = first == 0 || first >= 240; // with the wildcard and the broadcast address
+      return !reserved && (!address.isLinkLocalAddress() || isOnLink(address, link));
+    }
+    // A link-local IPv6 address needs an interface, which differs from member to member.
+    return !address.isAnyLocalAddress() && !address.isLinkLocalAddress();
+  }
+
+  private static boolean isOnLink(InetAddress address, List<LinkAddress> link) {
+    return link.stream().anyMatch(own -> own.subnetContains(address.getAddress()));
+  }
+
+  String service() {
+    return type.substring(1, type.indexOf('.'));
+  }
+
+  /** The catalog's ID: the full name on the link. */
+  String id() {
+    return label + "." + type.substring(0, type.length() - 1);
+  }
+
+  Transport transport() {
+    return type.endsWith("._udp.local.") ? Transport.UDP : Transport.TCP;
   }
 
   /**
-   * The instance; absent while it is incomplete, or where it has no address that others reach.
+   * The catalog's form.
    *
    * @throws IllegalArgumentException if the catalog cannot hold it
    */
-  static Optional<ServiceInstance> instance(ServiceInfo info) {
-    String address = address(info);
-    if (address == null || info.getPort() == 0) {
-      return Optional.empty();
-    }
-    String type = type(info);
-    boolean udp = type.endsWith("._udp");
-    return Optional.of(
-        ServiceInstance.builder(type.substring(1, type.length() - "._tcp".length()))
-            .id(id(info))
-            .address(address)
-            .port(info.getPort())
-            .transport(udp ? Transport.UDP : Transport.TCP)
-            .attributes(TxtRecords.attributes(info.getTextBytes()))
-            .meta(Map.of(MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS))
-            .build());
-  }
-
-  /** The type of an instance that was seen: {@code _ipp._tcp}. */
-  static String type(ServiceInstance instance) {
-    return "_" + instance.service() + "._" + instance.transport().label();
-  }
-
-  /** What an instance that was seen is called within its type. */
-  static String name(ServiceInstance instance) {
-    return instance.id().substring(0, instance.id().length() - suffix(type(instance)).length());
-  }
-
-  private static String suffix(String type) {
-    return "." + type + ".local";
-  }
-
-  private static String type(ServiceInfo info) {
-    String type = info.getType().toLowerCase(Locale.ROOT);
-    return type.substring(0, type.length() - ".local.".length());
-  }
-
-  private static @Nullable String address(ServiceInfo info) {
-    for (Inet4Address address : info.getInet4Addresses()) {
-      return address.getHostAddress();
-    }
-    for (Inet6Address address : info.getInet6Addresses()) {
-      if (!address.isLinkLocalAddress()) { // of no use beyond the link
-        String text = address.getHostAddress();
-        int scope = text.indexOf('%');
-        return scope < 0 ? text : text.substring(0, scope);
-      }
-    }
-    return null;
+  ServiceInstance toInstance() {
+    return ServiceInstance.builder(service())
+        .id(id())
+        .address(NetUtil.toAddressString(address))
+        .port(port)
+        .transport(transport())
+        .attributes(text)
+        .meta(
+            new TreeMap<>(
+                Map.of(
+                    MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS, InstanceName.META, label)))
+        .build();
   }
 }

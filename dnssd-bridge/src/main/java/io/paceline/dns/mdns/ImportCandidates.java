@@ -1,37 +1,48 @@
 package io.paceline.dns.mdns;
 
+import static java.util.Objects.requireNonNull;
+
+import io.netty.util.NetUtil;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.dns.records.InstanceName;
 import io.paceline.hash.RendezvousRank;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Tracks the instances seen on the link and selects those that this node should import: the ones
- * that no peer has registered. If several nodes see an instance, the first by rendezvous hash keeps
- * it. This class registers nothing itself. Not thread-safe.
+ * Selects the instances on the link that this node should import: those that no member has
+ * published or registered. If several nodes see an instance, the first by rendezvous hash keeps it.
+ * This class registers nothing itself. Not thread-safe.
  */
 public final class ImportCandidates {
-  /** The import limit. Any host on a link can announce an unlimited number of instances. */
-  static final int MAX = 1_000;
-
   /** The source that the meta of an imported instance names. */
   static final String MDNS = "mdns";
 
-  /** After a browser restart, instances not seen again within this time expire. */
-  private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(60);
+  /** Leaves room for the host of every instance on the link, and for as many that have gone. */
+  private static final int MEMBER_HOSTS_MAX = 2 * Browser.INSTANCES_MAX;
 
-  /** What was seen last of an instance, and whether the present browser has yet to see it. */
-  private record Seen(ServiceInstance instance, boolean unproven) {}
+  /** What a conflict appends to a host name. */
+  private static final Pattern ATTEMPT = Pattern.compile("-[0-9]+(?=\\.local\\.$)");
 
   private final String node;
-  private final Map<String, Seen> seen = new LinkedHashMap<>();
-  private long confirmDeadline;
-  private long dropped;
+
+  /**
+   * The hosts that were recognized as members, the least recently seen first. The records of a
+   * crashed member outlive its entries in the catalog.
+   */
+  private final Set<String> memberHosts =
+      Collections.newSetFromMap(new LinkedHashMap<>(16, 0.75f, true));
 
   ImportCandidates(String node) {
     this.node = node;
@@ -41,75 +52,96 @@ public final class ImportCandidates {
     return MDNS.equals(instance.meta().get(MirroredInstances.SOURCE_KEY));
   }
 
-  /** An instance was seen, or seen again, perhaps changed. */
-  void found(ServiceInstance instance) {
-    if (seen.size() >= MAX && !seen.containsKey(instance.id())) {
-      dropped++;
-      return;
-    }
-    seen.put(instance.id(), new Seen(instance, false));
-  }
-
-  /** An instance sent a goodbye packet, or its records expired. */
-  void lost(String id) {
-    seen.remove(id);
-  }
-
-  /** The browser restarted with an empty cache, so every instance must be seen again. */
-  void restart(long nowNanos) {
-    seen.replaceAll((id, was) -> new Seen(was.instance, true));
-    confirmDeadline = nowNanos + CONFIRM_NANOS;
-  }
-
-  /** Forgets what was not seen again in time. */
-  void expire(long nowNanos) {
-    if (nowNanos - confirmDeadline >= 0) {
-      seen.values().removeIf(Seen::unproven);
+  /** Notes that a host name on the link is a member's. */
+  void addMemberHost(String host) {
+    memberHosts.add(host.toLowerCase(Locale.ROOT));
+    if (memberHosts.size() > MEMBER_HOSTS_MAX) {
+      memberHosts.remove(memberHosts.iterator().next());
     }
   }
 
-  /** All instances on the link, including those that peers import. */
-  List<ServiceInstance> seen() {
-    return seen.values().stream().map(Seen::instance).toList();
-  }
-
-  /** The number of instances not imported because of the limit. */
-  long dropped() {
-    return dropped;
-  }
-
-  /** The instances that this node should register, by ID. */
-  Map<String, ServiceInstance> wanted(CatalogSnapshot catalog) {
-    Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
-    for (Seen was : seen.values()) {
-      ServiceInstance instance = was.instance;
-      if (isOurs(instance, catalog.service(instance.service()).entries())) {
-        wanted.put(instance.id(), instance);
+  /** The instances that this node should register. */
+  List<DiscoveredInstance> select(List<DiscoveredInstance> onLink, CatalogSnapshot catalog) {
+    Map<String, Registered> services = new HashMap<>();
+    onLink.forEach(one -> services.computeIfAbsent(one.service(), s -> new Registered(catalog, s)));
+    boolean anyUnrecognized =
+        onLink.stream().anyMatch(one -> hasDefaultHost(one) && !memberHosts.contains(one.host()));
+    Set<String> defaultHosts = anyUnrecognized ? defaultHosts(catalog) : Set.of();
+    for (DiscoveredInstance one : onLink) {
+      if (memberHosts.contains(one.host())
+          || defaultHosts.contains(one.host())
+          || defaultHosts.contains(ATTEMPT.matcher(one.host()).replaceFirst(""))
+          || requireNonNull(services.get(one.service())).isOriginalOf(one)) {
+        addMemberHost(one.host());
       }
     }
-    return wanted;
+    return onLink.stream()
+        .filter(one -> !mayBeFromCluster(one, catalog))
+        .filter(one -> !requireNonNull(services.get(one.service())).hasPrecedenceOver(one))
+        .toList();
   }
 
-  private boolean isOurs(ServiceInstance instance, List<ServiceEntry> others) {
-    for (ServiceEntry other : others) {
-      boolean imported = isImported(other.instance());
-      if (!imported && isSame(instance, other)) {
-        return false; // published on the link by a peer, or by us, from this very catalog
-      }
-      if (imported && other.instance().id().equals(instance.id()) && isBefore(other.instance())) {
-        return false;
+  /** Before the first complete catalog, any Paceline on the link may be a member. */
+  private boolean mayBeFromCluster(DiscoveredInstance instance, CatalogSnapshot catalog) {
+    return memberHosts.contains(instance.host())
+        || instance.host().startsWith(Publications.ADDRESS_HOST_PREFIX)
+        || (hasDefaultHost(instance) && catalog.freshness().isUnknown());
+  }
+
+  private static boolean hasDefaultHost(DiscoveredInstance instance) {
+    return instance.host().startsWith(Publications.HOST_PREFIX)
+        && !instance.host().startsWith(Publications.ADDRESS_HOST_PREFIX);
+  }
+
+  private static Set<String> defaultHosts(CatalogSnapshot catalog) {
+    return catalog.nodes().stream()
+        .map(each -> Publications.defaultHost(each.name()).toLowerCase(Locale.ROOT) + ".local.")
+        .collect(Collectors.toSet());
+  }
+
+  /** The catalog's instances of one service. */
+  private final class Registered {
+    /** Those that were not imported, by the name that a member would publish them under. */
+    private final Map<String, ServiceEntry> originals = new HashMap<>();
+
+    private final Set<String> importedByPeer = new HashSet<>();
+
+    Registered(CatalogSnapshot catalog, String service) {
+      List<ServiceEntry> entries = catalog.service(service).entries();
+      List<String> labels = InstanceName.of(entries);
+      for (int i = 0; i < entries.size(); i++) {
+        ServiceEntry entry = entries.get(i);
+        String id = entry.instance().id();
+        if (!isImported(entry.instance())) {
+          originals.put(labels.get(i), entry);
+        } else if (RendezvousRank.of(node, id, List.of(entry.node().name())) > 0) {
+          importedByPeer.add(id);
+        }
       }
     }
-    return true;
+
+    /** Recognizes a member with a configured host name, which may gossip on another network. */
+    boolean isOriginalOf(DiscoveredInstance instance) {
+      ServiceEntry entry = originals.get(instance.label());
+      return entry != null
+          && hasSamePort(entry, instance)
+          && (entry.instance().address().isEmpty() || hasSameAddress(entry, instance));
+    }
+
+    boolean hasPrecedenceOver(DiscoveredInstance instance) {
+      return importedByPeer.contains(instance.id())
+          || originals.values().stream()
+              .anyMatch(entry -> hasSamePort(entry, instance) && hasSameAddress(entry, instance));
+    }
   }
 
-  private static boolean isSame(ServiceInstance instance, ServiceEntry other) {
-    return instance.port() == other.instance().port()
-        && instance.transport() == other.instance().transport()
-        && instance.address().orElse("").equals(other.address());
+  private static boolean hasSamePort(ServiceEntry entry, DiscoveredInstance instance) {
+    return entry.instance().port() == instance.port()
+        && entry.instance().transport() == instance.transport();
   }
 
-  private boolean isBefore(ServiceInstance other) {
-    return RendezvousRank.of(node, other.id(), List.of(other.node().orElseThrow())) > 0;
+  private static boolean hasSameAddress(ServiceEntry entry, DiscoveredInstance instance) {
+    return instance.address().equals(NetUtil.createInetAddressFromIpAddressString(entry.address()))
+        || instance.host().equalsIgnoreCase(entry.address() + ".");
   }
 }

@@ -2,177 +2,195 @@ package io.paceline.dns.mdns;
 
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
-import io.paceline.concurrent.LoggingScheduler;
-import io.paceline.concurrent.OwnedThreads;
-import io.paceline.dns.config.MdnsConfig;
+import io.paceline.concurrent.Futures;
+import io.paceline.ratelimit.TokenBucket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
-import javax.jmdns.ServiceInfo;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that registers what the {@link Browser} finds. It reads the catalog that shows the
- * registry, where the members decide which of them imports an instance. Thread-safe.
+ * Reconciles the imports in the registry with the instances that the {@link Browser} finds, and
+ * reports the services whose imports are incomplete. Times are in milliseconds since the start. One
+ * thread owns it; any thread may read its status.
  */
-public final class Importer implements AutoCloseable {
+final class Importer {
   private static final Logger log = LoggerFactory.getLogger(Importer.class);
 
-  private static final long TICK_SECONDS = 5;
-  private static final long CLOSE_SECONDS_MAX = 15;
+  /** How long the imports of an earlier run wait for the link: the usual TTL of an SRV record. */
+  static final long RESTORED_MILLIS_MAX = 120_000;
 
-  /** The importer's part of {@code MdnsStatus}. */
-  public record Status(List<String> imported, long dropped, long restarts) {
-    public static final Status NONE = new Status(List.of(), 0, 0);
-  }
+  /** A full catalog would otherwise reject the same instances in every pass. */
+  private static final long RETRY_MILLIS = 10_000;
 
-  /** Discards the events that JmDNS reports while it is being closed. */
-  private final LoggingScheduler loop =
-      new LoggingScheduler(new OwnedThreads("paceline-mdns-importer"));
+  /** The IDs of the imports, and how many instances could not be imported. */
+  record Status(List<String> imported, long dropped) {}
 
+  private final Set<String> services;
   private final ServiceCatalog catalog;
   private final ServiceRegistry registry;
-  private final Supplier<Optional<String>> ownHost;
-  private final ImportCandidates imports;
-  private final Map<String, ServiceInstance> registered = new LinkedHashMap<>();
-  private final Browser browser;
-  private final Subscription watch;
-  private final AtomicBoolean due = new AtomicBoolean();
-  private volatile Status status = Status.NONE;
+  private final Consumer<Set<String>> incompleteListener;
+  private final ImportCandidates candidates;
+  private final TokenBucket errorLogs = TokenBucket.onePer(Duration.ofMinutes(1));
 
-  public Importer(
-      MdnsConfig config,
+  /** The IDs of an earlier run's imports that the link has not confirmed yet. */
+  private final Set<String> restored;
+
+  /** The changes of the last pass; the next one waits for them. */
+  private CompletableFuture<Void> changes = Futures.DONE;
+
+  private Set<String> droppedIds = Set.of();
+  private long dropped;
+  private long nextRetry;
+  private @Nullable Set<String> incomplete;
+  private volatile Status status = new Status(List.of(), 0);
+
+  /**
+   * @param catalog shows the registry; the members decide in it which of them imports an instance
+   */
+  Importer(
+      Set<String> services,
       String node,
       ServiceCatalog catalog,
       ServiceRegistry registry,
-      Supplier<Optional<String>> ownHost) {
-    loop.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+      Consumer<Set<String>> incompleteListener) {
     this.catalog = catalog;
     this.registry = registry;
-    this.ownHost = ownHost;
-    imports = new ImportCandidates(node);
-    browser = new Browser(config, this::onFound, this::onLost);
-    loop.execute(this::recover);
-    loop.scheduleWithFixedDelay(this::tick, 0, TICK_SECONDS, TimeUnit.SECONDS);
-    List<String> services =
-        config.browse().stream().map(type -> type.substring(1, type.indexOf('.'))).toList();
-    watch = catalog.watchAll(new LocalWatch(services, this::wake), loop);
+    this.incompleteListener = incompleteListener;
+    this.services = services;
+    candidates = new ImportCandidates(node);
+    restored = new HashSet<>(imports().keySet());
   }
 
-  public Status status() {
+  Status status() {
     return status;
   }
 
-  /** Adopts the imports of an earlier run that were restored from the data directory. */
-  private void recover() {
-    for (ServiceInstance instance : registry.registrations()) {
-      if (ImportCandidates.isImported(instance)) {
-        registered.put(instance.id(), instance.toBuilder().node("").build());
-      }
-    }
-    registered.values().forEach(imports::found);
-    imports.restart(System.nanoTime());
+  /** Notes this node's own host name on the link. */
+  void onOwnHost(String host) {
+    candidates.addMemberHost(host);
   }
 
-  /** What came from a catalog is not imported: the copy would outlive the original. */
-  private void onFound(ServiceInfo info) {
-    String host = info.getServer();
-    if (host.startsWith(Publications.ADDRESS_HOST_PREFIX)
-        || ownHost.get().filter(host::equalsIgnoreCase).isPresent()) {
+  /** Registers and deregisters until the registry has the instances of the scan. */
+  void reconcile(long now, Browser.Scan scan) {
+    List<DiscoveredInstance> wanted = candidates.select(scan.instances(), catalog.snapshot());
+    if (!changes.isDone()) {
       return;
     }
+    scan.instances().forEach(instance -> restored.remove(instance.id()));
+    if (scan.complete() || now >= RESTORED_MILLIS_MAX) {
+      restored.clear();
+    }
+    Map<DiscoveredInstance, String> failures = new ConcurrentHashMap<>();
+    String limit = "the link has more than " + Browser.INSTANCES_MAX + " instances";
+    scan.beyondLimit().forEach(instance -> failures.put(instance, limit));
+
+    List<CompletableFuture<?>> started = new ArrayList<>();
+    Map<String, ServiceInstance> unwanted = imports();
+    boolean retry = now >= nextRetry;
+    if (retry) {
+      nextRetry = now + RETRY_MILLIS;
+    }
+    for (DiscoveredInstance instance : wanted) {
+      ServiceInstance present = unwanted.remove(instance.id());
+      if (!retry && droppedIds.contains(instance.id())) {
+        failures.put(instance, "it failed before");
+        continue;
+      }
+      started.add(
+          register(instance, present)
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure != null) {
+                      failures.put(instance, failure.toString());
+                    }
+                  }));
+    }
+    unwanted.keySet().removeAll(restored);
+    unwanted.keySet().forEach(id -> started.add(registry.deregister(id)));
+    changes =
+        CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
+            .whenComplete((done, failure) -> report(scan.complete(), failures));
+  }
+
+  private Map<String, ServiceInstance> imports() {
+    Map<String, ServiceInstance> imports = new LinkedHashMap<>();
+    registry.registrations().stream()
+        .filter(ImportCandidates::isImported)
+        .forEach(instance -> imports.put(instance.id(), instance));
+    return imports;
+  }
+
+  private CompletableFuture<Void> register(
+      DiscoveredInstance discovered, @Nullable ServiceInstance present) {
     try {
-      DiscoveredInstance.instance(info).ifPresent(each -> loop.execute(() -> imports.found(each)));
-      wake();
+      ServiceInstance instance = discovered.toInstance();
+      boolean same =
+          present != null
+              && present.address().equals(instance.address())
+              && present.port() == instance.port()
+              && present.attributes().equals(instance.attributes());
+      return same ? Futures.DONE : registry.register(instance);
     } catch (IllegalArgumentException e) {
-      log.debug("could not import an instance from mDNS: {}", e.getMessage());
+      return CompletableFuture.failedFuture(e);
     }
   }
 
-  private void onLost(ServiceInfo info) {
-    String id = DiscoveredInstance.id(info);
-    loop.execute(() -> imports.lost(id));
-    wake();
-  }
-
-  /** Coalesces concurrent changes into one reconciliation. */
-  private void wake() {
-    if (due.compareAndSet(false, true)) {
-      loop.execute(
-          () -> {
-            due.set(false);
-            reconcile();
-          });
-    }
-  }
-
-  private void tick() {
-    try {
-      if (browser.supervise()) {
-        imports.restart(System.nanoTime());
-      }
-      imports.seen().forEach(browser::refresh);
-      reconcile();
-    } catch (RuntimeException e) {
-      log.error("mDNS browsing failed; retrying", e); // an exception would end the schedule
-    }
-  }
-
-  private void reconcile() {
-    if (!loop.isShutdown()) {
-      imports.expire(System.nanoTime());
-      register(imports.wanted(catalog.snapshot()));
-      status = new Status(List.copyOf(registered.keySet()), imports.dropped(), browser.restarts());
-    }
-  }
-
-  /** Registers and deregisters until exactly these instances are registered. */
-  private void register(Map<String, ServiceInstance> wanted) {
-    for (String id : List.copyOf(registered.keySet())) {
-      if (!wanted.containsKey(id)) {
-        registered.remove(id);
-        var unused = registry.deregister(id);
-      }
-    }
-    for (ServiceInstance instance : wanted.values()) {
-      if (!instance.equals(registered.put(instance.id(), instance))) {
-        var unused =
-            registry.register(instance).whenComplete((done, failure) -> logFailure(failure));
-      }
-    }
-  }
-
-  private static void logFailure(@Nullable Throwable failure) {
-    if (failure != null) {
-      log.warn("could not import an instance from mDNS: {}", failure.toString());
-    }
-  }
-
-  /** Deregisters the imports. Idempotent. */
-  @Override
-  public void close() {
-    watch.close();
-    loop.execute(
-        () -> {
-          loop.shutdown(); // from within, so that no tick can follow
-          register(Map.of());
-          browser.close();
+  /**
+   * Runs when readers see the changes of a pass, so that no service is complete before its imports.
+   * It may run on another thread, but the next pass waits for it.
+   */
+  private void report(boolean scanComplete, Map<DiscoveredInstance, String> failures) {
+    Set<String> missing = new TreeSet<>(scanComplete ? Set.of() : services);
+    Set<String> ids = new HashSet<>();
+    failures.forEach(
+        (instance, reason) -> {
+          missing.add(instance.service());
+          ids.add(instance.id());
+          if (!droppedIds.contains(instance.id())) {
+            dropped++;
+            if (errorLogs.tryTake(System.nanoTime())) {
+              log.error("could not import {} from mDNS; retrying: {}", instance.id(), reason);
+            }
+          }
         });
-    try {
-      if (!loop.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-        log.warn("timed out waiting for the mDNS browser to stop");
+    droppedIds = ids;
+    status = new Status(List.copyOf(imports().keySet()), dropped);
+    if (!missing.equals(incomplete)) {
+      try {
+        incompleteListener.accept(missing);
+        incomplete = missing;
+      } catch (RuntimeException e) {
+        if (errorLogs.tryTake(System.nanoTime())) {
+          log.error("could not announce the incomplete services {}; retrying", missing, e);
+        }
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
+  }
+
+  /** Deregisters the imports, including those whose registration is still under way. */
+  void close() {
+    var unused =
+        registry.change(
+            draft -> {
+              draft.services().stream()
+                  .map(RegisteredService::instance)
+                  .filter(ImportCandidates::isImported)
+                  .toList()
+                  .forEach(instance -> draft.deregister(instance.id()));
+              return null;
+            });
   }
 }

@@ -26,7 +26,13 @@ import org.xbill.DNS.WireParseException;
 final class MdnsLink implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MdnsLink.class);
 
+  /** Receives every well-formed packet, as the responder does. */
+  interface PacketListener {
+    void onPacket(PacketSource from, MdnsMessage message, byte[] packet);
+  }
+
   private final InetAddress configured;
+  private final PacketListener listener;
   private final LongSupplier clock;
   private final LinkSockets sockets;
   private final MdnsResponder responder;
@@ -36,7 +42,8 @@ final class MdnsLink implements AutoCloseable {
   private String lastError = "";
   private volatile Map<Name, Name> established = Map.of();
 
-  MdnsLink(InetAddress configured, Selector selector, LongSupplier clock) {
+  MdnsLink(InetAddress configured, Selector selector, LongSupplier clock, PacketListener listener) {
+    this.listener = listener;
     this.configured = configured;
     this.clock = clock;
     sockets = new LinkSockets(selector, this::onPacket);
@@ -46,6 +53,10 @@ final class MdnsLink implements AutoCloseable {
   /** Empty while the interface is unusable. */
   List<LinkAddress> addresses() {
     return sockets.addresses();
+  }
+
+  MdnsOutbox outbox() {
+    return sockets;
   }
 
   /** See {@link MdnsResponder#established}. */
@@ -74,7 +85,7 @@ final class MdnsLink implements AutoCloseable {
       if (!e.toString().equals(lastError)) {
         lastError = e.toString();
         String address = configured.getHostAddress();
-        log.warn("could not publish by mDNS on {}; retrying: {}", address, e.getMessage());
+        log.warn("could not use mDNS on {}; retrying: {}", address, e.getMessage());
       }
     }
     return false;
@@ -109,7 +120,9 @@ final class MdnsLink implements AutoCloseable {
   private void onPacket(PacketSource from, byte[] packet) {
     long now = clock.getAsLong();
     try {
-      responder.onMessage(now, from, MdnsMessage.parse(packet));
+      MdnsMessage message = MdnsMessage.parse(packet);
+      responder.onMessage(now, from, message);
+      listener.onPacket(from, message, packet);
     } catch (WireParseException e) {
       malformed++;
       if (malformedLogs.tryTake(System.nanoTime())) {

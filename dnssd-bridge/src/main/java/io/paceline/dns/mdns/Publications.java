@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.util.NetUtil;
 import io.paceline.catalog.Bytes;
-import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
@@ -25,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,19 +48,23 @@ final class Publications {
 
   private static final Name ALL_TYPES = Name.fromConstantString("_services._dns-sd._udp.local.");
 
+  /** Begins the default host name of a member. */
+  static final String HOST_PREFIX = "paceline-";
+
   /**
    * Begins the host name of an address that is not this host's. All proxies derive the same name,
    * and it is never the name of a real host.
    */
-  static final String ADDRESS_HOST_PREFIX = "paceline-addr-";
+  static final String ADDRESS_HOST_PREFIX = HOST_PREFIX + "addr-";
 
   /**
    * The publishing member.
    *
    * @param address its address in the catalog of its registry; null while that has none
    * @param host its host name on the link, before any conflict
+   * @param onLinks its addresses on all of its links
    */
-  record LocalNode(String name, @Nullable IpAddress address, Name host) {
+  record LocalNode(String name, @Nullable IpAddress address, Name host, List<IpAddress> onLinks) {
     /** The address excludes a member of the same name in another cluster of the same Consul. */
     boolean is(NodeEntry node) {
       return node.name().equals(name)
@@ -78,15 +82,19 @@ final class Publications {
 
   /**
    * @param link the interface's addresses, at least one
+   * @param catalog the instances of a service
    */
   Publications(
-      MdnsConfig config, LocalNode local, List<LinkAddress> link, CatalogSnapshot catalog) {
+      MdnsConfig config,
+      LocalNode local,
+      List<LinkAddress> link,
+      Function<String, List<ServiceEntry>> catalog) {
     this.local = local;
     this.link = link;
     addHost(local.host(), link.stream().map(LinkAddress::ip).toList());
     // Our own instances come first, so that other members cannot use up the limit.
-    services(config).forEach(name -> addAll(catalog.service(name).entries(), this::isLocal));
-    config.proxy().forEach(name -> addAll(catalog.service(name).entries(), this::needsProxy));
+    services(config).forEach(name -> addAll(catalog.apply(name), this::isLocal));
+    config.proxy().forEach(name -> addAll(catalog.apply(name), this::needsProxy));
   }
 
   /** The published and the proxied services. */
@@ -96,10 +104,14 @@ final class Publications {
 
   /** The configured host name, or one derived from the node's name. */
   static Name hostName(MdnsConfig config, String node) {
-    String legal = ("paceline-" + node).replaceAll("[^a-zA-Z0-9-]", "-");
-    String derived =
-        legal.substring(0, Math.min(Labels.BYTES_MAX, legal.length())).replaceAll("-+$", "");
-    return requireNonNull(Labels.prepend(config.hostName().orElse(derived), Publication.LOCAL));
+    String label = config.hostName().orElse(defaultHost(node));
+    return requireNonNull(Labels.prepend(label, Publication.LOCAL));
+  }
+
+  /** The first label of a node's host name, unless it configures one. */
+  static String defaultHost(String node) {
+    String legal = (HOST_PREFIX + node).replaceAll("[^a-zA-Z0-9-]", "-");
+    return legal.substring(0, Math.min(Labels.BYTES_MAX, legal.length())).replaceAll("-+$", "");
   }
 
   List<Publication> all() {
@@ -200,10 +212,13 @@ final class Publications {
     return host;
   }
 
-  /** Whether this host's name leads to no other address of that family. */
+  /**
+   * Whether this host's name leads to no other address of that family. All links count: two of them
+   * may be bridged, and different SRV records would then be a conflict (RFC 6762 section 14).
+   */
   private boolean isOnlyAddress(IpAddress ip) {
     List<IpAddress> family =
-        link.stream().map(LinkAddress::ip).filter(own -> own.type() == ip.type()).toList();
+        local.onLinks().stream().filter(own -> own.type() == ip.type()).toList();
     return family.equals(List.of(ip));
   }
 

@@ -1,100 +1,148 @@
 package io.paceline.dns.mdns;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
 import java.net.InetAddress;
 import java.net.MulticastSocket;
-import java.util.List;
-import javax.jmdns.impl.DNSIncoming;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.jmdns.impl.DNSCache;
+import javax.jmdns.impl.DNSRecord;
 import javax.jmdns.impl.JmDNSImpl;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * JmDNS without its responder, for which it has no switch. That responder claims a host name,
- * answers every address query on the link, and shuts JmDNS down on a query with a small EDNS size.
+ * A JmDNS that only applies responses to a cache, on its own thread (RFC 6762 section 10). It has
+ * no responder and no timers, and it does not read the network: its own socket serves one IP
+ * family, and accepts packets from any source (ADR 81). Thread-safe.
  */
-final class SilentJmdns extends JmDNSImpl {
-  private static final Logger log = LoggerFactory.getLogger(SilentJmdns.class);
+final class SilentJmdns implements AutoCloseable {
+  /** Like a socket's buffer, the queue drops what exceeds it. */
+  private static final int QUEUED_MAX = 512;
 
-  /** JmDNS has no limit of its own. This one leaves eight records for each import. */
-  private static final int CACHE_RECORDS_MAX = 8 * ImportCandidates.MAX;
-
-  /** Counting the records copies the cache. */
-  private static final int PACKETS_PER_COUNT = 32;
-
-  // No initializers: the superclass's constructor starts the threads that use these.
+  private final DNSCache cache;
+  private final BlockingQueue<byte[]> queue = new LinkedBlockingQueue<>();
+  private final AtomicInteger unfinished = new AtomicInteger();
+  private final MulticastSocket socket = new QueueSocket();
+  private final JmDNSImpl jmdns;
   private volatile @Nullable Thread reader;
-  private volatile boolean failed;
-  private volatile @Nullable List<String> browsed;
-  private int packets;
-  private boolean warned;
 
-  SilentJmdns(InetAddress address, List<String> browsed) throws IOException {
-    // JmDNS clears its cache when the link has a host of this name. No host name has an underscore.
-    super(address, "paceline_browser");
-    this.browsed = browsed;
+  SilentJmdns(DNSCache cache) throws IOException {
+    this.cache = cache;
+    try {
+      jmdns = new Reader();
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
   }
 
-  /** Whether a socket has failed, or an exception has ended the thread that reads packets. */
+  /** Queues a response; returns false if it was dropped. */
+  boolean offer(byte[] response) {
+    if (unfinished.get() >= QUEUED_MAX) {
+      return false;
+    }
+    unfinished.incrementAndGet();
+    return queue.add(response);
+  }
+
+  /** Whether the cache shows all responses so far. */
+  boolean isIdle() {
+    return unfinished.get() == 0;
+  }
+
+  /** Whether an exception has ended JmDNS's thread. */
   boolean hasFailed() {
     Thread thread = reader;
-    return failed || (thread != null && !thread.isAlive());
+    return thread != null && !thread.isAlive();
   }
 
-  /** Only the reading thread calls this, before each packet. */
   @Override
-  public MulticastSocket getSocket() {
-    reader = Thread.currentThread();
-    List<String> types = browsed;
-    if (++packets % PACKETS_PER_COUNT == 0 && types != null && isOverfull()) {
-      trim(types);
+  public void close() {
+    socket.close();
+    queue.add(new byte[0]); // wakes the reader
+    jmdns.close();
+  }
+
+  /** Is never bound. */
+  private final class QueueSocket extends MulticastSocket {
+    QueueSocket() throws IOException {
+      super((SocketAddress) null);
     }
-    return super.getSocket();
-  }
 
-  private boolean isOverfull() {
-    return getCache().allValues().size() > CACHE_RECORDS_MAX
-        || getCache().size() > CACHE_RECORDS_MAX;
-  }
-
-  /** Evicts the names outside the browsed types, or all if the flood is of those types. */
-  private void trim(List<String> types) {
-    if (!warned) {
-      warned = true;
-      log.warn("more than {} mDNS records on the link; evicting some", CACHE_RECORDS_MAX);
+    @Override
+    public void receive(DatagramPacket packet) throws IOException {
+      if (reader != null) {
+        unfinished.decrementAndGet(); // JmDNS has applied the previous response
+      }
+      reader = Thread.currentThread();
+      try {
+        byte[] response = queue.take();
+        if (isClosed()) {
+          throw new SocketException("closed");
+        }
+        packet.setLength(Math.min(response.length, packet.getLength()));
+        System.arraycopy(response, 0, packet.getData(), 0, packet.getLength());
+        packet.setPort(MdnsMessage.PORT);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new SocketException("interrupted");
+      }
     }
-    getCache().keySet().removeIf(name -> types.stream().noneMatch(name::contains));
-    if (isOverfull()) {
-      getCache().clear();
+  }
+
+  /** Has no fields, because the superclass's constructor already starts the reading thread. */
+  private final class Reader extends JmDNSImpl {
+    /** JmDNS always opens sockets. At a link's address, they would take the responder's queries. */
+    Reader() throws IOException {
+      super(InetAddress.getLoopbackAddress(), "paceline_browser");
+      super.getSocket().close();
     }
-  }
 
-  /** JmDNS would keep every type that it has seen, for its responder. */
-  @Override
-  public boolean registerServiceType(String type) {
-    return false;
-  }
+    @Override
+    public MulticastSocket getSocket() {
+      return socket;
+    }
 
-  /** After its own recovery JmDNS resolves no more instances, so it is replaced instead. */
-  @Override
-  public void recover() {
-    failed = true;
-  }
+    @Override
+    public DNSCache getCache() {
+      return cache;
+    }
 
-  @Override
-  public void startProber() {}
+    /** JmDNS would keep every type that it has seen, for its responder. */
+    @Override
+    public boolean registerServiceType(String type) {
+      return false;
+    }
 
-  @Override
-  public void startCanceler() {}
+    /** JmDNS's events report instances that have ended, so the cache is read instead. */
+    @Override
+    public void updateRecord(long now, DNSRecord record, Operation operation) {}
 
-  @Override
-  public boolean waitForCanceled(long timeout) {
-    return true;
-  }
+    @Override
+    public void recover() {}
 
-  @Override
-  public void startResponder(DNSIncoming query, InetAddress address, int port) {
-    respondToQuery(query); // sends nothing; JmDNS would collect queries until this call
+    /** JmDNS logs a warning if its socket closes while it is running. */
+    @Override
+    public boolean isClosed() {
+      return socket.isClosed();
+    }
+
+    @Override
+    public void startProber() {}
+
+    @Override
+    public void startReaper() {}
+
+    @Override
+    public void startCanceler() {}
+
+    @Override
+    public boolean waitForCanceled(long timeout) {
+      return true;
+    }
   }
 }

@@ -18,6 +18,12 @@ class MdnsConfigTest {
   }
 
   @Test
+  void types_that_devices_use_can_be_browsed() {
+    builder.browse(List.of("_androidtvremote2._tcp", "_ibisip_http._tcp"));
+    assertThat(builder.build().browsedServices()).containsOnly("androidtvremote2", "ibisip_http");
+  }
+
+  @Test
   void build_rejects_invalid_values() {
     MdnsConfig valid = builder.build();
 

@@ -230,8 +230,7 @@ class AvahiTest {
     long before = Long.parseLong(link.command("heap"));
     assertThat(link.survives("small-edns", 1, seed)).isTrue();
     assertThat(link.survives("announce", 15_000, seed)).isTrue();
-    // The browser keeps up to 4,000 of them, at 1.4 KiB each.
-    assertThat(Long.parseLong(link.command("heap")) - before).as("KiB").isLessThan(8 << 10);
+    assertThat(Long.parseLong(link.command("heap")) - before).as("KiB").isLessThan(2 << 10);
     assertThat(link.survives("malformed", 2_000, seed)).isTrue();
     link.command("register", "Afterwards", "5");
     awaitResolved("_web._tcp", "Afterwards " + PEER_HOST + " 5");

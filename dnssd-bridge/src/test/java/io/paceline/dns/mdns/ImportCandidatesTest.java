@@ -1,97 +1,92 @@
 package io.paceline.dns.mdns;
 
+import static io.paceline.dns.mdns.VirtualLink.ip;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.TxtAttributes;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ImportCandidatesTest {
   private final ImportCandidates imports = new ImportCandidates("n1");
 
-  private static ServiceInstance seen(String name) {
-    return ServiceInstance.builder("ipp")
-        .id(name + "._ipp._tcp.local")
-        .address("10.0.0.9")
-        .port(631)
-        .meta(Map.of(MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS))
-        .build();
+  static DiscoveredInstance seen(String label, String host) {
+    return new DiscoveredInstance(
+        label, "_ipp._tcp.local.", host + ".local.", ip("10.0.0.9"), 631, TxtAttributes.NONE);
   }
 
-  private static ServiceInstance at(String node, ServiceInstance instance) {
-    return instance.toBuilder().node(node).build();
+  private static ServiceInstance at(String node, DiscoveredInstance instance) {
+    return instance.toInstance().toBuilder().node(node).build();
   }
 
-  @Test
-  void discovered_instance_is_imported_until_its_goodbye() {
-    imports.found(seen("a"));
-    assertThat(imports.wanted(Catalogs.of())).containsValue(seen("a"));
-    imports.lost("a._ipp._tcp.local");
-    assertThat(imports.wanted(Catalogs.of())).isEmpty();
+  private boolean isSelected(DiscoveredInstance instance, CatalogSnapshot catalog) {
+    return imports.select(List.of(instance), catalog).contains(instance);
   }
 
   @Test
-  void instance_that_a_peer_has_published_from_the_catalog_is_not_imported() {
-    imports.found(seen("a"));
+  void a_device_is_not_imported_while_it_is_registered_by_hand() {
     ServiceInstance own =
         ServiceInstance.builder("ipp").node("n2").address("10.0.0.9").port(631).build();
-    assertThat(imports.wanted(Catalogs.of(own))).isEmpty();
+    assertThat(isSelected(seen("a", "printer"), Catalogs.of(own))).isFalse();
+    assertThat(isSelected(seen("a", "printer"), Catalogs.of())).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"paceline-n2", "paceline-n2-3"})
+  void a_members_host_is_not_imported_even_after_the_member_has_gone(String host) {
+    ServiceInstance other = ServiceInstance.builder("db").node("n2").build();
+    assertThat(isSelected(seen("a", host), Catalogs.of(other))).isFalse();
+    assertThat(isSelected(seen("b", host), Catalogs.of())).isFalse();
+  }
+
+  @Test
+  void a_member_with_a_configured_host_name_is_recognized_by_its_instance() {
+    ServiceInstance own = ServiceInstance.builder("ipp").node("n2").port(631).build();
+    assertThat(isSelected(seen("ipp@n2", "custom"), Catalogs.of(own))).isFalse();
+    assertThat(isSelected(seen("ipp@n2", "custom"), Catalogs.of())).isFalse();
+  }
+
+  @Test
+  void another_cluster_is_imported_once_the_members_are_known_but_no_proxied_instance() {
+    SnapshotBuilder joining = new SnapshotBuilder();
+    joining.freshness(Freshness.unknown("joining"));
+    assertThat(isSelected(seen("a", "printer"), joining.snapshot())).isTrue();
+    assertThat(isSelected(seen("a", "paceline-x"), joining.snapshot())).isFalse();
+    assertThat(isSelected(seen("a", "paceline-x"), Catalogs.of())).isTrue();
+    assertThat(isSelected(seen("a", "paceline-addr-0a000009"), Catalogs.of())).isFalse();
   }
 
   @Test
   void of_several_nodes_that_see_the_same_one_imports_it() {
     List<String> chosen = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      ServiceInstance instance = seen("printer " + i);
-      long importers = 0;
-      for (String node : List.of("n1", "n2", "n3")) {
-        ImportCandidates view = new ImportCandidates(node);
-        view.found(instance);
-        ServiceInstance[] all = {at("n1", instance), at("n2", instance), at("n3", instance)};
-        if (!view.wanted(Catalogs.of(all)).isEmpty()) {
-          importers++;
-          chosen.add(node);
-        }
-      }
-      assertThat(importers).as("importers of %s", instance.id()).isOne();
+      DiscoveredInstance instance = seen("printer " + i, "printer");
+      var all = Catalogs.of(at("n1", instance), at("n2", instance), at("n3", instance));
+      List<String> importers =
+          Stream.of("n1", "n2", "n3")
+              .filter(node -> !new ImportCandidates(node).select(List.of(instance), all).isEmpty())
+              .toList();
+      assertThat(importers).as("importers of %s", instance.id()).hasSize(1);
+      chosen.addAll(importers);
     }
     assertThat(chosen).as("the work is shared").contains("n1", "n2", "n3");
   }
 
   @Test
   void another_node_takes_over_when_the_importer_leaves() {
-    ImportCandidates one = new ImportCandidates("n1");
-    ImportCandidates other = new ImportCandidates("n2");
-    one.found(seen("a"));
-    other.found(seen("a"));
-    var both = Catalogs.of(at("n1", seen("a")), at("n2", seen("a")));
-    ImportCandidates loser = one.wanted(both).isEmpty() ? one : other;
-    assertThat(loser.wanted(both)).isEmpty();
-    assertThat(loser.wanted(Catalogs.of())).hasSize(1);
-  }
-
-  @Test
-  void more_than_the_limit_are_counted_and_not_imported() {
-    for (int i = 0; i < ImportCandidates.MAX + 5; i++) {
-      imports.found(seen("p" + i));
-    }
-    assertThat(imports.wanted(Catalogs.of())).hasSize(ImportCandidates.MAX);
-    assertThat(imports.dropped()).isEqualTo(5);
-  }
-
-  @Test
-  void a_new_responder_must_see_an_instance_again_within_a_minute() {
-    imports.found(seen("kept"));
-    imports.found(seen("gone"));
-    imports.restart(0);
-    imports.found(seen("kept"));
-    imports.expire(TimeUnit.SECONDS.toNanos(59));
-    assertThat(imports.wanted(Catalogs.of())).hasSize(2);
-    imports.expire(TimeUnit.SECONDS.toNanos(61));
-    assertThat(imports.wanted(Catalogs.of())).containsOnlyKeys("kept._ipp._tcp.local");
+    List<DiscoveredInstance> link = List.of(seen("a", "printer"));
+    var both = Catalogs.of(at("n1", link.get(0)), at("n2", link.get(0)));
+    ImportCandidates loser =
+        imports.select(link, both).isEmpty() ? imports : new ImportCandidates("n2");
+    assertThat(loser.select(link, both)).isEmpty();
+    assertThat(loser.select(link, Catalogs.of())).hasSize(1);
   }
 }

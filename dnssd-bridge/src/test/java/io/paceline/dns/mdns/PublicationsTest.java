@@ -32,15 +32,18 @@ class PublicationsTest {
   private final MdnsConfig.Builder config =
       MdnsConfig.builder(ip("10.9.0.1")).publish(List.of("web", "a_b"));
 
+  private List<IpAddress> onLinks = List.of(IpAddress.parse("10.9.0.1"));
+
   private void add(NodeEntry node, ServiceInstance.Builder instance) {
     catalog.putNode(node);
     catalog.put(ServiceEntry.of(instance.node(node.name()).build(), node));
   }
 
   private Publications publications() {
-    LocalNode local = new LocalNode("n1", IpAddress.parse("10.1.0.1"), name("h.local."));
+    LocalNode local = new LocalNode("n1", IpAddress.parse("10.1.0.1"), name("h.local."), onLinks);
     List<LinkAddress> link = List.of(new LinkAddress(ip("10.9.0.1"), 23));
-    return new Publications(config.build(), local, link, catalog.snapshot());
+    return new Publications(
+        config.build(), local, link, name -> catalog.snapshot().service(name).entries());
   }
 
   private List<String> targets() {
@@ -90,6 +93,29 @@ class PublicationsTest {
   void the_target_leads_to_the_registered_address(String address, String target) {
     add(OWN, web("a").address(address));
     assertThat(targets()).containsExactly("a " + target);
+  }
+
+  @Test
+  void with_two_interfaces_the_target_is_the_same_on_both() {
+    onLinks = List.of(IpAddress.parse("10.9.0.1"), IpAddress.parse("10.9.0.101"));
+    add(OWN, web("a").address("10.9.0.1"));
+    assertThat(targets()).containsExactly("a paceline-addr-0a090001.local.");
+  }
+
+  @Test
+  void an_import_does_not_take_the_name_of_a_registered_instance() {
+    add(OWN, web("a"));
+    add(OWN, web("a").id("copy").meta(Map.of(MirroredInstances.SOURCE_KEY, ImportCandidates.MDNS)));
+    assertThat(targets()).containsExactly("a h.local.");
+  }
+
+  @Test
+  void a_generated_name_has_no_dots_unless_it_needs_them_to_be_unique() {
+    for (String id : List.of("10.0.0.1", "a.b", "a-b")) {
+      add(OWN, web(id).attributes(Map.of()));
+    }
+    assertThat(targets())
+        .containsExactly("10-0-0-1@n1 h.local.", "a-b@n1 h.local.", "a.b@n1 h.local.");
   }
 
   @Test

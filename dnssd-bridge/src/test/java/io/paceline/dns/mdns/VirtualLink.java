@@ -84,7 +84,12 @@ final class VirtualLink {
     private final List<LinkAddress> addresses;
 
     private Host(String hostName, List<LinkAddress> addresses) {
-      this.node = new LocalNode("n1", addresses.get(0).ip(), name(hostName + ".local."));
+      this.node =
+          new LocalNode(
+              "n1",
+              addresses.get(0).ip(),
+              name(hostName + ".local."),
+              addresses.stream().map(LinkAddress::ip).toList());
       this.addresses = addresses;
       addresses.forEach(address -> hostAddresses.add(address.ip().bytes()));
     }
@@ -92,7 +97,9 @@ final class VirtualLink {
     void publish(ServiceInstance... instances) {
       MdnsConfig config =
           MdnsConfig.builder(addresses.get(0).address()).proxy(List.of("web")).build();
-      Publications wanted = new Publications(config, node, addresses, Catalogs.of(instances));
+      var catalog = Catalogs.of(instances);
+      Publications wanted =
+          new Publications(config, node, addresses, name -> catalog.service(name).entries());
       responder.publish(now, wanted.all(), hostAddresses);
     }
 

@@ -9,6 +9,7 @@ import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.dns.DnsServer;
+import io.paceline.dns.MdnsStatus;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.message.PeerAddress;
@@ -185,7 +186,18 @@ public final class Agent implements AutoCloseable {
                     Metric.of(
                         "paceline.http.faults", Map.of("kind", kind), Metric.Kind.COUNTER, count)));
     paceline.consul().ifPresent(consul -> addMetrics(consul, metrics));
+    paceline.mdns().ifPresent(mdns -> addMetrics(mdns.status(), metrics));
     return metrics;
+  }
+
+  private static void addMetrics(MdnsStatus mdns, List<Metric> metrics) {
+    metrics.add(
+        Metric.of("paceline.mdns.imports.dropped", Map.of(), Metric.Kind.COUNTER, mdns.dropped()));
+    metrics.add(
+        Metric.of(
+            "paceline.mdns.browser.overflows", Map.of(), Metric.Kind.COUNTER, mdns.overflows()));
+    metrics.add(
+        Metric.of("paceline.mdns.rejected", Map.of(), Metric.Kind.GAUGE, mdns.rejected().size()));
   }
 
   /** They are listed in {@code docs/metrics.md}. */

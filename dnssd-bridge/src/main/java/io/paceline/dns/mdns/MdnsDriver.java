@@ -3,7 +3,9 @@ package io.paceline.dns.mdns;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.Publications.LocalNode;
@@ -11,6 +13,7 @@ import io.paceline.dns.records.IpAddress;
 import io.paceline.ratelimit.TokenBucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,20 +24,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Name;
 
-/** The thread that runs the responders of all links and feeds them the catalog. Thread-safe. */
-public final class Publisher implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(Publisher.class);
+/**
+ * The thread that owns the sockets of all links. It feeds their responders the catalog, and the
+ * importer what the browser finds on the first link. Thread-safe.
+ */
+public final class MdnsDriver implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MdnsDriver.class);
 
   /** Java has no notification of changed interfaces. */
   private static final long POLL_MILLIS = 2_000;
 
   /** Each pass covers all publications, so a burst of changes is taken in a few batches. */
   private static final long PUBLISH_INTERVAL_MILLIS = 50;
+
+  /** Bounds the delay of expiry, of queries and of the importer's reaction to the catalog. */
+  private static final long SCAN_MILLIS = 1_000;
+
+  /** Each scan covers the whole cache, so a burst of responses is taken in one. */
+  private static final long SCAN_DELAY_MILLIS = 200;
 
   private static final long CLOSE_MILLIS_MAX = 15_000;
 
@@ -46,25 +60,39 @@ public final class Publisher implements AutoCloseable {
   private final long startNanos = System.nanoTime();
   private final Selector selector;
   private final List<MdnsLink> links = new ArrayList<>();
+  private final Browser browser;
+  private final Importer importer;
   private final List<Subscription> watches = new ArrayList<>();
-  private final OwnedThreads thread = new OwnedThreads("paceline-mdns-responder");
+  private final OwnedThreads thread = new OwnedThreads("paceline-mdns");
 
   private volatile boolean changed;
   private volatile boolean closed;
   private volatile Map<String, String> rejected = Map.of();
+  private volatile long overflows;
+  private volatile long restarts;
 
   // owned by the thread
   private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
   private long nextPoll;
   private long nextPublish;
+  private long nextScan;
+  private final TokenBucket overflowLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final LastKnownEntries entries = new LastKnownEntries();
 
   /**
    * Starts the thread.
    *
-   * @param members has the current address of the node
+   * @param members shows the node and its registry
    * @param catalog has the instances to publish
+   * @param incomplete is told the browsed services whose imports are incomplete
    */
-  public Publisher(MdnsConfig config, String node, ServiceCatalog members, ServiceCatalog catalog) {
+  public MdnsDriver(
+      MdnsConfig config,
+      String node,
+      ServiceCatalog members,
+      ServiceRegistry registry,
+      ServiceCatalog catalog,
+      Consumer<Set<String>> incomplete) {
     this.config = config;
     this.node = node;
     this.host = Publications.hostName(config, node);
@@ -75,18 +103,25 @@ public final class Publisher implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("could not start the mDNS responder", e);
     }
-    links.add(new MdnsLink(config.address(), selector, this::now));
-    config.otherLinks().forEach(address -> links.add(new MdnsLink(address, selector, this::now)));
+    links.add(new MdnsLink(config.address(), selector, this::now, this::onPacket));
+    for (InetAddress address : config.otherLinks()) {
+      links.add(new MdnsLink(address, selector, this::now, (from, message, packet) -> {}));
+    }
+    browser = new Browser(config.browse(), links.get(0).outbox(), System::currentTimeMillis);
+    importer = new Importer(config.browsedServices(), node, members, registry, incomplete);
+    nextScan = config.browse().isEmpty() ? MdnsResponder.NEVER : 0;
     // Consul's catalog may follow only the services that are watched by name.
     Publications.services(config)
         .forEach(service -> watches.add(catalog.watch(service, event -> {})));
     watches.add(catalog.watchAll(new LocalWatch(Publications.services(config), this::onChange)));
+    if (!members.equals(catalog)) { // a deregistration also counts while the catalog is unknown
+      watches.add(members.watchAll(new LocalWatch(Publications.services(config), this::onChange)));
+    }
     thread.newThread(this::run).start();
   }
 
   /** This host's name on the first link that has one. */
   public Optional<String> hostName() {
-
     return links.stream()
         .flatMap(link -> Stream.ofNullable(link.established().get(host)))
         .map(Name::toString)
@@ -106,6 +141,32 @@ public final class Publisher implements AutoCloseable {
   /** The IDs of the instances that cannot be published. */
   public List<String> rejected() {
     return List.copyOf(rejected.keySet());
+  }
+
+  /** The IDs of the imported instances. */
+  public List<String> imported() {
+    return importer.status().imported();
+  }
+
+  /** How many instances could not be imported. */
+  public long dropped() {
+    return importer.status().dropped();
+  }
+
+  /** How many responses and records the browser dropped at a limit. */
+  public long overflows() {
+    return overflows;
+  }
+
+  /** How often JmDNS was replaced. */
+  public long restarts() {
+    return restarts;
+  }
+
+  private void onPacket(PacketSource from, MdnsMessage message, byte[] packet) {
+    if (browser.onMessage(now(), from, message, packet)) {
+      nextScan = Math.min(nextScan, now() + SCAN_DELAY_MILLIS);
+    }
   }
 
   private void onChange() {
@@ -129,14 +190,18 @@ public final class Publisher implements AutoCloseable {
         } catch (RuntimeException | Error e) {
           deadline = now() + POLL_MILLIS;
           if (failureLogs.tryTake(System.nanoTime())) {
-            log.error("the mDNS responder failed; continuing", e);
+            log.error("mDNS failed; continuing", e);
           }
         }
       }
     } catch (IOException e) {
-      log.error("could not wait for mDNS packets; publishing ends", e);
+      log.error("could not wait for mDNS packets; publishing and browsing end", e);
     } finally {
       links.forEach(MdnsLink::close);
+      if (!config.browse().isEmpty()) {
+        importer.close();
+        browser.close();
+      }
     }
   }
 
@@ -155,24 +220,50 @@ public final class Publisher implements AutoCloseable {
       publish();
       nextPublish = now() + PUBLISH_INTERVAL_MILLIS;
     }
-    long deadline = changed ? Math.min(nextPoll, nextPublish) : nextPoll;
+    if (now() >= nextScan) {
+      scan();
+    }
+    long deadline = Math.min(nextScan, changed ? Math.min(nextPoll, nextPublish) : nextPoll);
     for (MdnsLink link : links) {
       deadline = Math.min(deadline, link.runTimers());
     }
     return deadline;
   }
 
+  /** A failure here must not delay the responders. */
+  private void scan() {
+    try {
+      hostName().ifPresent(importer::onOwnHost);
+      importer.reconcile(now(), browser.scan(now(), links.get(0).addresses()));
+    } catch (IOException | RuntimeException e) {
+      if (failureLogs.tryTake(System.nanoTime())) {
+        log.error("could not browse by mDNS; retrying", e);
+      }
+    }
+    nextScan = now() + (browser.isIdle() ? SCAN_MILLIS : SCAN_DELAY_MILLIS);
+    if (browser.overflows() > overflows && overflowLogs.tryTake(System.nanoTime())) {
+      log.error("the mDNS browser is full; dropped {} responses or records", browser.overflows());
+    }
+    overflows = browser.overflows();
+    restarts = browser.restarts();
+  }
+
   private void publish() {
     CatalogSnapshot snapshot = catalog.snapshot();
     IpAddress address =
         members.snapshot().node(node).map(own -> IpAddress.parse(own.address())).orElse(null);
-    var local = new LocalNode(node, address, host);
-    Set<Bytes> hostAddresses = new HashSet<>();
-    links.forEach(link -> link.addresses().forEach(own -> hostAddresses.add(own.ip().bytes())));
+    List<IpAddress> onLinks =
+        links.stream().flatMap(link -> link.addresses().stream()).map(LinkAddress::ip).toList();
+    var local = new LocalNode(node, address, host, onLinks);
+    for (String service : Publications.services(config)) {
+      entries.update(
+          service, snapshot.service(service), old -> local.is(old.node()) && !isRegistered(old));
+    }
+    Set<Bytes> hostAddresses = onLinks.stream().map(IpAddress::bytes).collect(Collectors.toSet());
     Map<String, String> reasons = new LinkedHashMap<>();
     for (MdnsLink link : links) {
       if (!link.addresses().isEmpty()) {
-        Publications wanted = new Publications(config, local, link.addresses(), snapshot);
+        Publications wanted = new Publications(config, local, link.addresses(), entries::of);
         link.publish(wanted.all(), hostAddresses);
         reasons.putAll(wanted.rejected());
       }
@@ -184,6 +275,14 @@ public final class Publisher implements AutoCloseable {
           }
         });
     rejected = reasons;
+  }
+
+  private boolean isRegistered(ServiceEntry own) {
+    return members.snapshot().service(own.instance().service()).entries().stream()
+        .anyMatch(
+            entry ->
+                entry.node().name().equals(node)
+                    && entry.instance().id().equals(own.instance().id()));
   }
 
   /** Returns when the goodbyes are sent. Idempotent. */

@@ -1,0 +1,51 @@
+package io.paceline.dns.mdns;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * When open questions are repeated: after one second, then at doubling intervals of up to an hour
+ * (RFC 6762 section 5.2). Times are in milliseconds. Not thread-safe.
+ */
+final class QuerySchedule<Q> {
+  private static final long INTERVAL_MILLIS_MIN = 1_000;
+  private static final long INTERVAL_MILLIS_MAX = 3_600_000;
+
+  /** Bounds the queries that announcements of incomplete instances can cause. */
+  static final int DUE_MAX = 256;
+
+  private record Repetition(long due, long intervalMillis) {}
+
+  private final Map<Q, Repetition> asked = new HashMap<>();
+
+  /** The open questions to ask now, in their order. Those that are no longer open are forgotten. */
+  List<Q> due(long now, Set<Q> open) {
+    asked.keySet().retainAll(open);
+    List<Q> due = new ArrayList<>();
+    for (Q question : open) {
+      Repetition last = asked.get(question);
+      if (due.size() < DUE_MAX && (last == null || now >= last.due)) {
+        long interval =
+            last == null
+                ? INTERVAL_MILLIS_MIN
+                : Math.min(2 * last.intervalMillis, INTERVAL_MILLIS_MAX);
+        asked.put(question, new Repetition(now + interval, interval));
+        due.add(question);
+      }
+    }
+    return due;
+  }
+
+  /** All questions count as new. */
+  void restart() {
+    asked.clear();
+  }
+
+  /** The question counts as new. */
+  void restart(Q question) {
+    asked.remove(question);
+  }
+}

@@ -1,0 +1,52 @@
+package io.paceline.dns.mdns;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import javax.jmdns.impl.DNSOutgoing;
+import javax.jmdns.impl.DNSQuestion;
+import javax.jmdns.impl.DNSRecord;
+
+/** Multicasts questions and then known answers, in as many packets as JmDNS needs for them. */
+final class QueryWriter {
+  private interface Addition {
+    /** Throws if the packet is full. */
+    void addTo(DNSOutgoing packet) throws IOException;
+  }
+
+  private final MdnsOutbox outbox;
+  private DNSOutgoing packet;
+
+  QueryWriter(MdnsOutbox outbox) {
+    this.outbox = outbox;
+    packet = new DNSOutgoing(0, true, outbox.packetBytesMax());
+  }
+
+  void addQuestion(DNSQuestion question) {
+    add(out -> out.addQuestion(question), 0);
+  }
+
+  /** The TC bit tells responders that more known answers follow (RFC 6762 section 7.2). */
+  void addKnownAnswer(DNSRecord record) {
+    add(out -> out.addAnswer(record, 0), MdnsMessage.TRUNCATED);
+  }
+
+  private void add(Addition addition, int flagsIfFull) {
+    try {
+      addition.addTo(packet);
+    } catch (IOException full) {
+      packet.setFlags(flagsIfFull);
+      flush();
+      try {
+        addition.addTo(packet);
+      } catch (IOException e) {
+        throw new UncheckedIOException("the link's packets are too small for one name", e);
+      }
+    }
+  }
+
+  /** Sends the last packet. */
+  void flush() {
+    outbox.multicast(packet.data());
+    packet = new DNSOutgoing(0, true, outbox.packetBytesMax());
+  }
+}

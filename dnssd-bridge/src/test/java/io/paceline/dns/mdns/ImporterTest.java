@@ -1,0 +1,99 @@
+package io.paceline.dns.mdns;
+
+import static io.paceline.dns.mdns.ImportCandidatesTest.seen;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** With the registry of a real node. */
+class ImporterTest {
+  private static final DiscoveredInstance A = seen("a", "h");
+  private static final DiscoveredInstance B = seen("b", "h");
+
+  private final GossipNode node =
+      GossipNode.start(GossipConfig.lan("n1").bind("127.0.0.1", 0).build());
+  private final List<Set<String>> incomplete = new CopyOnWriteArrayList<>();
+
+  ImporterTest() throws IOException {}
+
+  @AfterEach
+  void close() {
+    node.shutdown();
+  }
+
+  private Importer importer() {
+    return new Importer(Set.of("ipp"), "n1", node.catalog(), node.catalog(), incomplete::add);
+  }
+
+  private static void reconcileUntil(
+      Importer importer, long now, Browser.Scan scan, ThrowingRunnable assertion) {
+    Awaitility.await()
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(5))
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(
+            () -> {
+              importer.reconcile(now, scan);
+              assertion.run();
+            });
+  }
+
+  private static Browser.Scan scan(boolean complete, DiscoveredInstance... instances) {
+    return new Browser.Scan(List.of(instances), complete, List.of());
+  }
+
+  private List<String> registered() {
+    return node.catalog().registrations().stream().map(ServiceInstance::id).toList();
+  }
+
+  @Test
+  void imports_of_an_earlier_run_stay_until_the_link_has_responded() {
+    node.catalog().register(A.toInstance()).join();
+    Importer importer = importer();
+    reconcileUntil(
+        importer, 0, scan(false, B), () -> assertThat(incomplete).containsExactly(Set.of("ipp")));
+    assertThat(registered()).containsExactly(A.id(), B.id());
+    reconcileUntil(importer, 0, scan(true, B), () -> assertThat(incomplete).endsWith(Set.of()));
+    assertThat(registered()).containsExactly(B.id());
+  }
+
+  @Test
+  void imports_of_an_earlier_run_expire_if_the_link_stays_down() {
+    node.catalog().register(A.toInstance()).join();
+    reconcileUntil(
+        importer(),
+        Importer.RESTORED_MILLIS_MAX,
+        scan(false),
+        () -> assertThat(incomplete).containsExactly(Set.of("ipp")));
+    assertThat(registered()).isEmpty();
+  }
+
+  @Test
+  void an_import_that_was_deregistered_returns() {
+    Importer importer = importer();
+    reconcileUntil(importer, 0, scan(true, A), () -> assertThat(registered()).hasSize(1));
+    node.catalog().deregister(A.id()).join();
+    reconcileUntil(importer, 0, scan(true, A), () -> assertThat(registered()).hasSize(1));
+  }
+
+  @Test
+  void an_instance_beyond_the_limit_is_counted_once_and_its_service_is_incomplete() {
+    Importer importer = importer();
+    Browser.Scan full = new Browser.Scan(List.of(), true, List.of(B));
+    importer.reconcile(0, full);
+    importer.reconcile(0, full);
+    assertThat(importer.status().dropped()).isOne();
+    assertThat(incomplete).containsExactly(Set.of("ipp"));
+  }
+}
