@@ -289,6 +289,7 @@ class ConsulInteropTest {
       awaitEvent(events, CatalogEvent.Updated.class, CatalogEvent.Updated::entry, 81);
       get(registration.deregister("a"));
       awaitEvent(events, CatalogEvent.Deregistered.class, CatalogEvent.Deregistered::entry, 81);
+      assertThat(catalog.lookup("s-" + member).isAbsent()).as("and current").isTrue();
     }
   }
 
