@@ -65,7 +65,7 @@ public abstract class AgentlessConfig {
     /** The servers' addresses, and the token and TLS settings for them. */
     public abstract Builder servers(ConsulConfig value);
 
-    /** The consistency of reads. Default: stale. Every service is followed in any case. */
+    /** Which of Consul's services are followed, and how. Default: stale reads of those in use. */
     public abstract Builder reads(ConsulCatalogConfig value);
 
     /** Where the catalog's instances come from. Default: {@link Source#BOTH}. */

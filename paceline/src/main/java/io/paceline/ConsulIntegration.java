@@ -73,7 +73,10 @@ public final class ConsulIntegration {
     if (inLanPool) { // the servers register the members of their pool
       nodeRegistered.complete(null);
     }
-    catalog = config.showsConsul() || config.mirror() ? Optional.of(read()) : Optional.empty();
+    catalog =
+        config.showsConsul() || config.mirror()
+            ? Optional.of(parts.add(ConsulCatalog.start(servers, config.reads())))
+            : Optional.empty();
     shown =
         switch (config.source()) {
           case GOSSIP -> node.catalog();
@@ -81,7 +84,7 @@ public final class ConsulIntegration {
           case BOTH -> merge(catalog.orElseThrow(), gossip);
         };
     if (config.showsConsul() && gossip.wan().isCandidate()) {
-      export();
+      node.wan().exportFrom(shown); // it waits until everything is loaded
     }
   }
 
@@ -99,11 +102,6 @@ public final class ConsulIntegration {
     return node.address().getAddress().getHostAddress();
   }
 
-  private ConsulCatalog read() {
-    return parts.add(
-        ConsulCatalog.start(servers, config.reads().toBuilder().followAll(true).build()));
-  }
-
   private ServiceCatalog merge(ConsulCatalog consul, GossipConfig gossip) {
     ServiceNameStore names =
         gossip
@@ -112,11 +110,6 @@ public final class ConsulIntegration {
             .orElse(ServiceNameStore.NONE);
     return parts.add(
         MergedCatalog.start(GossipCluster.of(node), consul, config.shared(), cluster, names));
-  }
-
-  /** Only after the first response: an empty export would delete the services elsewhere. */
-  private void export() {
-    shown.ready().thenRun(() -> node.wan().exportFrom(shown));
   }
 
   /** Starts all writes to Consul, unless they are turned off or the member has left already. */

@@ -37,6 +37,20 @@ public interface CatalogSnapshot {
     return all;
   }
 
+  /**
+   * Whether the catalog is in contact with the sources of the local datacenter, whatever it has
+   * loaded from them. It differs from {@link #freshness()} for Consul's catalog, which loads the
+   * lists only on demand.
+   */
+  default Freshness sourceFreshness() {
+    return freshness();
+  }
+
+  /** The freshness of {@link #node}. A node may be known although the list of nodes is not. */
+  default Freshness nodeFreshness(String name) {
+    return freshness();
+  }
+
   /** The view of one service; a view without entries if it is absent or unknown. */
   ServiceView service(String name);
 

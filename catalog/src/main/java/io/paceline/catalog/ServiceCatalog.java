@@ -16,8 +16,8 @@ import java.util.function.Predicate;
  */
 public interface ServiceCatalog {
   /**
-   * In place of a service's name, for {@link #load} and {@link #retain}: the lists of the local
-   * datacenter's services and nodes. Consul's catalog follows everything for them, which is
+   * In place of a service's name, for {@link #loadLocal} and {@link #retain}: the lists of the
+   * local datacenter's services and nodes. Consul's catalog follows everything for them, which is
    * expensive for its servers.
    */
   String LISTS = "";
@@ -35,22 +35,23 @@ public interface ServiceCatalog {
 
   /**
    * Completes when the first complete catalog has arrived, that is, when {@link
-   * CatalogSnapshot#freshness()} is no longer unknown. It does not complete while no source is
-   * reachable, so wait for it with a time limit. Cancelling it ends the wait and nothing else.
+   * CatalogSnapshot#sourceFreshness()} is no longer unknown. It does not complete while no source
+   * is reachable, so wait for it with a time limit. Cancelling it ends the wait and nothing else.
    */
   default CompletableFuture<Void> ready() {
     CompletableFuture<Void> ready = new CompletableFuture<>();
-    if (!snapshot().freshness().isUnknown()) {
+    if (!snapshot().sourceFreshness().isUnknown()) {
       ready.complete(null);
       return ready;
     }
     Subscription watch =
-        watchAll(
+        watchLoaded(
             snapshot -> {
-              if (!snapshot.freshness().isUnknown()) {
+              if (!snapshot.sourceFreshness().isUnknown()) {
                 ready.complete(null);
               }
-            });
+            },
+            SharedThreads.EXECUTOR);
     ready.whenComplete((done, cancelled) -> watch.close());
     return ready;
   }
@@ -67,7 +68,12 @@ public interface ServiceCatalog {
     return Futures.DONE;
   }
 
-  /** Keeps a service loaded until the subscription is closed, as a watch does. */
+  /** As {@link #load}, without asking the linked datacenters. */
+  default CompletableFuture<Void> loadLocal(String service) {
+    return load(service);
+  }
+
+  /** Keeps what {@link #loadLocal} loads from expiring, until the subscription is closed. */
   default Subscription retain(String service) {
     return () -> {};
   }

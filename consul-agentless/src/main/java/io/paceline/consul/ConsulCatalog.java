@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * #watchAll}, {@link #LISTS} and {@code followAll}, and while more than 64 services are in use. A
  * server then sends the whole catalog after every change.
  *
- * <p>Thread-safe; no method blocks.
+ * <p>It is {@link #ready} when a server has responded and the configured services have arrived.
+ * Thread-safe; no method blocks.
  */
 public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   private final ServerGroup servers;
@@ -50,15 +51,6 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public CatalogSnapshot snapshot() {
     return publisher.current();
-  }
-
-  /**
-   * Completes when a server has responded, and the services of the configuration have arrived. It
-   * does not complete while no server is reachable, so wait for it with a time limit.
-   */
-  @Override
-  public CompletableFuture<Void> ready() {
-    return followers.ready();
   }
 
   @Override

@@ -69,6 +69,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private final ServiceCatalog gossip;
   private final ConsulCatalog consul;
   private final SharedServices shared;
+  private final String self;
   private final String cluster;
   private final Predicate<String> gone;
   private final Predicate<String> inPool;
@@ -105,6 +106,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     this.gossip = peers.catalog();
     this.consul = consul;
     this.shared = shared;
+    this.self = peers.localName();
     this.cluster = cluster;
     this.gone = name -> isGone(peers, name);
     this.inPool = name -> peers.member(name).map(Origin::isOfPool).orElse(false);
@@ -150,13 +152,6 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return watches.snapshot();
   }
 
-  /** Completes when both catalogs are ready, and Consul has listed its services. */
-  @Override
-  public CompletableFuture<Void> ready() {
-    return CompletableFuture.allOf(gossip.ready(), consul.ready(), nameList.firstResponse())
-        .thenCompose(all -> afterMerge(this::merge));
-  }
-
   @Override
   public CompletableFuture<Void> caughtUp() {
     return consul.caughtUp().thenCompose(overlaid -> merged());
@@ -168,7 +163,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     if (!snapshot().service(service).freshness().isUnknown()) {
       return Futures.DONE;
     }
-    return CompletableFuture.allOf(theirs, gossip.load(service), namesLoaded)
+    return CompletableFuture.allOf(theirs, gossip.loadLocal(service), namesLoaded)
         .thenCompose(loaded -> merged());
   }
 
@@ -224,7 +219,12 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     listed = now;
     now.forEach(service -> mergeService(service, ours.service(service), theirs.service(service)));
     mergeNodes(ours, theirs);
-    watches.publish(new Snapshot(snapshot().version() + 1, builder.snapshot(), ours, theirs));
+    Freshness sources =
+        ours.sourceFreshness()
+            .and(theirs.sourceFreshness())
+            .and(names.isComplete() || nameList.hasResponse() ? Freshness.CURRENT : OWNER_UNKNOWN);
+    watches.publish(
+        new Snapshot(snapshot().version() + 1, builder.snapshot(), ours, theirs, sources, self));
     mergedVersions = ours.version() + theirs.version();
   }
 
@@ -310,11 +310,27 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
 
   /** The merged services and nodes. What neither source has is as fresh as both are. */
   private record Snapshot(
-      long version, CatalogSnapshot merged, CatalogSnapshot ours, CatalogSnapshot theirs)
+      long version,
+      CatalogSnapshot merged,
+      CatalogSnapshot ours,
+      CatalogSnapshot theirs,
+      Freshness sourceFreshness,
+      String self)
       implements CatalogSnapshot {
     @Override
     public Freshness freshness() {
       return ours.freshness().and(theirs.freshness());
+    }
+
+    /** Until Consul's list is loaded, another member may have taken the name of a node there. */
+    @Override
+    public Freshness nodeFreshness(String name) {
+      if (theirs.node(name).isPresent()) {
+        return theirs.nodeFreshness(name);
+      }
+      return name.equalsIgnoreCase(self) && node(name).isPresent()
+          ? Freshness.CURRENT
+          : freshness();
     }
 
     @Override

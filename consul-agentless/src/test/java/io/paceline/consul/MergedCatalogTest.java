@@ -76,8 +76,7 @@ final class MergedCatalogTest {
           @Override
           public void write(Set<String> names) {}
         };
-    ConsulCatalog catalog =
-        ConsulCatalog.start(servers, ConsulCatalogConfig.builder().followAll(true).build());
+    ConsulCatalog catalog = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
     consul = catalog;
     merged =
         MergedCatalog.start(
@@ -85,7 +84,7 @@ final class MergedCatalogTest {
   }
 
   private List<Integer> ports(String service) {
-    return shown().service(service).entries().stream()
+    return Objects.requireNonNull(merged).lookup(service).entries().stream()
         .map(entry -> entry.instance().port())
         .sorted()
         .toList();
@@ -158,6 +157,15 @@ final class MergedCatalogTest {
     awaitPorts("db", 80);
     awaitPorts("only-gossip", 666);
     assertThat(shown().node("ext").orElseThrow().address()).isEqualTo("10.9.9.9");
+  }
+
+  @Test
+  void it_is_ready_without_loading_everything() {
+    server.put("db", 80);
+    merge(Set.of());
+    assertThat(Objects.requireNonNull(merged).ready()).succeedsWithin(PATIENCE);
+    assertThat(shown().service("db").isUnknown()).as("Consul's, but not followed").isTrue();
+    assertThat(server.requests("/internal/")).isEmpty();
   }
 
   @Test

@@ -62,6 +62,11 @@ public final class MemberServiceCatalog implements ServiceCatalog {
     return node.catalog().load(service);
   }
 
+  @Override
+  public CompletableFuture<Void> loadLocal(String service) {
+    return node.catalog().loadLocal(service);
+  }
+
   private synchronized CatalogSnapshot refresh() {
     if (!(watches.snapshot() instanceof Snapshot last && last.isCurrent())) {
       watches.publish(new Snapshot(watches.snapshot().version() + 1));

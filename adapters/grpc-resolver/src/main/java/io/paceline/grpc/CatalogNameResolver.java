@@ -66,7 +66,7 @@ final class CatalogNameResolver extends NameResolver {
     watches =
         List.of(
             catalog.watch(service, event -> resolve(), scheduling.blocking()),
-            catalog.watchAll(this::onSnapshot, scheduling.blocking()));
+            catalog.watchLoaded(this::onSnapshot, scheduling.blocking()));
   }
 
   /** A chooser with a filter may use another datacenter than the one that the watch follows. */

@@ -92,19 +92,19 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Void> ready() {
-    return local.ready();
+  public CompletableFuture<Void> loadLocal(String service) {
+    return local.loadLocal(service);
   }
 
   @Override
   public Subscription retain(String service) {
-    Subscription here = local.retain(service);
-    return service.equals(LISTS) ? here : here.and(remotes.retain(service));
+    return local.retain(service);
   }
 
   @Override
   public Subscription watch(String service, ServiceListener listener, Executor executor) {
-    return watches.watch(service, listener, executor).and(retain(service));
+    Subscription watch = watches.watch(service, listener, executor);
+    return watch.and(local.retain(service)).and(remotes.retain(service));
   }
 
   @Override
@@ -142,6 +142,16 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
     @Override
     public Freshness freshness() {
       return local.freshness();
+    }
+
+    @Override
+    public Freshness sourceFreshness() {
+      return local.sourceFreshness();
+    }
+
+    @Override
+    public Freshness nodeFreshness(String name) {
+      return local.nodeFreshness(name);
     }
 
     @Override

@@ -54,20 +54,11 @@ public final class SnapshotBuilder {
   private PersistentSnapshot last = PersistentSnapshot.EMPTY;
   private AsciiTrie<NodeEntry> nodes = AsciiTrie.empty();
   private Freshness freshness = Freshness.CURRENT;
-  private Freshness unlisted = Freshness.CURRENT;
   private AsciiTrie<Freshness> exceptions = AsciiTrie.empty();
 
   /** Sets the freshness of the catalog and of its services. A change replaces every view: O(n). */
   public void freshness(Freshness value) {
     freshness = value;
-  }
-
-  /**
-   * Limits the freshness of services that have neither instances nor a freshness of their own, for
-   * a source that withholds some services from lists that are otherwise current.
-   */
-  public void freshnessOfUnlisted(Freshness value) {
-    unlisted = value;
   }
 
   /** Gives one service a freshness of its own, for a source that follows services one by one. */
@@ -132,13 +123,10 @@ public final class SnapshotBuilder {
     }
     pending.clear();
     if (freshnessChanged
-        || !unlisted.equals(last.unlisted)
         || services != last.services
         || nodes != last.nodes
         || exceptions != last.exceptions) {
-      last =
-          new PersistentSnapshot(
-              last.version() + 1, services, nodes, freshness, unlisted, exceptions);
+      last = new PersistentSnapshot(last.version() + 1, services, nodes, freshness, exceptions);
     }
     return last;
   }
@@ -202,18 +190,12 @@ public final class SnapshotBuilder {
   private static final class PersistentSnapshot implements CatalogSnapshot {
     static final PersistentSnapshot EMPTY =
         new PersistentSnapshot(
-            0,
-            AsciiTrie.empty(),
-            AsciiTrie.empty(),
-            Freshness.CURRENT,
-            Freshness.CURRENT,
-            AsciiTrie.empty());
+            0, AsciiTrie.empty(), AsciiTrie.empty(), Freshness.CURRENT, AsciiTrie.empty());
 
     private final long version;
     private final AsciiTrie<ServiceView> services;
     private final AsciiTrie<NodeEntry> nodes;
     private final Freshness freshness;
-    private final Freshness unlisted;
     private final AsciiTrie<Freshness> exceptions;
 
     PersistentSnapshot(
@@ -221,13 +203,11 @@ public final class SnapshotBuilder {
         AsciiTrie<ServiceView> services,
         AsciiTrie<NodeEntry> nodes,
         Freshness freshness,
-        Freshness unlisted,
         AsciiTrie<Freshness> exceptions) {
       this.version = version;
       this.services = services;
       this.nodes = nodes;
       this.freshness = freshness;
-      this.unlisted = unlisted;
       this.exceptions = exceptions;
     }
 
@@ -246,8 +226,7 @@ public final class SnapshotBuilder {
       ServiceView view = services.get(name);
       return view != null
           ? view
-          : ServiceView.of(
-              name, List.of(), requireNonNullElse(exceptions.get(name), freshness.and(unlisted)));
+          : ServiceView.of(name, List.of(), requireNonNullElse(exceptions.get(name), freshness));
     }
 
     @Override

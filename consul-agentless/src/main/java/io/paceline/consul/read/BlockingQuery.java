@@ -47,9 +47,6 @@ import org.jspecify.annotations.Nullable;
 final class BlockingQuery {
   static final Freshness DENIED = Freshness.unknown("Consul's ACLs deny the read");
 
-  private static final String NO_RESPONSE = "no response from Consul";
-  private static final String NO_LEADER = "Consul has no leader";
-  private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final Duration WAIT_MIN = Duration.ofSeconds(10);
   private static final long CUT_MIN_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int IDLE_ANSWERS_MAX = 10;
@@ -78,8 +75,6 @@ final class BlockingQuery {
   private long entriesIndex;
   private @Nullable LeaderContact contact; // null while there are no entries
   private @Nullable Kind failure;
-  private Freshness stated = Freshness.CURRENT;
-  private long statedSince;
 
   /** The wait is that of a blocking request, shared with the other queries of the catalog. */
   BlockingQuery(
@@ -217,22 +212,11 @@ final class BlockingQuery {
     return failure != null;
   }
 
-  /** The same value as before while nothing changes, because a new one replaces every view. */
   synchronized Freshness freshness(long nowNanos) {
-    if (contact == null) {
-      return failure == Kind.DENIED ? DENIED : Freshness.unknown(NO_RESPONSE);
-    }
-    long since = contact.currentAtNanos();
-    if (contact.leaderKnown() && nowNanos - since <= maxStale.toNanos()) {
-      return Freshness.CURRENT;
-    }
-    String reason =
-        failure == Kind.DENIED ? DENIED.reason() : contact.leaderKnown() ? NO_RESPONSE : NO_LEADER;
-    if (!reason.equals(stated.reason()) || Math.abs(since - statedSince) > SECOND) {
-      stated = Freshness.stale(since, reason);
-      statedSince = since;
-    }
-    return stated;
+    String reason = failure == Kind.DENIED ? DENIED.reason() : LeaderContact.NO_RESPONSE;
+    return contact == null
+        ? Freshness.unknown(reason)
+        : contact.freshness(nowNanos, maxStale, reason);
   }
 
   @Override

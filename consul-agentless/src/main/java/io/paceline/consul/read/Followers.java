@@ -3,6 +3,7 @@ package io.paceline.consul.read;
 import static io.paceline.consul.read.Interest.ALL;
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
 import io.paceline.collect.AsciiTrie;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +65,6 @@ public final class Followers implements AutoCloseable {
   private final CoalescedTask update =
       new CoalescedTask("Consul's catalog", () -> this.update.call(this::reconcile), loop);
   private final Consumer<CompletableFuture<Void>> onFirstLookup = this::startWait;
-  private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
   /** Whether the query for everything is wanted and published, so that no lookup has to wait. */
   private volatile boolean showsAll;
@@ -73,6 +74,7 @@ public final class Followers implements AutoCloseable {
   // guarded by this
   private final Map<String, QueryFollower> running = new HashMap<>();
   private boolean wasInContact;
+  private boolean started; // whether the configured services have arrived
 
   private Followers(ServerGroup servers, ConsulCatalogConfig config, SnapshotPublisher publisher) {
     loop.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close()
@@ -103,11 +105,6 @@ public final class Followers implements AutoCloseable {
     return config.followAll()
         ? List.of(ALL)
         : config.services().stream().map(Followers::key).toList();
-  }
-
-  /** Completes when a server has responded and the configured services are published. */
-  public CompletableFuture<Void> ready() {
-    return ready.copy();
   }
 
   /** Follows a service for the idle time; completes as {@code ServiceCatalog.load} does. */
@@ -154,10 +151,10 @@ public final class Followers implements AutoCloseable {
 
     State all = states.get(ALL);
     if (all != null && all.result() != null) {
-      publisher.showAll(all.result(), all.freshness());
+      publisher.showAll(all.result(), all.freshness(), sourceFreshness(states));
       showsAll = wanted.contains(ALL);
     } else {
-      publisher.show(states);
+      publisher.show(states, sourceFreshness(states));
     }
     endWaits(states);
   }
@@ -169,9 +166,13 @@ public final class Followers implements AutoCloseable {
       running.values().forEach(QueryFollower::retryNow);
     }
     wasInContact = inContact;
-    if (!inContact) { // what expired now could not be read again
-      running.keySet().stream().filter(this::hasInstances).forEach(interest::prolong);
-    }
+  }
+
+  /** What expired now could not be read again, so it is kept. */
+  private Stream<String> keptDuringOutage() {
+    return monitor.isOutage()
+        ? running.keySet().stream().filter(this::hasInstances)
+        : Stream.empty();
   }
 
   private boolean hasInstances(String name) {
@@ -180,10 +181,11 @@ public final class Followers implements AutoCloseable {
 
   private Set<String> wanted() {
     Set<String> names = interest.names();
+    keptDuringOutage().forEach(names::add);
     if (showsAll && !names.contains(ALL)) {
       // From here on lookups wait. Those that did not are in the names that are read next.
       showsAll = false;
-      names = interest.names();
+      names.addAll(interest.names());
     }
     long singles = names.stream().filter(name -> !name.equals(ALL)).count();
     if (singles > SINGLES_MAX || !names.stream().allMatch(OneService::canRead)) {
@@ -256,10 +258,15 @@ public final class Followers implements AutoCloseable {
                 end(wait);
               }
             });
-    if (monitor.contact() != null
-        && configured().stream().allMatch(name -> hasResult(states, name) || showsAll)) {
-      end(ready);
-    }
+  }
+
+  private Freshness sourceFreshness(Map<String, State> states) {
+    LeaderContact contact = monitor.contact();
+    started |=
+        hasResult(states, ALL) || configured().stream().allMatch(name -> hasResult(states, name));
+    return contact == null || !started
+        ? Freshness.unknown(LeaderContact.NO_RESPONSE)
+        : contact.freshness(servers.nanoTime(), config.maxStale(), LeaderContact.NO_RESPONSE);
   }
 
   private static boolean hasResult(Map<String, State> states, String name) {

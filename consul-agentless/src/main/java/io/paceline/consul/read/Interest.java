@@ -57,11 +57,6 @@ final class Interest {
     return first;
   }
 
-  /** Restarts the idle time of a name that was looked up. */
-  void prolong(String name) {
-    CompletableFuture<Void> unused = lookups.getIfPresent(name);
-  }
-
   void onWatch(String name) {
     watches.merge(name, 1, Integer::sum);
   }

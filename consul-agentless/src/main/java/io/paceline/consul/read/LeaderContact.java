@@ -1,5 +1,6 @@
 package io.paceline.consul.read;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ReadConsistency;
@@ -11,6 +12,10 @@ import java.time.Duration;
  * @param lag the time since it had heard from a leader (Consul: {@code X-Consul-LastContact})
  */
 record LeaderContact(ConsulAddress server, long atNanos, boolean leaderKnown, Duration lag) {
+  static final String NO_RESPONSE = "no response from Consul";
+
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
   /** A server that never heard from a leader reports the time since the year 1. */
   private static final long LAG_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
 
@@ -27,9 +32,19 @@ record LeaderContact(ConsulAddress server, long atNanos, boolean leaderKnown, Du
         Duration.ofMillis(Math.min(headers.lastContactMillis().orElse(0), LAG_MILLIS_MAX)));
   }
 
-  /** When the server's data was last known to be current. */
-  long currentAtNanos() {
-    return atNanos - lag.toNanos();
+  /**
+   * The freshness of data that this contact was the last to confirm.
+   *
+   * @param silence the reason if there has been no later contact for too long
+   */
+  Freshness freshness(long nowNanos, Duration maxStale, String silence) {
+    long currentAt = atNanos - lag.toNanos();
+    if (leaderKnown && nowNanos - currentAt <= maxStale.toNanos()) {
+      return Freshness.CURRENT;
+    }
+    // In whole seconds: each probe gives a slightly different time, and would replace every view.
+    long since = currentAt - Math.floorMod(currentAt, SECOND);
+    return Freshness.stale(since, leaderKnown ? silence : "Consul has no leader");
   }
 
   boolean isWithin(Duration lagMax) {

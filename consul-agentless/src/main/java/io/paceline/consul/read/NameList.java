@@ -38,6 +38,7 @@ public final class NameList implements AutoCloseable {
   private final Cancellation cancellation = new Cancellation();
   private final CompletableFuture<Void> firstResponse = new CompletableFuture<>();
 
+  private volatile boolean hasResponse;
   private boolean warned; // owned by the thread
 
   /** The listener is called after each response. It must not block. */
@@ -56,11 +57,17 @@ public final class NameList implements AutoCloseable {
     return firstResponse.copy();
   }
 
+  /** Whether that has happened. It is true before the listener is called. */
+  public boolean hasResponse() {
+    return hasResponse;
+  }
+
   private void run() {
     Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
     while (!cancellation.isCancelled()) {
       try {
         read();
+        hasResponse = true;
         onRead.run();
         SharedThreads.complete(firstResponse, null);
         backoff.reset();

@@ -7,6 +7,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.collect.AsciiTrie;
@@ -32,6 +33,8 @@ public final class SnapshotPublisher {
   private Map<String, List<ServiceEntry>> services = Map.of();
   private Set<String> withOwnFreshness = Set.of();
   private @Nullable OwnInstances own;
+  private Freshness source = NOT_FOLLOWED;
+  private boolean filtered;
 
   public SnapshotPublisher() {
     builder.freshness(NOT_FOLLOWED);
@@ -47,7 +50,7 @@ public final class SnapshotPublisher {
   }
 
   /** Shows the services that have a query each. Any other is unknown. */
-  synchronized void show(Map<String, QueryFollower.State> queries) {
+  synchronized void show(Map<String, QueryFollower.State> queries, Freshness source) {
     Map<String, Freshness> freshness = new HashMap<>();
     List<Result> results = new ArrayList<>();
     new TreeMap<>(queries)
@@ -58,15 +61,16 @@ public final class SnapshotPublisher {
             });
     Freshness all = freshness.remove(Interest.ALL);
     builder.freshness(all == null ? NOT_FOLLOWED : all);
-    builder.freshnessOfUnlisted(Freshness.CURRENT);
+    this.source = source;
+    this.filtered = false;
     update(results, freshness);
   }
 
-  /** Shows everything. A service that is missing is unknown if ACLs have hidden something. */
-  synchronized void showAll(Result all, Freshness freshness) {
+  /** Shows everything. */
+  synchronized void showAll(Result all, Freshness freshness, Freshness source) {
     builder.freshness(freshness);
-    builder.freshnessOfUnlisted(
-        all.headers().filteredByAcls() ? BlockingQuery.DENIED : Freshness.CURRENT);
+    this.source = source;
+    this.filtered = all.headers().filteredByAcls();
     update(List.of(all), Map.of());
   }
 
@@ -128,10 +132,52 @@ public final class SnapshotPublisher {
     nodes.forEach(builder::putNode);
   }
 
+  /** Only if something changed, or the mirror would wake itself indefinitely. */
   private void publish() {
-    CatalogSnapshot next = builder.snapshot();
-    if (next.version() != current().version()) { // the mirror would wake itself indefinitely
-      watches.publish(next);
+    long version = current().version();
+    CatalogSnapshot built = builder.snapshot();
+    if (!current().equals(new Snapshot(version, built, source, filtered))) {
+      watches.publish(new Snapshot(version + 1, built, source, filtered));
+    }
+  }
+
+  /**
+   * What was read, and how far it can be trusted.
+   *
+   * @param filtered whether ACLs have shortened the lists, so that they deny no service
+   */
+  private record Snapshot(
+      long version, CatalogSnapshot read, Freshness sourceFreshness, boolean filtered)
+      implements CatalogSnapshot {
+    @Override
+    public Freshness freshness() {
+      return read.freshness();
+    }
+
+    @Override
+    public Freshness nodeFreshness(String name) {
+      return freshness().isUnknown() && node(name).isPresent() ? sourceFreshness : freshness();
+    }
+
+    @Override
+    public ServiceView service(String name) {
+      ServiceView view = read.service(name);
+      return filtered && view.isEmpty() ? view.withFreshness(BlockingQuery.DENIED) : view;
+    }
+
+    @Override
+    public Collection<ServiceView> services() {
+      return read.services();
+    }
+
+    @Override
+    public Optional<NodeEntry> node(String name) {
+      return read.node(name);
+    }
+
+    @Override
+    public Collection<NodeEntry> nodes() {
+      return read.nodes();
     }
   }
 }

@@ -275,13 +275,13 @@ final class BlockingQueryTest {
   void view_is_stale_after_max_stale_without_a_response_and_then_stays_the_same()
       throws ConsulException {
     answer(index(1), ONE);
-    long answered = clock.getAsLong();
     clock.advance(Duration.ofSeconds(20));
     assertThat(freshness().isCurrent()).isTrue();
-    for (int i = 0; i < 2; i++) {
-      clock.advance(Duration.ofSeconds(20));
-      assertThat(freshness()).isEqualTo(Freshness.stale(answered, "no response from Consul"));
-    }
+    clock.advance(Duration.ofSeconds(20));
+    Freshness stale = freshness();
+    assertThat(stale).hasToString("stale: no response from Consul");
+    clock.advance(Duration.ofSeconds(20));
+    assertThat(freshness()).isEqualTo(stale);
     answer(index(2), ONE);
     assertThat(freshness().isCurrent()).isTrue();
   }

@@ -67,7 +67,13 @@ public final class CatalogApi {
     get(routes, "/v1/catalog/node/", this::node);
     get(routes, "/v1/catalog/node-services/", this::nodeServices);
     for (String mesh : List.of("catalog/connect/", "health/connect/", "health/ingress/")) {
-      get(routes, "/v1/" + mesh, this::meshInstances);
+      routes.get(
+          "/v1/" + mesh,
+          Right.READ,
+          imports.ofService(
+              call ->
+                  blocking.answer(
+                      call, this::meshInstances, now -> CatalogRead.inputs(now, call.rest()))));
     }
   }
 
@@ -83,8 +89,8 @@ public final class CatalogApi {
    * The agent's own first, then those in its pool by name, then the linked ones in failover order.
    */
   HttpReply datacenters(HttpCall call) {
-    if (agent.catalog().freshness().isUnknown()) {
-      CatalogRead.requireCurrent(agent.catalog().freshness());
+    if (agent.catalog().sourceFreshness().isUnknown()) {
+      CatalogRead.requireCurrent(agent.catalog().sourceFreshness());
     }
     CatalogRead.requireCurrent(agent.catalog().remotesFreshness());
     TreeSet<String> others = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
@@ -101,7 +107,7 @@ public final class CatalogApi {
 
   /** None: the registration of a proxy or a gateway is rejected. */
   private HttpReply meshInstances(HttpCall call) {
-    return new CatalogRead(call, agent).reply(List.of());
+    return new CatalogRead(call, agent).replyOfService(call.rest(), List.of());
   }
 
   HttpReply nodes(HttpCall call) {

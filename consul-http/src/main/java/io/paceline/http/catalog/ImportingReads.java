@@ -1,24 +1,25 @@
 package io.paceline.http.catalog;
 
 import io.paceline.catalog.Failover;
-import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
+import io.paceline.concurrent.Futures;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpReply;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
  * Wraps the handler of a read, so that it runs after the data has arrived that the catalog is about
- * to get: its first content, or an import from linked datacenters. A read waits for a second at
- * most. Thread-safe.
+ * to get: its first content, a service from Consul, or an import from linked datacenters. A read
+ * waits for a second at most. Thread-safe.
  */
 public final class ImportingReads {
   private final LocalAgent agent;
@@ -32,7 +33,20 @@ public final class ImportingReads {
     return call ->
         asksForLinked(call)
             ? importing(RemoteCatalogs.ALL, call, read)
-            : local(ServiceCatalog.LISTS, agent.catalog().freshness(), call, read);
+            : local(ServiceCatalog.LISTS, call, read);
+  }
+
+  /** For a read of the services in {@code ?service=}; without that parameter, of all. */
+  public HttpHandler ofNamed(HttpHandler read) {
+    return call -> {
+      List<String> named = call.parameters("service");
+      if (named.isEmpty() || asksForLinked(call)) {
+        return ofAll(read).handle(call);
+      }
+      CompletableFuture<?>[] loads =
+          named.stream().map(this::loadLocal).toArray(CompletableFuture<?>[]::new);
+      return retaining(named, call, after(CompletableFuture.allOf(loads), call, read));
+    };
   }
 
   /** For a read of the service in the path, in the datacenter in {@code ?dc=}. */
@@ -45,18 +59,35 @@ public final class ImportingReads {
     return call ->
         (Datacenters.isOpen(call) ? failsOver.test(call) : asksForLinked(call))
             ? importing(call.rest(), call, read)
-            : local(call.rest(), agent.catalog().service(call.rest()).freshness(), call, read);
+            : local(call.rest(), call, read);
   }
 
   private boolean asksForLinked(HttpCall call) {
     return Datacenters.mayBeLinked(call, agent, agent.catalog());
   }
 
-  private CompletionStage<HttpReply> local(
-      String service, Freshness freshness, HttpCall call, HttpHandler read) {
-    return freshness.isUnknown()
-        ? after(agent.services().load(service), call, read)
-        : read.handle(call);
+  private CompletionStage<HttpReply> local(String service, HttpCall call, HttpHandler read) {
+    return retaining(List.of(service), call, after(loadLocal(service), call, read));
+  }
+
+  /** A known service is loaded too, so that it does not expire while it is in use. */
+  private CompletableFuture<Void> loadLocal(String service) {
+    CompletableFuture<Void> loaded = agent.services().loadLocal(service);
+    return loaded.isDone() || isUnknown(service) ? loaded : Futures.DONE;
+  }
+
+  private boolean isUnknown(String service) {
+    return agent.catalog().service(service).freshness().isUnknown();
+  }
+
+  /** A query may be held for longer than the catalog keeps what is not in use. */
+  private CompletionStage<HttpReply> retaining(
+      List<String> services, HttpCall call, CompletionStage<HttpReply> reply) {
+    if (!call.has("index")) {
+      return reply;
+    }
+    List<Subscription> retained = services.stream().map(agent.services()::retain).toList();
+    return reply.whenComplete((done, failure) -> retained.forEach(Subscription::close));
   }
 
   private static CompletionStage<HttpReply> after(
@@ -77,12 +108,14 @@ public final class ImportingReads {
     }
     // While a query is held, its import must not expire, and the first link may come up.
     Subscription retained = agent.gossip().get().wan().retain(service);
-    return reply.whenComplete((done, failure) -> retained.close());
+    return retaining(List.of(service), call, reply)
+        .whenComplete((done, failure) -> retained.close());
   }
 
   private boolean staysLocal(String service, HttpCall call) {
     return Datacenters.isOpen(call)
         && !call.has("filter")
+        && !isUnknown(service)
         && Failover.staysLocal(new CatalogRead(call, agent).service(service));
   }
 }

@@ -36,7 +36,8 @@ public final class PacelineApi {
         .get(
             "/v1/paceline/services",
             Right.READ,
-            imports.ofAll(call -> blocking.answer(call, this::services, CatalogSnapshot::version)))
+            imports.ofNamed(
+                call -> blocking.answer(call, this::services, CatalogSnapshot::version)))
         .get(
             "/v1/paceline/choose/",
             Right.READ,

@@ -35,7 +35,7 @@ public final class PrometheusTargetsApi {
     routes.get(
         "/v1/paceline/targets",
         Right.READ,
-        new ImportingReads(agent).ofAll(call -> CompletableFuture.completedStage(targets(call))));
+        new ImportingReads(agent).ofNamed(call -> CompletableFuture.completedStage(targets(call))));
   }
 
   /** All services, or those in {@code ?service=}. Instances without a port are omitted. */

@@ -2,6 +2,7 @@ package io.paceline.http.changes;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.Subscription;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.http.access.Right;
@@ -30,15 +31,17 @@ public final class ChangesApi {
   private static final long HEARTBEAT_SECONDS = 10;
 
   private final ChangeFeed.Source source;
+  private final ServiceCatalog services;
   private final Executor executor;
   private final Map<HttpStream, ChangeFeed> feeds = new ConcurrentHashMap<>(); // by identity
 
   public ChangesApi(GossipNode node, ServiceCatalog services, Executor executor) {
     History history = new History(this::onChange);
     this.source = new NodeSource(node, services, history);
+    this.services = services;
     this.executor = executor;
     node.listen(history, executor);
-    services.watchAll(snapshot -> onChange(), executor);
+    services.watchLoaded(snapshot -> onChange(), executor);
   }
 
   private record NodeSource(GossipNode node, ServiceCatalog services, History history)
@@ -60,8 +63,17 @@ public final class ChangesApi {
 
   private CompletionStage<HttpReply> follow(HttpCall call) {
     Set<ChangeFeed.Topic> topics = topics(call);
-    HttpStream stream = new HttpStream(feeds::remove);
     String service = call.parameter("service").orElse("");
+    Subscription retained =
+        topics.contains(ChangeFeed.Topic.SERVICES)
+            ? services.retain(service.isEmpty() ? ServiceCatalog.LISTS : service)
+            : () -> {};
+    HttpStream stream =
+        new HttpStream(
+            ended -> {
+              feeds.remove(ended);
+              retained.close();
+            });
     feeds.put(stream, new ChangeFeed(source, topics, service, stream));
     executor.execute(() -> write(stream));
     scheduleHeartbeat(stream);

@@ -14,9 +14,11 @@ import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.catalog.CatalogRead;
+import io.paceline.http.catalog.ImportingReads;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
@@ -56,9 +58,10 @@ public final class CoordinateApi {
   }
 
   public void addTo(Router.Builder routes) {
+    HttpHandler read = new ImportingReads(agent).ofAll(this::read);
     routes
-        .get("/v1/coordinate/nodes", Right.READ, this::read)
-        .get("/v1/coordinate/node/", Right.READ, this::read)
+        .get("/v1/coordinate/nodes", Right.READ, read)
+        .get("/v1/coordinate/node/", Right.READ, read)
         .put("/v1/coordinate/update", Right.OPERATE, this::update);
   }
 

@@ -135,7 +135,7 @@ public final class MembersApi {
   }
 
   private String leader() {
-    return agent.catalog().freshness().isCurrent() ? address(node.localMember()) : "";
+    return agent.catalog().sourceFreshness().isCurrent() ? address(node.localMember()) : "";
   }
 
   private HttpReply peers(HttpCall call) {

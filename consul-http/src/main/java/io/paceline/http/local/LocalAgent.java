@@ -5,6 +5,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.catalog.selection.RoundTrips;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import java.util.List;
@@ -43,7 +44,7 @@ public record LocalAgent(
 
   /** Runs the listener after changes of the catalog or of this node's registrations. */
   public void watch(Runnable listener) {
-    services.watchAll(snapshot -> listener.run());
+    services.watchLoaded(snapshot -> listener.run(), SharedThreads.EXECUTOR);
     registry.watchNodeChecks(listener);
     gossip.ifPresent(node -> node.catalog().watchAll(snapshot -> listener.run()));
   }

@@ -7,6 +7,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.dns.mdns.Publications.LocalNode;
 import io.paceline.dns.records.IpAddress;
@@ -113,7 +114,8 @@ public final class MdnsDriver implements AutoCloseable {
     // Consul's catalog may follow only the services that are watched by name.
     Publications.services(config)
         .forEach(service -> watches.add(catalog.watch(service, event -> {})));
-    watches.add(catalog.watchAll(new LocalWatch(Publications.services(config), this::onChange)));
+    var local = new LocalWatch(Publications.services(config), this::onChange);
+    watches.add(catalog.watchLoaded(local, SharedThreads.EXECUTOR));
     if (!members.equals(catalog)) { // a deregistration also counts while the catalog is unknown
       watches.add(members.watchAll(new LocalWatch(Publications.services(config), this::onChange)));
     }

@@ -270,7 +270,7 @@ public final class QueryProcessor {
     ResponseBlocks blocks = ResponseEncoder.encode(question.name(), response);
     ResponseTemplate found =
         source.isHere() && loaded == null
-            ? cache.store(query, response, blocks, snapshot)
+            ? cache.store(query, response, blocks, snapshot, nowEpochMillis)
             : new ResponseTemplate(response, blocks);
     return writeRecords(query, found, snapshot, nowEpochMillis / 1_000);
   }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * algorithm.
  */
 public final class ResponseCache {
+  /** Only a query that misses the cache tells the catalog that its service is still in use. */
+  private static final long AGE_MILLIS_MAX = 60_000;
+
   private static final int WAYS = 8;
   private static final int SLOTS = 1 << 16;
 
@@ -48,14 +51,16 @@ public final class ResponseCache {
         DnsResponse response,
         ResponseBlocks blocks,
         CacheDependency dependency,
-        CatalogSnapshot seen) {
+        CatalogSnapshot seen,
+        long nowEpochMillis) {
       super(response, blocks, query.lowerCaseName());
       this.hash = hash(query);
       this.type = query.type;
       this.nameBytes = query.nameBytes;
       this.originAt = query.nameBytes - response.originBytes();
       this.dependency = dependency;
-      this.validUntilEpochMillis = dependency.validUntilEpochMillis();
+      this.validUntilEpochMillis =
+          Math.min(dependency.validUntilEpochMillis(), nowEpochMillis + AGE_MILLIS_MAX);
       this.sizeBytes = 100 + memoryBytes();
       this.seenVersion = seen.version();
     }
@@ -131,12 +136,16 @@ public final class ResponseCache {
 
   /** Encodes a response and caches it if it is cacheable. */
   ResponseTemplate store(
-      DnsQuery query, DnsResponse response, ResponseBlocks blocks, CatalogSnapshot catalog) {
+      DnsQuery query,
+      DnsResponse response,
+      ResponseBlocks blocks,
+      CatalogSnapshot catalog,
+      long nowEpochMillis) {
     CacheDependency dependency = response.dependency();
     if (dependency == null || query.lastUpperAt >= query.nameBytes - response.originBytes()) {
       return new ResponseTemplate(response, blocks);
     }
-    Entry entry = new Entry(query, response, blocks, dependency, catalog);
+    Entry entry = new Entry(query, response, blocks, dependency, catalog, nowEpochMillis);
     if (entry.sizeBytes <= bytesMax / 16) {
       put(entry);
     }

@@ -80,7 +80,8 @@ public interface CacheDependency {
     String name = node.name();
     ChangeToken token = ChangeToken.of(node);
     return now ->
-        now.freshness().equals(freshness) && now.node(name).filter(token::refersTo).isPresent();
+        now.nodeFreshness(name).equals(freshness)
+            && now.node(name).filter(token::refersTo).isPresent();
   }
 
   static CacheDependency of(RemoteDatacenter remote) {

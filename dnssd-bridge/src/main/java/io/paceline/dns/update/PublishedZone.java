@@ -1,10 +1,13 @@
 package io.paceline.dns.update;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.netty.util.NetUtil;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.concurrent.Futures;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
@@ -21,10 +24,14 @@ import io.paceline.dns.zone.ServiceRecords;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
@@ -39,6 +46,19 @@ record PublishedZone(
     CatalogSnapshot catalog,
     ServiceLoads loads,
     long nowEpochMillis) {
+  /** Loads what the names in an update refer to. Completes as {@code ServiceCatalog.load} does. */
+  CompletableFuture<Void> load(Message update) {
+    for (int section : new int[] {Section.PREREQ, Section.UPDATE}) {
+      for (Record record : update.getSection(section)) {
+        locate(record.getName());
+        if (record instanceof SRVRecord server && server.getTarget() != null) {
+          locate(server.getTarget());
+        }
+      }
+    }
+    return requireNonNullElse(loads.takePending(), Futures.DONE);
+  }
+
   /** Whether queries would find addresses that are sent for this name. */
   boolean canServe(Name host) {
     return host.subdomain(domain) && SentHostRecords.isFree(Labels.before(host, domain));

@@ -146,7 +146,7 @@ public final class UpdateProcessor implements AutoCloseable {
     Supplier<CompletableFuture<Result>> update =
         () ->
             completedFuture(message)
-                .thenCompose(parsed -> apply(UpdateRequest.of(parsed, key, config)))
+                .thenCompose(parsed -> loadAndApply(UpdateRequest.of(parsed, key, config), parsed))
                 .exceptionallyAsync(failure -> onNotApplied(client, key, failure), thread);
     TSIGRecord tsig = request.tsig();
     CompletableFuture<Result> result =
@@ -157,6 +157,10 @@ public final class UpdateProcessor implements AutoCloseable {
     return result == null
         ? notAuthenticated(request.withError(Rcode.BADTIME), client)
         : result.thenApplyAsync(done -> request.respond(done.rcode(), done.options()), thread);
+  }
+
+  private CompletableFuture<Result> loadAndApply(UpdateRequest request, Message message) {
+    return published(request.domain()).load(message).thenCompose(loaded -> apply(request));
   }
 
   /** Completes when queries see the update. */

@@ -84,7 +84,7 @@ final class BrowsingZone implements Zone {
       return null;
     }
     if (!hosts.isDatacenter(name.datacenter(), lookup.index())) {
-      lookup.dependOnLists();
+      lookup.dependOnSources();
       return null;
     }
     return switch (name.kind()) {

@@ -58,7 +58,7 @@ final class ConsulZone implements Zone {
     }
     if (!hosts.isDatacenter(name.datacenter(), lookup.index())
         && hosts.linked(name, lookup) == null) {
-      lookup.dependOnLists();
+      lookup.dependOnSources();
       lookup.read().add(lookup.catalog().remotesFreshness());
       if (name.kind() == ConsulName.Kind.SERVICE
           && !lookup.catalog().remotesFreshness().isCurrent()) {

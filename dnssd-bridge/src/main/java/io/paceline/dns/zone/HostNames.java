@@ -1,5 +1,6 @@
 package io.paceline.dns.zone;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.RemoteDatacenter;
@@ -113,11 +114,15 @@ final class HostNames {
     if (remote != null) {
       return remoteNode(wanted, remote, lookup);
     }
-    lookup.dependOnLists();
     Optional<NodeEntry> node =
         lookup.catalog().node(wanted).filter(n -> isIn(n, name.datacenter()));
+    Freshness freshness = lookup.catalog().nodeFreshness(wanted);
+    if (node.isEmpty() || freshness.isUnknown()) {
+      lookup.dependOnLists();
+    }
     if (node.isPresent()) {
-      var dependency = CacheDependency.of(node.get(), lookup.catalog().freshness());
+      lookup.read().add(freshness);
+      var dependency = CacheDependency.of(node.get(), freshness);
       return new NodeRecords(lookup.name(), node.get(), ttl, nodeMetaTxt, dependency);
     }
     return lookup.withoutRecords(lookup.index().hasNodeBelow(wanted));

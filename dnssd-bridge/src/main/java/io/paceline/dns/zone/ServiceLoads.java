@@ -26,8 +26,16 @@ public final class ServiceLoads {
    * @param needed whether the response depends on it; otherwise it prepares a failover
    */
   void start(String service, boolean needed) {
-    CompletableFuture<Void> loaded = catalog.load(service);
-    if (needed && !loaded.isDone() && awaited.add(service)) {
+    await(service, catalog.load(service), needed);
+  }
+
+  /** As {@link #start}, in the local datacenter only. */
+  void startLocal(String service, boolean needed) {
+    await("local " + service, catalog.loadLocal(service), needed);
+  }
+
+  private void await(String what, CompletableFuture<Void> loaded, boolean needed) {
+    if (needed && !loaded.isDone() && awaited.add(what)) {
       pending = pending == null ? loaded : CompletableFuture.allOf(pending, loaded);
     }
   }

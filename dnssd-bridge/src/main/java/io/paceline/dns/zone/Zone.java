@@ -46,19 +46,23 @@ interface Zone {
     /** The view of a service in the local catalog, on which the result now depends. */
     ServiceView service(String service) {
       ServiceView view = catalog.service(service);
-      if (view.freshness().isUnknown()) {
-        loads.start(service, true);
-      }
+      loads.startLocal(service, view.freshness().isUnknown());
       read.add(view.freshness());
       return view;
     }
 
     /** Makes the result depend on the lists of all nodes and services. */
     void dependOnLists() {
-      if (catalog.freshness().isUnknown()) {
-        loads.start(ServiceCatalog.LISTS, true);
-      }
+      loads.startLocal(ServiceCatalog.LISTS, catalog.freshness().isUnknown());
       read.add(catalog.freshness());
+    }
+
+    /** Makes the result depend on the members of the pool, which need not be loaded. */
+    void dependOnSources() {
+      if (catalog.sourceFreshness().isUnknown()) {
+        loads.startLocal(ServiceCatalog.LISTS, true);
+      }
+      read.add(catalog.sourceFreshness());
     }
 
     /**

@@ -246,7 +246,7 @@ class ResponseCacheTest {
     var responder = new DnsResponder(DnsConfig.builder().build());
     DnsResponse response = responder.respond(question, catalog.snapshot());
     ResponseBlocks blocks = ResponseEncoder.encode(query.name(), response);
-    cache.store(query, response, blocks, catalog.snapshot());
+    cache.store(query, response, blocks, catalog.snapshot(), 0);
   }
 
   private static DnsQuery parsed(String name, int type) {

@@ -16,6 +16,7 @@ import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.concurrent.Futures;
 import io.paceline.gossip.cluster.GossipCatalog;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.engine.Command;
@@ -74,10 +75,16 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   @Override
   public CompletableFuture<Void> load(String service) {
     CompletableFuture<Void> remote = linked.load(service);
+    CompletableFuture<Void> here = loadLocal(service);
+    return here.isDone() ? remote : CompletableFuture.allOf(remote, here);
+  }
+
+  @Override
+  public CompletableFuture<Void> loadLocal(String service) {
     CatalogSnapshot local = events.watches().snapshot();
     return local.freshness().isCurrent() || !local.service(service).isEmpty()
-        ? remote
-        : CompletableFuture.allOf(remote, events.arrival().await());
+        ? Futures.DONE
+        : events.arrival().await();
   }
 
   @Override

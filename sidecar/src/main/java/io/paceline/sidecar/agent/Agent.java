@@ -3,6 +3,9 @@ package io.paceline.sidecar.agent;
 import io.paceline.AgentlessConfig;
 import io.paceline.ConsulIntegration;
 import io.paceline.Paceline;
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceView;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.SharedThreads;
@@ -200,6 +203,14 @@ public final class Agent implements AutoCloseable {
         Metric.of("paceline.mdns.rejected", Map.of(), Metric.Kind.GAUGE, mdns.rejected().size()));
   }
 
+  /** The age of the oldest data, or else of the last contact with a leader. */
+  private static Duration staleness(CatalogSnapshot consul) {
+    return consul.services().stream()
+        .map(ServiceView::freshness)
+        .reduce(consul.sourceFreshness(), Freshness::and)
+        .age();
+  }
+
   /** They are listed in {@code docs/metrics.md}. */
   private static void addMetrics(ConsulIntegration consul, List<Metric> metrics) {
     metrics.add(metric("requests", Map.of(), Metric.Kind.COUNTER, consul.servers().requests()));
@@ -211,10 +222,14 @@ public final class Agent implements AutoCloseable {
                 metrics.add(metric("registered", Map.of(), Metric.Kind.GAUGE, registered)));
     consul
         .catalog()
-        .map(read -> read.snapshot().freshness().age().toSeconds())
+        .map(read -> read.snapshot())
         .ifPresent(
-            seconds ->
-                metrics.add(metric("staleness.seconds", Map.of(), Metric.Kind.GAUGE, seconds)));
+            read -> {
+              long seconds = staleness(read).toSeconds();
+              int all = read.freshness().isUnknown() ? 0 : 1;
+              metrics.add(metric("staleness.seconds", Map.of(), Metric.Kind.GAUGE, seconds));
+              metrics.add(metric("following.all", Map.of(), Metric.Kind.GAUGE, all));
+            });
     consul
         .reaper()
         .map(DeadPeerReaper::counts)

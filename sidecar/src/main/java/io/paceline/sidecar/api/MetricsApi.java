@@ -47,7 +47,7 @@ public final class MetricsApi {
 
   /** A stale agent stays ready: a partition must not take every agent out of service. */
   private HttpReply readiness() {
-    Freshness freshness = catalog.snapshot().freshness();
+    Freshness freshness = catalog.snapshot().sourceFreshness();
     if (!freshness.isUnknown() && !node.wan().isReady()) {
       return HttpReply.text(503, "waiting for the gossip pool and its linked datacenters\n");
     }

@@ -30,7 +30,14 @@ public final class OverviewApi {
     routes.get(
         "/v1/paceline/overview",
         Right.READ,
-        call -> CompletableFuture.completedStage(HttpReply.json(call, overview())));
+        call -> load().thenApply(loaded -> HttpReply.json(call, overview())));
+  }
+
+  private CompletableFuture<Void> load() {
+    return CompletableFuture.allOf(
+        down.list().stream()
+            .map(one -> catalog.loadLocal(one.service()))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private record Overview(@SerializedName("DNSDomain") String dnsDomain, List<Lost> down) {}

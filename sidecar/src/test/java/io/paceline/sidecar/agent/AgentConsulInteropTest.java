@@ -108,6 +108,9 @@ class AgentConsulInteropTest {
 
         assertThat(curl(both, "legacy")).contains("\"Port\":70");
         assertThat(curl(gossip, "legacy")).isEqualTo("[]");
+        assertThat(get(both, "/readyz")).isEqualTo("ready\n");
+        assertThat(metrics(both)).contains("paceline_consul_following_all{node=\"both\"} 0.0");
+        awaitTrue(() -> get(both, "/v1/paceline/services").contains("\"consul\""));
         assertThat(get(both, "/v1/paceline/services")).contains("legacy", "peer", "ours");
 
         awaitTrue(() -> dig(only, "legacy").contains(" 70 "));
@@ -164,6 +167,7 @@ class AgentConsulInteropTest {
             Agents.start(
                 "updated", "--dns-update-key " + client.key() + " --consul " + server.http())) {
       int port = agent.dnsAddress().getPort();
+      awaitTrue(() -> curl(agent, "web").equals("[]"));
       assertThat(client.send(port, add)).isEmpty();
       awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("DNS update lease"));
       awaitTrue(() -> dig(agent, "web").contains(" 84 paceline-updated."));
@@ -193,8 +197,9 @@ class AgentConsulInteropTest {
                     + (mode.endsWith("lan") ? " --join 127.0.0.1:" + server.gossipPort() : ""))) {
       put(agent, "service/register", web.formatted(""));
       awaitTrue(() -> server.get("/v1/health/service/web?passing").contains("\"Port\": 85"));
+      awaitTrue(() -> dig(agent, "web").contains(" 85 "));
       server.put("/v1/agent/service/register", "{\"Name\":\"later\",\"Port\":86}");
-      awaitTrue(() -> dig(agent, "later").contains(" 86 ")); // so it has read Consul's copy of web
+      awaitTrue(() -> dig(agent, "later").contains(" 86 "));
 
       assertHealthFollowsCalls(agent);
       server.kill();
