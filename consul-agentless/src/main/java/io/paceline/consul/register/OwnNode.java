@@ -89,6 +89,10 @@ public final class OwnNode {
     foundPassing = livenessPassing;
   }
 
+  boolean wasFoundPassing() {
+    return foundPassing;
+  }
+
   Map<String, String> meta(long incarnation) {
     Map<String, String> meta = new LinkedHashMap<>(config.nodeMeta());
     meta.put("agentless", "paceline");

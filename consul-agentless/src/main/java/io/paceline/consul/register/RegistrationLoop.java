@@ -7,6 +7,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.json.NodeJson;
+import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,7 @@ public final class RegistrationLoop {
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(250);
   private static final Duration BACKOFF_LONGEST = Duration.ofSeconds(30);
   private static final long VERIFY_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long LEFTOVER_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long SPREAD_PER_PROCESS_NANOS = Duration.ofMillis(10).toNanos();
   private static final long SPREAD_MAX_NANOS = Duration.ofSeconds(30).toNanos();
   private static final long START_SPREAD_MAX_NANOS = Duration.ofSeconds(5).toNanos();
@@ -167,21 +170,22 @@ public final class RegistrationLoop {
       backoff.reset();
       problem = null;
     } catch (ConsulException e) {
+      claimed &= nodeWritten; // the node may change before the next attempt
       noticeFailure(e);
       writeAt = now + retryAfter(e, backoff);
     }
   }
 
   private void write(long now) throws ConsulException {
+    verifyAt = nodeWritten ? verifyAt : now + verifyInterval();
     if (!claimed) {
-      claim(writer);
+      dropLeftovers(now, claim(writer));
     }
     for (String id : removed()) {
       writer.removeService(id);
       written.remove(id);
     }
     List<ServiceInstance> changed = changed();
-    verifyAt = nodeWritten ? verifyAt : now + verifyInterval();
     try {
       writeChanged(changed);
       changed.forEach(instance -> written.put(instance.id(), instance));
@@ -193,6 +197,22 @@ public final class RegistrationLoop {
     }
     if (!hasNode()) {
       openSession(now);
+    }
+  }
+
+  /**
+   * Deals with the services that a claimed node has, and that are no longer wanted. On a dead node
+   * they must go before it is alive again. On one that has stayed alive through a restart, their
+   * applications get a short time to register them again.
+   */
+  private void dropLeftovers(long now, Set<String> found) throws ConsulException {
+    List<String> leftovers = found.stream().filter(id -> !wanted.containsKey(id)).toList();
+    if (node.isServers() || node.wasFoundPassing()) {
+      verifyAt = leftovers.isEmpty() ? verifyAt : now + LEFTOVER_NANOS;
+    } else {
+      for (String id : leftovers) {
+        writer.removeService(id);
+      }
     }
   }
 
@@ -230,9 +250,12 @@ public final class RegistrationLoop {
 
   /**
    * Checks whether the node belongs to an earlier run, which is replaced, or to another process.
+   *
+   * @return the IDs of the services that it has
    */
-  private void claim(NodeWriter reader) throws ConsulException {
-    NodeJson found = reader.readNode(ReadConsistency.CONSISTENT).node();
+  private Set<String> claim(NodeWriter reader) throws ConsulException {
+    NodeServicesJson stored = reader.readNode(ReadConsistency.CONSISTENT);
+    NodeJson found = stored.node();
     boolean exists = !found.node().isEmpty();
     if (node.isServers() && !exists) {
       throw new ConsulException(
@@ -245,6 +268,7 @@ public final class RegistrationLoop {
     node.onClaimed(exists && !node.isServers() && isLivenessPassing(reader));
     incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
     claimed = true;
+    return stored.services().keySet();
   }
 
   private void openSession(long now) throws ConsulException {

@@ -249,6 +249,29 @@ final class RegistrationLoopTest {
   }
 
   @Test
+  void service_that_ended_while_the_node_was_dead_does_not_return_with_it() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    clock.advance(Duration.ofMinutes(5));
+    want(service("a"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
+  void service_of_an_earlier_run_has_10_s_to_register_again() {
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(2));
+    loop = newLoop(2);
+    want(service("a"));
+    run(Duration.ofSeconds(9));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    run(Duration.ofSeconds(2));
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
+  @Test
   void node_of_another_process_is_not_changed() throws ConsulException {
     consul.put(
         "catalog/register",
