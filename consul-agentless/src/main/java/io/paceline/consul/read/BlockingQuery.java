@@ -194,11 +194,23 @@ final class BlockingQuery {
     }
   }
 
-  /** A probe says how current the result is only while the query follows the probed server. */
-  synchronized void onProbe(LeaderContact probed) {
-    if (contact != null && contact.server().equals(probed.server()) && !isFailing() && !doubtful) {
-      observe(probed);
+  /**
+   * A probe says how current the result is only while the query follows the probed server.
+   *
+   * @return whether the request must be sent again, because a probe was missed. After a cut, TCP
+   *     may hold back a response for as long again as the cut has lasted
+   */
+  synchronized boolean onProbe(LeaderContact probed) {
+    if (contact == null || !contact.server().equals(probed.server()) || isFailing() || doubtful) {
+      return false;
     }
+    if (probed.atNanos() - contact.atNanos() > 2 * ServerMonitor.interval(maxStale).toNanos()) {
+      failure = Kind.UNREACHABLE;
+      index = ConsulIndex.START;
+      return true;
+    }
+    observe(probed);
+    return false;
   }
 
   private void observe(LeaderContact sample) {

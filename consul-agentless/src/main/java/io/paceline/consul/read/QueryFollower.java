@@ -63,8 +63,8 @@ final class QueryFollower implements AutoCloseable {
 
   synchronized State state() {
     LeaderContact probed = context.monitor().contact();
-    if (probed != null) {
-      query.onProbe(probed);
+    if (probed != null && query.onProbe(probed)) {
+      step.cancel();
     }
     return new State(result, query.freshness(now()), query.isFailing());
   }

@@ -52,8 +52,12 @@ final class ServerMonitor implements AutoCloseable {
   ServerMonitor(ServerGroup servers, Duration maxStale, Runnable onChange) {
     this.servers = servers;
     this.onChange = onChange;
-    this.interval = Collections.min(List.of(maxStale.dividedBy(3), INTERVAL_MAX));
+    this.interval = interval(maxStale);
     this.selected = new AtomicReference<>(servers.pick(null));
+  }
+
+  static Duration interval(Duration maxStale) {
+    return Collections.min(List.of(maxStale.dividedBy(3), INTERVAL_MAX));
   }
 
   void start() {

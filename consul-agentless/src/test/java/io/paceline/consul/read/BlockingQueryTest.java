@@ -84,8 +84,8 @@ final class BlockingQueryTest {
     return web.freshness(clock.getAsLong());
   }
 
-  private void probe(ConsulAddress server, boolean leaderKnown) {
-    web.onProbe(new LeaderContact(server, clock.getAsLong(), leaderKnown, Duration.ZERO));
+  private boolean probe(ConsulAddress server, boolean leaderKnown) {
+    return web.onProbe(new LeaderContact(server, clock.getAsLong(), leaderKnown, Duration.ZERO));
   }
 
   @BeforeEach
@@ -96,6 +96,21 @@ final class BlockingQueryTest {
   private boolean answer(ConsulResponse.Headers headers, List<ServiceEntry> found)
       throws ConsulException {
     return web.onAnswer(clock.getAsLong(), headers, found);
+  }
+
+  @Test
+  void probe_after_a_cut_confirms_nothing_until_the_query_is_answered_again()
+      throws ConsulException {
+    answer(index(42), ONE);
+    ask(A);
+    clock.advance(Duration.ofSeconds(40));
+
+    assertThat(probe(A, true)).as("the request is sent again").isTrue();
+    assertThat(probe(A, true)).isFalse();
+    assertThat(freshness().isStale()).isTrue();
+    assertThat(ask(A).target()).doesNotContain("index");
+    answer(index(42), ONE);
+    assertThat(freshness().isCurrent()).isTrue();
   }
 
   @Test
@@ -289,10 +304,14 @@ final class BlockingQueryTest {
   @Test
   void probe_confirms_only_a_query_that_is_following_the_probed_server() throws ConsulException {
     answer(index(1), ONE);
-    clock.advance(Duration.ofSeconds(40));
+    clock.advance(Duration.ofSeconds(10));
     probe(B, true);
+    clock.advance(Duration.ofSeconds(25));
     assertThat(freshness().isStale()).isTrue();
+    answer(index(2), ONE);
+    clock.advance(Duration.ofSeconds(10));
     probe(A, true);
+    clock.advance(Duration.ofSeconds(25));
     assertThat(freshness().isCurrent()).isTrue();
     failAfter(Duration.ofSeconds(40), broken());
     probe(A, true);
@@ -303,7 +322,7 @@ final class BlockingQueryTest {
   void headers_of_a_query_that_timed_out_do_not_replace_a_newer_probe() throws ConsulException {
     answer(index(1), ONE);
     ask(A);
-    clock.advance(Duration.ofSeconds(55));
+    clock.advance(Duration.ofSeconds(10));
     probe(A, false);
     answer(index(1), ONE);
     assertThat(freshness().isStale()).isTrue();
