@@ -80,7 +80,10 @@ public final class ConsulIntegration {
     shown =
         switch (config.source()) {
           case GOSSIP -> node.catalog();
-          case CONSUL -> catalog.orElseThrow();
+          case CONSUL ->
+              parts.add(
+                  MergedCatalog.startWithoutGossipServices(
+                      GossipCluster.of(node), catalog.orElseThrow(), cluster));
           case BOTH -> merge(catalog.orElseThrow(), gossip);
         };
     if (config.showsConsul() && gossip.wan().isCandidate()) {

@@ -1,7 +1,10 @@
 package io.paceline.consul;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceCatalog.ServiceListener;
@@ -22,6 +25,7 @@ import io.paceline.consul.mirror.Origin;
 import io.paceline.consul.mirror.Tasks;
 import io.paceline.consul.read.ConsulNames;
 import io.paceline.consul.read.NameList;
+import io.paceline.consul.status.ClusterMember;
 import io.paceline.consul.status.ClusterMember.Status;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,13 +51,15 @@ import java.util.function.Predicate;
  *
  * <ol>
  *   <li>A shared service ({@link SharedServices}) has the instances of both. For an instance in
- *       both, gossip wins. Consul's instances of dead or left members are hidden, because gossip
- *       detects failures sooner.
+ *       both, gossip wins.
  *   <li>Any other service that Consul has had since the start comes from Consul only. Consul's ACLs
  *       protect it, and gossip has none. A {@link CatalogMirror} keeps the local member's instances
  *       current.
  *   <li>A service unknown to Consul comes from gossip.
  * </ol>
+ *
+ * <p>Consul's instances of a dead or left member are omitted while Consul has them as healthy:
+ * gossip detects the failure first, and the peers may lack the right to report it.
  *
  * <p>A node with an instance in Consul comes from Consul, even if a member has the same name.
  *
@@ -66,12 +72,12 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       Freshness.unknown("the names of Consul's services are not known");
   private static final Duration LOAD_WAIT = Duration.ofSeconds(1);
 
+  private final Cluster peers;
+  private final boolean showsGossip;
   private final ServiceCatalog gossip;
   private final ConsulCatalog consul;
   private final SharedServices shared;
-  private final String self;
   private final String cluster;
-  private final Predicate<String> gone;
   private final Predicate<String> inPool;
 
   private final CatalogWatches watches = new CatalogWatches();
@@ -96,27 +102,31 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private Collection<NodeEntry> theirNodes = List.of();
   private final Map<String, ServiceView> unshared = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private Set<String> listed = Set.of();
+  private Set<String> gone = Set.of();
 
   private MergedCatalog(
       Cluster peers,
+      boolean showsGossip,
       ConsulCatalog consul,
       SharedServices shared,
       String cluster,
       ServiceNameStore store) {
-    this.gossip = peers.catalog();
+    this.peers = peers;
+    this.showsGossip = showsGossip;
+    this.gossip = showsGossip ? peers.catalog() : new CatalogWatches(); // empty and current
     this.consul = consul;
     this.shared = shared;
-    this.self = peers.localName();
     this.cluster = cluster;
-    this.gone = name -> isGone(peers, name);
     this.inPool = name -> peers.member(name).map(Origin::isOfPool).orElse(false);
     this.names = new ConsulNames(store);
     this.nameList = new NameList(consul.servers(), names, update::wake);
     this.namesLoaded =
-        nameList
-            .firstResponse()
-            .completeOnTimeout(null, LOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS)
-            .thenCompose(read -> afterMerge(this::merge));
+        !showsGossip
+            ? Futures.DONE
+            : nameList
+                .firstResponse()
+                .completeOnTimeout(null, LOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(read -> afterMerge(this::merge));
   }
 
   /**
@@ -132,19 +142,25 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       SharedServices shared,
       String cluster,
       ServiceNameStore store) {
-    MergedCatalog merged = new MergedCatalog(peers, consul, shared, cluster, store);
-    merged.afterMerge(merged::merge).join(); // the initial, empty snapshot would be current
-    merged.sources.add(peers.catalog().watchAll(snapshot -> merged.merge(), merged.merging));
-    merged.sources.add(consul.watchLoaded(snapshot -> merged.merge(), merged.merging));
+    MergedCatalog merged = new MergedCatalog(peers, true, consul, shared, cluster, store).listen();
     merged.nameList.start();
     return merged;
   }
 
-  private static boolean isGone(Cluster peers, String name) {
-    return peers
-        .member(name)
-        .map(member -> member.status() == Status.FAILED || member.status() == Status.LEFT)
-        .orElse(false);
+  /** Shows only Consul's services, without the instances of dead members. See {@link #start}. */
+  public static MergedCatalog startWithoutGossipServices(
+      Cluster peers, ConsulCatalog consul, String cluster) {
+    return new MergedCatalog(
+            peers, false, consul, SharedServices.NONE, cluster, ServiceNameStore.NONE)
+        .listen();
+  }
+
+  private MergedCatalog listen() {
+    afterMerge(this::merge).join(); // the initial, empty snapshot would be current
+    sources.add(peers.listen(member -> update.wake(), merging));
+    sources.add(peers.catalog().watchAll(snapshot -> update.wake(), merging));
+    sources.add(consul.watchLoaded(snapshot -> update.wake(), merging));
+    return this;
   }
 
   @Override
@@ -217,15 +233,47 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     theirs.services().forEach(view -> now.add(view.service()));
     listed.stream().filter(service -> !now.contains(service)).forEach(this::forget);
     listed = now;
+    gone = goneMembers();
     now.forEach(service -> mergeService(service, ours.service(service), theirs.service(service)));
     mergeNodes(ours, theirs);
+    boolean namesRead = !showsGossip || names.isComplete() || nameList.hasResponse();
     Freshness sources =
         ours.sourceFreshness()
             .and(theirs.sourceFreshness())
-            .and(names.isComplete() || nameList.hasResponse() ? Freshness.CURRENT : OWNER_UNKNOWN);
+            .and(namesRead ? Freshness.CURRENT : OWNER_UNKNOWN);
     watches.publish(
-        new Snapshot(snapshot().version() + 1, builder.snapshot(), ours, theirs, sources, self));
+        new Snapshot(
+            snapshot().version() + 1,
+            builder.snapshot(),
+            ours,
+            theirs,
+            sources,
+            peers.localName()));
     mergedVersions = ours.version() + theirs.version();
+  }
+
+  /** A member that suspects its own network does not know which peers have failed. */
+  private Set<String> goneMembers() {
+    boolean trusted = peers.catalog().snapshot().freshness().isCurrent();
+    return peers.members().stream()
+        .filter(one -> one.status() == Status.LEFT || (trusted && one.status() == Status.FAILED))
+        .map(ClusterMember::name)
+        .collect(toSet());
+  }
+
+  private boolean isGone(ServiceEntry ofConsul) {
+    return Origin.ofConsul(ofConsul, cluster, inPool).member().filter(gone::contains).isPresent();
+  }
+
+  /** An instance that is critical in Consul stays, so that monitoring sees it. */
+  private ServiceView withoutGone(ServiceView theirs) {
+    if (gone.isEmpty()) {
+      return theirs;
+    }
+    List<ServiceEntry> kept =
+        theirs.select(
+            entry -> entry.instance().health() == HealthStatus.CRITICAL || !isGone(entry));
+    return ServiceView.of(theirs.service(), kept, theirs.freshness());
   }
 
   private void forget(String service) {
@@ -250,7 +298,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   private void mergeService(String service, ServiceView ours, ServiceView theirs) {
-    if (!theirs.isEmpty()) {
+    if (showsGossip && !theirs.isEmpty()) {
       names.add(service); // sooner than the next list
     }
     Freshness ofBoth = ours.freshness().and(theirs.freshness());
@@ -259,8 +307,8 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       both.addAll(added(theirs, ours));
       builder.replace(service, both);
       builder.freshness(service, ofBoth);
-    } else if (names.contains(service)) {
-      follow(service, theirs);
+    } else if (!showsGossip || names.contains(service)) {
+      follow(service, withoutGone(theirs));
       builder.freshness(service, theirs.freshness());
     } else if (names.isComplete()) {
       follow(service, ours);
@@ -290,8 +338,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     ours.entries().forEach(entry -> known.add(Origin.ofGossip(entry).identity()));
     List<ServiceEntry> added = new ArrayList<>();
     for (ServiceEntry entry : theirs.entries()) {
-      Origin origin = Origin.ofConsul(entry, cluster, inPool);
-      if (!origin.member().map(gone::test).orElse(false) && known.add(origin.identity())) {
+      if (!isGone(entry) && known.add(Origin.ofConsul(entry, cluster, inPool).identity())) {
         added.add(entry);
       }
     }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A gossip node that offers instances of services that Consul protects, and has the name of one of
@@ -157,6 +159,35 @@ final class MergedCatalogTest {
     awaitPorts("db", 80);
     awaitPorts("only-gossip", 666);
     assertThat(shown().node("ext").orElseThrow().address()).isEqualTo("10.9.9.9");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "false, false"})
+  void instance_of_a_member_that_is_gone_is_omitted_although_consul_has_it(
+      boolean crashes, boolean withGossipServices) throws IOException {
+    server.put("api", "paceline-peer", 80);
+    if (withGossipServices) {
+      merge(Set.of());
+    } else {
+      consul = ConsulCatalog.start(servers, ConsulCatalogConfig.DEFAULT);
+      merged = MergedCatalog.startWithoutGossipServices(GossipCluster.of(node), consul, "");
+    }
+    try (GossipNode peer = join("peer")) {
+      awaitPorts("api", 80);
+      if (crashes) {
+        peer.shutdown();
+      }
+    }
+    awaitPorts("api");
+    assertThat(Objects.requireNonNull(consul).lookup("api").entries()).hasSize(1);
+  }
+
+  private GossipNode join(String name) throws IOException {
+    String seed = "127.0.0.1:" + node.address().getPort();
+    GossipNode peer =
+        GossipNode.start(GossipConfig.local(name).bind("127.0.0.1", 0).seeds(seed).build());
+    await().atMost(PATIENCE).until(() -> node.member(name).isPresent());
+    return peer;
   }
 
   @Test
