@@ -18,11 +18,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The instances in a response of {@code /v1/health/service/:name}. Of a check, only what matters to
- * a caller is kept: not the output, which would make an entry differ at every run of the check, and
- * not the indexes.
- */
+/** The instances in a response of {@code /v1/health/service/:name}, without their indexes. */
 public final class HealthAnswer {
   private static final Logger log = LoggerFactory.getLogger(HealthAnswer.class);
 

@@ -40,7 +40,7 @@ final class HealthAnswerTest {
     assertThat(entry.instance().tags()).containsExactly("v2");
     assertThat(entry.instance().weights()).isEqualTo(Weights.of(10, 3));
     assertThat(entry.instance().health()).isEqualTo(HealthStatus.WARNING);
-    assertThat(entry.instance().checks().get(0).output()).isEmpty();
+    assertThat(entry.instance().checks().get(0).output()).isEqualTo("at 12:01");
   }
 
   @Test

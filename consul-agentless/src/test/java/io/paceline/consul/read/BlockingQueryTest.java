@@ -200,7 +200,7 @@ final class BlockingQueryTest {
   }
 
   @Test
-  void changes_of_check_output_do_not_slow_the_query_down() throws ConsulException {
+  void new_indexes_without_new_content_do_not_slow_the_query_down() throws ConsulException {
     for (int index = 1; index < 100; index++) {
       Duration wait = Duration.ofNanos(web.reserve(clock.getAsLong()));
       assertThat(wait).isLessThan(Duration.ofMillis(1_001));

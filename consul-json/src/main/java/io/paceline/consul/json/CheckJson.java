@@ -215,8 +215,7 @@ public record CheckJson(
   }
 
   /**
-   * The check of a server's response. It lacks the output, which would make an entry differ at
-   * every run of the check. An unknown status counts as critical.
+   * The check of a server's response. An unknown status counts as critical.
    *
    * @throws IllegalArgumentException if the catalog's model rejects it
    */
@@ -226,6 +225,7 @@ public record CheckJson(
             .name(name)
             .type(requireNonNullElse(type, ""))
             .notes(notes)
+            .output(output)
             .build();
     return isOfNode() ? NodeChecks.mark(check) : check;
   }
