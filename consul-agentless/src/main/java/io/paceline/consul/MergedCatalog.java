@@ -12,6 +12,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Difference;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.concurrent.CoalescedTask;
@@ -30,6 +31,7 @@ import io.paceline.consul.status.ClusterMember.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +63,8 @@ import java.util.function.Predicate;
  * <p>Consul's instances of a dead or left member are omitted while Consul has them as healthy:
  * gossip detects the failure first, and the peers may lack the right to report it.
  *
- * <p>A node with an instance in Consul comes from Consul, even if a member has the same name.
+ * <p>A node that Consul has comes from Consul, even if a member has the same name. A member that
+ * has registered in Consul is found by both of its names, but listed only by that in Consul.
  *
  * <p>A service is as fresh as the sources that could have it: one of Consul's does not depend on
  * gossip, and every other depends on both. Consul's catalog follows only what is asked for; see
@@ -101,6 +104,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private Collection<NodeEntry> ourNodes = List.of();
   private Collection<NodeEntry> theirNodes = List.of();
   private final Map<String, ServiceView> unshared = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Map<String, NodeEntry> registered = new HashMap<>(); // by member
   private Set<String> listed = Set.of();
   private Set<String> gone = Set.of();
 
@@ -282,19 +286,36 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     builder.resetFreshness(service);
   }
 
+  /** Lists a member only if Consul's node for its host is not listed. */
   private void mergeNodes(CatalogSnapshot ours, CatalogSnapshot theirs) {
-    List<Difference<NodeEntry>> changes =
-        new ArrayList<>(Difference.ofNodes(ourNodes, ours.nodes()));
-    changes.addAll(Difference.ofNodes(theirNodes, theirs.nodes()));
+    Set<String> changed = new HashSet<>();
+    Difference.ofNodes(ourNodes, ours.nodes()).forEach(one -> changed.add(one.latest().name()));
+    for (Difference<NodeEntry> change : Difference.ofNodes(theirNodes, theirs.nodes())) {
+      changed.add(change.latest().name());
+      NodeEntry before = change.before();
+      NodeEntry after = change.after();
+      if (before != null) {
+        MemberNode.registrant(before).ifPresent(changed::add);
+        MemberNode.registrant(before).ifPresent(member -> registered.remove(member, before));
+      }
+      if (after != null) {
+        MemberNode.registrant(after).ifPresent(changed::add);
+        MemberNode.registrant(after).ifPresent(member -> registered.put(member, after));
+      }
+    }
     ourNodes = ours.nodes();
     theirNodes = theirs.nodes();
-    for (Difference<NodeEntry> change : changes) {
-      String name = change.latest().name();
+    for (String name : changed) {
       theirs
           .node(name)
-          .or(() -> ours.node(name))
+          .or(() -> ours.node(name).filter(member -> !isRegistered(member)))
           .ifPresentOrElse(builder::putNode, () -> builder.removeNode(name));
     }
+  }
+
+  private boolean isRegistered(NodeEntry member) {
+    NodeEntry inConsul = registered.get(member.name());
+    return inConsul != null && MemberNode.isRegisteredAs(member, inConsul);
   }
 
   private void mergeService(String service, ServiceView ours, ServiceView theirs) {
@@ -400,7 +421,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
 
     @Override
     public Optional<NodeEntry> node(String name) {
-      return merged.node(name);
+      return theirs.node(name).or(() -> ours.node(name));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.paceline.catalog.snapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import java.util.Map;
+import java.util.Optional;
 
 /** Recognizes a member's node in any catalog. In Consul's, it has another name than the member. */
 public final class MemberNode {
@@ -19,8 +20,21 @@ public final class MemberNode {
 
   /** Whether a node is the member itself, or the node of its agentless registration. */
   public static boolean isOf(String member, NodeEntry node) {
-    return node.name().equals(member)
-        || (node.meta().containsKey("agentless") && member.equals(node.meta().get("member")));
+    return node.name().equals(member) || registrant(node).filter(member::equals).isPresent();
+  }
+
+  /** The member that has registered this node in Consul; absent for any other node. */
+  public static Optional<String> registrant(NodeEntry node) {
+    return node.meta().containsKey("agentless")
+        ? Optional.ofNullable(node.meta().get("member"))
+        : Optional.empty();
+  }
+
+  /** Whether the first node is a member's, and the second is the same host in Consul. */
+  public static boolean isRegisteredAs(NodeEntry member, NodeEntry inConsul) {
+    return isMember(member)
+        && registrant(inConsul).filter(member.name()::equals).isPresent()
+        && member.address().equals(inConsul.address());
   }
 
   /** Whether the instance stands for a member. Paceline's own lists of all services omit these. */

@@ -4,7 +4,6 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
-import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.json.RawJson;
@@ -170,7 +169,7 @@ public final class CatalogApi {
     if (call.rest().isEmpty()) {
       throw new HttpProblem(400, "Missing node name");
     }
-    Optional<NodeEntry> node = read.catalog().node(call.rest()).filter(read::admits);
+    Optional<NodeEntry> node = read.node(call.rest());
     if (node.isEmpty()) {
       CatalogRead.requireCurrent(read.catalog().freshness());
     }
@@ -178,7 +177,7 @@ public final class CatalogApi {
   }
 
   private static List<ServiceJson> on(NodeEntry node, HttpCall call, CatalogRead read) {
-    return SnapshotBuilder.instancesAt(read.catalog(), node.name()).stream()
+    return read.instancesAt(node).stream()
         .map(ServiceEntry::instance)
         .filter(ConsulFilters.of(call, ConsulFilters.SERVICE))
         .map(ServiceJson::of)

@@ -10,6 +10,7 @@ import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.snapshot.ChangeToken;
 import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.json.GoDuration;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.local.Datacenters;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,6 +133,29 @@ public final class CatalogRead {
 
   public List<NodeEntry> nodes() {
     return nearestFirst(catalog.nodes().stream().filter(this::admits).toList(), node -> node);
+  }
+
+  /** A node that matches the parameters. The agent's name also stands for its node in Consul. */
+  public Optional<NodeEntry> node(String name) {
+    Stream<NodeEntry> own =
+        name.equals(agent.name()) && !isRemote()
+            ? catalog.nodes().stream().filter(node -> MemberNode.isOf(name, node))
+            : Stream.empty();
+    return catalog.node(name).or(own::findFirst).filter(this::admits);
+  }
+
+  /**
+   * The instances on a host. A member that has registered in Consul has a node in both catalogs.
+   */
+  public List<ServiceEntry> instancesAt(NodeEntry node) {
+    Stream<NodeEntry> asMember =
+        MemberNode.registrant(node).flatMap(catalog::node).stream()
+            .filter(member -> MemberNode.isRegisteredAs(member, node));
+    Stream<NodeEntry> inConsul =
+        catalog.nodes().stream().filter(other -> MemberNode.isRegisteredAs(node, other));
+    return Stream.concat(Stream.of(node), Stream.concat(asMember, inConsul))
+        .flatMap(one -> SnapshotBuilder.instancesAt(catalog, one.name()).stream())
+        .toList();
   }
 
   /** The instances of one service that match the parameters. */

@@ -4,7 +4,6 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.snapshot.ChangeToken;
-import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.HealthEntryJson;
 import io.paceline.http.access.Right;
@@ -132,13 +131,8 @@ public final class HealthApi {
     require(call, "node name");
     CatalogRead read = new CatalogRead(call, agent);
     List<CheckJson> checks =
-        read.catalog()
-            .node(call.rest())
-            .filter(read::admits)
-            .map(
-                node ->
-                    new ShownChecks(agent, outputs())
-                        .ofNode(node, SnapshotBuilder.instancesAt(read.catalog(), node.name())))
+        read.node(call.rest())
+            .map(node -> new ShownChecks(agent, outputs()).ofNode(node, read.instancesAt(node)))
             .orElse(List.of());
     return read.reply(checks.stream().filter(ConsulFilters.of(call, ConsulFilters.CHECK)).toList());
   }

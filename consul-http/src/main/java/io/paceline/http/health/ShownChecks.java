@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A snapshot of checks in Consul's order: an instance's node checks first, otherwise by ID. */
 public final class ShownChecks {
@@ -86,8 +87,17 @@ public final class ShownChecks {
             .flatMap(view -> view.entries().stream())
             .collect(Collectors.groupingBy(entry -> entry.node().name()));
     return nodes.stream()
-        .flatMap(node -> ofNode(node, byNode.getOrDefault(node.name(), List.of())).stream())
+        .flatMap(node -> ofNode(node, instancesAt(node, byNode)).stream())
         .toList();
+  }
+
+  /** A member that has registered in Consul is listed once, but has instances under both names. */
+  private static List<ServiceEntry> instancesAt(
+      NodeEntry node, Map<String, List<ServiceEntry>> byNode) {
+    Stream<ServiceEntry> ofMember =
+        MemberNode.registrant(node).map(byNode::get).orElse(List.of()).stream()
+            .filter(entry -> MemberNode.isRegisteredAs(entry.node(), node));
+    return Stream.concat(byNode.getOrDefault(node.name(), List.of()).stream(), ofMember).toList();
   }
 
   /** All checks of one node and of its instances. */

@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.Difference;
+import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.collect.SortedTree;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;
@@ -114,7 +115,7 @@ final class CatalogIndex {
       List<NodeEntry> found =
           nodes(hex.substring(0, last) + Character.forDigit(value, 16), hex.length());
       if (!found.isEmpty()) {
-        return found.get(0).name();
+        return MemberNode.registrant(found.get(0)).orElse(found.get(0).name());
       }
     }
     return null;

@@ -235,6 +235,35 @@ class AgentConsulInteropTest {
     assertThat(dig(agent, "web").lines()).as("DNS after %s", call).hasSize(passing ? 1 : 0);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"--consul-dns both", "--consul-dns consul", "--consul-merge listed-*"})
+  void host_is_listed_once_and_has_its_service_under_the_name_of_the_agent(String mode)
+      throws Exception {
+    String name = "listed-" + mode.replaceAll(".* |\\W", "");
+    try (Agent agent = Agents.start(name, mode + " --consul " + consul.http())) {
+      register(agent, name, 87);
+      awaitTrue(() -> get(agent, "/v1/catalog/nodes").contains("paceline-" + name));
+      assertThat(get(agent, "/v1/catalog/nodes")).doesNotContain("\"Node\":\"" + name);
+      for (String node : List.of(name, "paceline-" + name)) {
+        awaitTrue(() -> get(agent, "/v1/catalog/node/" + node).contains("\"Port\":87"));
+      }
+    }
+  }
+
+  @Test
+  void node_without_services_is_shown_with_the_output_of_its_check() throws Exception {
+    consul.put(
+        "/v1/catalog/register",
+        """
+        {"Node": "bastion", "Address": "10.9.9.7",
+         "Check": {"CheckID": "disk", "Name": "d", "Status": "critical", "Output": "disk full"}}""");
+    try (Agent agent = Agents.start("reader", "--consul " + consul.http())) {
+      awaitTrue(() -> get(agent, "/v1/catalog/nodes").contains("bastion"));
+      assertThat(get(agent, "/v1/health/state/critical"))
+          .contains("\"Node\":\"bastion\",\"CheckID\":\"disk\"", "disk full");
+    }
+  }
+
   @Test
   void mirrored_instance_keeps_the_checks_of_its_node() throws Exception {
     consul.put(
