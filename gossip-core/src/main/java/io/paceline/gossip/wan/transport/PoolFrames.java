@@ -7,28 +7,54 @@ import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Seals the messages of one stream within a pool, like datagrams. Imported copies have no versions
- * (ADR 44), so a replayed or dropped update would not be corrected. Messages are therefore
- * numbered, from a random start so that those of another stream do not fit. Not thread-safe.
+ * Seals the messages of one stream within a pool, like datagrams. Each side first sends a random
+ * challenge. Every sealed frame then carries both challenges and its number, so it is valid at one
+ * position, in one direction, of one stream. A recorded packet thus authenticates no connection.
+ * Nor can an update be replayed or dropped, which nothing would correct (ADR 44). Not thread-safe.
  */
 final class PoolFrames {
+  private static final int TRAILER_BYTES = 3 * Long.BYTES;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
   private final PacketCodec codec;
-  private long sent = ThreadLocalRandom.current().nextLong();
-  private OptionalLong expected = OptionalLong.empty();
+  private final long challenge = RANDOM.nextLong();
+  private OptionalLong peerChallenge = OptionalLong.empty();
+  private long sent;
+  private long received;
 
   PoolFrames(PacketCodec codec) {
     this.codec = codec;
   }
 
+  /** The first frame to send. */
+  byte[] challenge() {
+    return ByteBuffer.allocate(Long.BYTES).putLong(challenge).array();
+  }
+
+  /** Takes the first frame of the peer. */
+  void onChallenge(byte[] frame) throws WireFormatException {
+    // with the local challenge, the peer could reflect the local frames
+    if (frame.length != Long.BYTES || Arrays.equals(frame, challenge())) {
+      throw new WireFormatException(Reason.MALFORMED, "the first frame must be a challenge");
+    }
+    peerChallenge = OptionalLong.of(ByteBuffer.wrap(frame).getLong());
+  }
+
+  /** Whether the peer's challenge has arrived, so that frames can be sealed and unsealed. */
+  boolean isReady() {
+    return peerChallenge.isPresent();
+  }
+
   byte[] seal(Bytes message) {
-    ByteBuffer body = ByteBuffer.allocate(message.size() + Long.BYTES);
-    body.put(message.toByteArray()).putLong(sent++);
+    ByteBuffer body =
+        ByteBuffer.allocate(message.size() + TRAILER_BYTES).put(message.toByteArray());
+    body.putLong(challenge).putLong(peerChallenge.orElseThrow()).putLong(sent++);
     return codec.encode(List.of(new UserMessage(Bytes.wrap(body.array()))), false);
   }
 
@@ -36,17 +62,20 @@ final class PoolFrames {
     List<Message> parts = codec.decode(frame, skipped -> {});
     if (parts.size() != 1
         || !(parts.get(0) instanceof UserMessage user)
-        || user.body().size() < Long.BYTES) {
+        || user.body().size() < TRAILER_BYTES) {
       throw new WireFormatException(
           Reason.MALFORMED, "a frame must hold one numbered user message");
     }
     byte[] body = user.body().toByteArray();
-    int size = body.length - Long.BYTES;
-    long number = ByteBuffer.wrap(body).getLong(size);
-    if (number != expected.orElse(number)) {
+    int size = body.length - TRAILER_BYTES;
+    ByteBuffer trailer = ByteBuffer.wrap(body, size, TRAILER_BYTES);
+    if (trailer.getLong() != peerChallenge.orElseThrow() || trailer.getLong() != challenge) {
+      throw new WireFormatException(Reason.INVALID_VALUE, "a frame does not answer the challenge");
+    }
+    if (trailer.getLong() != received) {
       throw new WireFormatException(Reason.INVALID_VALUE, "a frame is out of sequence");
     }
-    expected = OptionalLong.of(number + 1);
+    received++;
     return Bytes.wrap(Arrays.copyOf(body, size));
   }
 }

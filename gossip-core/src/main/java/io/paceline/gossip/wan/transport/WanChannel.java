@@ -53,7 +53,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private @Nullable Channel channel;
   private boolean inPool;
 
-  /** Whether the engine has this stream; an accepted one only after its first valid frame. */
+  /** Whether the engine has this stream; an accepted one only once it has authenticated. */
   private boolean admitted;
 
   private @Nullable SSLEngine tlsEngine;
@@ -88,9 +88,15 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     }
     channel = connected;
     connected.pipeline().addLast(this);
-    if (!inPool) {
+    if (inPool) {
+      write(connected, poolFrames.challenge());
+    } else {
       transport.tls().ifPresent(tls -> secure(connected, tls.clientEngine()));
+      sendEarly();
     }
+  }
+
+  private void sendEarly() {
     early.forEach(this::send);
     early.clear();
   }
@@ -146,7 +152,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
       return;
     }
     int kind = in.getByte(in.readerIndex());
-    if (!admitted) {
+    if (!admitted && !poolFrames.isReady()) {
       inPool = kind == POOL;
       requireAllowed(kind, ip(context.channel()));
     }
@@ -155,7 +161,24 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
         && in.readableBytes() >= HEADER_BYTES + in.getUnsignedShort(in.readerIndex() + 1)) {
       byte[] body = new byte[in.skipBytes(1).readUnsignedShort()];
       in.readBytes(body);
-      deliver(inPool ? poolFrames.unseal(body) : Bytes.wrap(body));
+      if (awaitsChallenge()) {
+        onChallenge(context.channel(), body);
+      } else {
+        deliver(inPool ? poolFrames.unseal(body) : Bytes.wrap(body));
+      }
+    }
+  }
+
+  private boolean awaitsChallenge() {
+    return inPool && !poolFrames.isReady();
+  }
+
+  private void onChallenge(Channel from, byte[] frame) throws WireFormatException {
+    poolFrames.onChallenge(frame);
+    if (admitted) { // dialled: its own challenge came first
+      sendEarly();
+    } else {
+      write(from, poolFrames.challenge());
     }
   }
 
@@ -192,7 +215,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     if (closed) {
       return;
     }
-    if (channel == null) {
+    if (channel == null || awaitsChallenge()) {
       early.add(message);
     } else {
       write(channel, inPool ? poolFrames.seal(message) : message.toByteArray());

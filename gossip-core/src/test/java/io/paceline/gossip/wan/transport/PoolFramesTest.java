@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.message.Message.UserMessage;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class PoolFramesTest {
@@ -15,19 +17,54 @@ final class PoolFramesTest {
 
   private final PacketCodec codec = new PacketCodec(WireOptions.plain());
 
+  private final PoolFrames sender = new PoolFrames(codec);
+  private final PoolFrames receiver = new PoolFrames(codec);
+
+  @BeforeEach
+  void exchangeChallenges() throws WireFormatException {
+    receiver.onChallenge(sender.challenge());
+    sender.onChallenge(receiver.challenge());
+  }
+
   @Test
-  void rejects_a_replay_a_gap_and_a_frame_of_another_stream() throws WireFormatException {
-    PoolFrames sender = new PoolFrames(codec);
-    PoolFrames other = new PoolFrames(codec);
-    PoolFrames receiver = new PoolFrames(codec);
+  void rejects_a_replay_and_a_gap() throws WireFormatException {
     byte[] first = sender.seal(MESSAGE);
     byte[] second = sender.seal(MESSAGE);
     byte[] third = sender.seal(MESSAGE);
 
     assertThat(receiver.unseal(first)).isEqualTo(MESSAGE);
-    for (byte[] frame : List.of(first, third, other.seal(MESSAGE), other.seal(MESSAGE))) {
+    for (byte[] frame : List.of(first, third)) {
       assertThatThrownBy(() -> receiver.unseal(frame)).hasMessageContaining("out of sequence");
     }
     assertThat(receiver.unseal(second)).isEqualTo(MESSAGE);
+  }
+
+  @Test
+  void a_recorded_stream_does_not_authenticate_another_connection() throws WireFormatException {
+    PoolFrames later = new PoolFrames(codec);
+    later.onChallenge(sender.challenge());
+
+    assertThatThrownBy(() -> later.unseal(sender.seal(MESSAGE)))
+        .hasMessageContaining("does not answer the challenge");
+  }
+
+  @Test
+  void a_recorded_datagram_is_neither_a_challenge_nor_its_response() {
+    byte[] datagram = codec.encode(List.of(new UserMessage(Bytes.wrap(new byte[40]))), false);
+
+    assertThatThrownBy(() -> new PoolFrames(codec).onChallenge(datagram))
+        .hasMessageContaining("must be a challenge");
+    assertThatThrownBy(() -> receiver.unseal(datagram))
+        .hasMessageContaining("does not answer the challenge");
+  }
+
+  @Test
+  void frames_cannot_be_reflected_to_their_sender() {
+    PoolFrames dialler = new PoolFrames(codec);
+
+    assertThatThrownBy(() -> dialler.onChallenge(dialler.challenge()))
+        .hasMessageContaining("must be a challenge");
+    assertThatThrownBy(() -> sender.unseal(sender.seal(MESSAGE)))
+        .hasMessageContaining("does not answer the challenge");
   }
 }
