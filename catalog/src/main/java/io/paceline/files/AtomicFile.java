@@ -3,6 +3,7 @@ package io.paceline.files;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -58,6 +59,22 @@ public final class AtomicFile {
       throw e;
     }
     move(next);
+    syncDirectory();
+  }
+
+  /** Without this, a power loss could undo the rename. The content is in place either way. */
+  private void syncDirectory() {
+    Path directory = path.toAbsolutePath().resolveSibling(".");
+    boolean interrupted = Thread.interrupted(); // it would close the channel
+    try (FileChannel channel = FileChannel.open(directory)) {
+      channel.force(true);
+    } catch (IOException e) { // Windows and some network file systems cannot
+      LOG.debug("could not sync the directory of {}", path, e);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   private void move(Path next) throws IOException {

@@ -15,6 +15,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -22,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,9 +42,10 @@ import org.slf4j.LoggerFactory;
  * key-file-hash  hash of the configured keys that the node was started with
  * </pre>
  *
- * <p>A damaged file never prevents a start: its intact part is used, and the file is preserved
- * under another name. Oversized files are read only up to a limit. Not thread-safe, but different
- * files may be written by different threads.
+ * <p>The keyring and its hash decide which key the node trusts, so they fail closed: see {@link
+ * StoredKeys}. Any other damaged file does not prevent a start: its intact part is used, and the
+ * file is preserved under another name. Oversized files are read only up to a limit. Not
+ * thread-safe, but different files may be written by different threads.
  */
 final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
@@ -71,12 +76,17 @@ final class DataDirectory implements AutoCloseable {
   /**
    * Opens a directory and creates it if necessary.
    *
-   * @throws DataDirectoryException if it cannot be used, or another node uses it
+   * @throws DataDirectoryException if it cannot be used, another node uses it, or all users may
+   *     write to it
    */
   static DataDirectory open(Path directory) throws IOException {
     Path file = directory;
     try {
       Files.createDirectories(directory, AtomicFile.ownerOnly("rwx------"));
+      if (permissions(directory).contains(PosixFilePermission.OTHERS_WRITE)) {
+        throw refused(
+            directory, "all users may write to it: run chmod o-w on it, or use a subdirectory");
+      }
       file = directory.resolve("lock");
       FileChannel channel =
           FileChannel.open(
@@ -87,6 +97,8 @@ final class DataDirectory implements AutoCloseable {
         return new DataDirectory(directory, channel);
       }
       channel.close();
+    } catch (DataDirectoryException e) {
+      throw e;
     } catch (IOException e) {
       throw unusable(directory, file, e);
     }
@@ -144,18 +156,57 @@ final class DataDirectory implements AutoCloseable {
     peers.write(CheckedLines.format(remembered.stream().map(RememberedPeer::format).toList()));
   }
 
-  /** The stored keyring, if any. */
+  /** Whether keys were ever stored here, even if their files are damaged. */
+  boolean hasKeys() {
+    return Files.exists(keyring.path()) || Files.exists(keyFileHash.path());
+  }
+
+  /**
+   * The stored keyring; empty if it is missing or damaged.
+   *
+   * @throws DataDirectoryException if another user may have read or written it
+   */
   Optional<Keyring> keyring() throws IOException {
     byte[] content = read(keyring, SMALL_BYTES_MAX);
     if (content.length == 0) {
       return Optional.empty();
     }
+    requirePrivate(keyring.path());
     try {
       return Optional.of(KeyringFile.parse(new String(content, StandardCharsets.UTF_8)));
     } catch (IllegalArgumentException e) {
       keyring.keepDamaged(String.valueOf(e.getMessage()));
       return Optional.empty();
     }
+  }
+
+  /** The group is not tested, because Kubernetes opens all files of a volume to the pod's group. */
+  private void requirePrivate(Path file) throws IOException {
+    Set<PosixFilePermission> permissions = permissions(file);
+    if (permissions.contains(PosixFilePermission.OTHERS_READ)
+        || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
+      throw refused(file.getFileName() + " is open to all users: run chmod 600 on it");
+    }
+    UserPrincipal owner = Files.getOwner(file);
+    if (!owner.equals(processUser())) {
+      throw refused(file.getFileName() + " belongs to another user, " + owner.getName());
+    }
+  }
+
+  /** The owner of a new file: in a container, the user often has no name to look up. */
+  private UserPrincipal processUser() throws IOException {
+    Path probe = Files.createTempFile(directory, "owner", null);
+    try {
+      return Files.getOwner(probe);
+    } finally {
+      Files.delete(probe);
+    }
+  }
+
+  /** None on a file system without POSIX permissions. */
+  private static Set<PosixFilePermission> permissions(Path path) throws IOException {
+    PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
+    return view == null ? Set.of() : view.readAttributes().permissions();
   }
 
   /** The hash of the keys configured at the last start; empty if unknown. */
@@ -212,6 +263,16 @@ final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("could not release the lock on the data directory", e);
     }
+  }
+
+  /** The error for content that must not be trusted. */
+  DataDirectoryException refused(String problem) {
+    return refused(directory, problem);
+  }
+
+  private static DataDirectoryException refused(Path directory, String problem) {
+    return new DataDirectoryException(
+        "could not use data directory " + directory + ": " + problem, false);
   }
 
   private static DataDirectoryException inUse(Path directory) {

@@ -1,6 +1,7 @@
 package io.paceline.gossip.storage;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.host.DataDirectoryException;
 import io.paceline.gossip.serf.KeyManager;
 import io.paceline.gossip.wire.KeyFingerprint;
 import io.paceline.gossip.wire.Keyring;
@@ -19,9 +20,15 @@ import org.slf4j.LoggerFactory;
  * the stored one. The stored one includes later key rotations, so it is used unless the configured
  * keys have changed since the last start. A stored hash of the configured keys detects such a
  * change. The key file's modification time cannot: a container gets new files at every start.
+ *
+ * <p>If a damaged file leaves open which keyring is the later one, the node does not start. The
+ * other one may hold a key that was removed because it has leaked.
  */
 public final class StoredKeys implements KeyManager {
   private static final Logger LOG = LoggerFactory.getLogger(StoredKeys.class);
+
+  private static final String REMEDY =
+      ": configure the cluster's current keys, and delete keyring and key-file-hash";
 
   private final Keyring ring;
   private final String configuredHash; // empty if no keys are configured
@@ -41,24 +48,42 @@ public final class StoredKeys implements KeyManager {
    * @param configured the primary first; may be empty
    * @param directory null if nothing is stored
    * @return absent if there are no keys, so that nothing is encrypted
+   * @throws DataDirectoryException if the stored keys are needed and cannot be trusted
    */
   static Optional<StoredKeys> open(List<Bytes> configured, @Nullable DataDirectory directory)
       throws IOException {
-    Optional<Keyring> stored = directory == null ? Optional.empty() : directory.keyring();
     if (configured.isEmpty()) {
-      stored.ifPresent(ring -> logPrimary(ring, "from the data directory; none is configured"));
-      return stored.map(ring -> new StoredKeys(ring, "", directory));
+      if (directory == null || !directory.hasKeys()) {
+        return Optional.empty();
+      }
+      Keyring stored = storedRing(directory);
+      logPrimary(stored, "from the data directory; none is configured");
+      return Optional.of(new StoredKeys(stored, "", directory));
     }
     Keyring fresh = Keyring.of(configured);
     String hash = KeyFingerprint.of(fresh);
-    String lastHash = directory == null ? "" : directory.configuredKeysHash();
-    // without a hash, no keys were configured before or the file was damaged
-    boolean isChanged = !lastHash.isEmpty() && !lastHash.equals(hash);
-    Keyring ring = stored.isPresent() && !isChanged ? stored.get() : fresh;
+    Keyring ring = fresh;
+    boolean isChanged = false;
+    if (directory != null && directory.hasKeys()) {
+      String lastHash = directory.configuredKeysHash();
+      isChanged = !lastHash.isEmpty() && !lastHash.equals(hash);
+      ring = isChanged ? fresh : storedRing(directory);
+      if (lastHash.isEmpty() && !ring.keys().equals(fresh.keys())) {
+        throw directory.refused(
+            "keyring differs from the configured keys, and key-file-hash is missing or damaged"
+                + REMEDY);
+      }
+    }
     logPrimary(ring, origin(ring, fresh, isChanged));
     StoredKeys keys = new StoredKeys(ring, hash, directory);
     keys.storeAtStart();
     return Optional.of(keys);
+  }
+
+  private static Keyring storedRing(DataDirectory directory) throws IOException {
+    return directory
+        .keyring()
+        .orElseThrow(() -> directory.refused("keyring is missing or damaged" + REMEDY));
   }
 
   private static String origin(Keyring ring, Keyring configured, boolean isChanged) {

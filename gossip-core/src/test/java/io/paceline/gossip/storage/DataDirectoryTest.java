@@ -225,7 +225,7 @@ final class DataDirectoryTest {
     try (DataDirectory directory = DataDirectory.open(path())) {
       directory.writeEpoch(3);
       directory.writeRegistrations(List.of(instance("one")));
-      for (String name : List.of("epoch", "registrations", "peers", "keyring")) {
+      for (String name : List.of("epoch", "registrations", "peers")) {
         try (RandomAccessFile file = new RandomAccessFile(path().resolve(name).toFile(), "rw")) {
           file.setLength(10L << 30);
         }
@@ -234,7 +234,6 @@ final class DataDirectoryTest {
       assertThat(directory.epoch()).isEqualTo(3);
       assertThat(registrations(directory)).containsExactly(instance("one"));
       assertThat(directory.peers()).isEmpty();
-      assertThat(directory.keyring()).isEmpty();
       directory.writePeers(List.of());
       assertThat(path().resolve("peers")).hasSize(0);
     }
@@ -243,7 +242,7 @@ final class DataDirectoryTest {
   @Test
   void files_of_random_bytes_do_not_prevent_a_start() throws IOException {
     Files.createDirectories(path());
-    for (String name : List.of("epoch", "registrations", "peers", "keyring")) {
+    for (String name : List.of("epoch", "registrations", "peers")) {
       Files.write(
           path().resolve(name), "\u0000\u00ff{noise]\n\n x".getBytes(StandardCharsets.UTF_8));
     }
@@ -252,7 +251,6 @@ final class DataDirectoryTest {
       assertThat(directory.epoch()).isZero();
       assertThat(registrations(directory)).isEmpty();
       assertThat(directory.peers()).isEmpty();
-      assertThat(directory.keyring()).isEmpty();
     }
   }
 

@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.KeyFingerprint;
+import io.paceline.testing.Interop;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which keyring a node starts with, if the configured keys and the stored ones differ. */
 final class StoredKeysTest {
@@ -68,14 +74,48 @@ final class StoredKeysTest {
     assertThat(StoredKeys.open(List.of(), null)).isEmpty();
   }
 
-  /** Neither file prevents a start if a power failure has damaged it. */
-  @Test
-  void a_corrupt_file_falls_back_to_the_other_one() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20})
+  void a_damaged_keyring_does_not_bring_back_a_removed_key(int length) throws IOException {
     run(List.of(OLD), NEW);
-    Files.write(path.resolve("key-file-hash"), new byte[70]);
-    assertThat(run(List.of(OLD))).containsExactly(NEW);
-    Files.write(path.resolve("keyring"), new byte[70]);
-    assertThat(run(List.of(OLD))).containsExactly(OLD);
+    Path keyring = path.resolve("keyring");
+    Files.write(keyring, Arrays.copyOf(Files.readAllBytes(keyring), length));
+
+    assertThatThrownBy(() -> run(List.of(OLD))).hasMessageContaining("missing or damaged");
+    assertThatThrownBy(() -> run(List.of())).hasMessageContaining("missing or damaged");
+    Files.delete(keyring);
+    assertThatThrownBy(() -> run(List.of(OLD))).hasMessageContaining("missing or damaged");
+    assertThat(run(List.of(NEW))).as("a new key file").containsExactly(NEW);
+  }
+
+  @Test
+  void a_damaged_hash_does_not_hide_a_new_key_file() throws IOException {
+    run(List.of(OLD));
+    Files.write(path.resolve("key-file-hash"), new byte[0]);
+
+    assertThatThrownBy(() -> run(List.of(NEW))).hasMessageContaining("key-file-hash is missing");
+    assertThat(run(List.of(OLD))).as("both agree").containsExactly(OLD);
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void a_keyring_or_directory_that_is_open_to_all_users_is_rejected() throws IOException {
+    run(List.of(OLD), NEW);
+
+    Files.setPosixFilePermissions(
+        path.resolve("keyring"), PosixFilePermissions.fromString("rw----rw-"));
+    assertThatThrownBy(() -> run(List.of(OLD))).hasMessageContaining("keyring is open to all");
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwxrwx"));
+    assertThatThrownBy(() -> run(List.of(NEW))).hasMessageContaining("all users may write");
+  }
+
+  @Test
+  @Interop // only root can give a file away
+  void a_keyring_of_another_user_is_rejected() throws IOException {
+    run(List.of(OLD), NEW);
+    Files.setAttribute(path.resolve("keyring"), "unix:uid", 12_345);
+
+    assertThatThrownBy(() -> run(List.of(OLD))).hasMessageContaining("belongs to another user");
   }
 
   @Test
