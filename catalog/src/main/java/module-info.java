@@ -65,6 +65,8 @@ module io.paceline.catalog {
       io.paceline.gossip,
       io.paceline.http;
   exports io.paceline.validation to
+      io.paceline.resolver,
+      io.paceline,
       io.paceline.http,
       io.paceline.consul,
       io.paceline.dns,

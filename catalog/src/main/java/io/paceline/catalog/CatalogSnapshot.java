@@ -1,5 +1,6 @@
 package io.paceline.catalog;
 
+import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +79,7 @@ public interface CatalogSnapshot {
 
   /** A linked datacenter by its name. */
   default Optional<RemoteDatacenter> remote(String datacenter) {
-    return remotes().stream().filter(one -> one.name().equalsIgnoreCase(datacenter)).findFirst();
+    return remotes().stream().filter(one -> Names.equal(one.name(), datacenter)).findFirst();
   }
 
   /**

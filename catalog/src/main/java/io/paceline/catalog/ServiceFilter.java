@@ -1,5 +1,6 @@
 package io.paceline.catalog;
 
+import io.paceline.validation.Names;
 import java.util.function.Predicate;
 
 /** The filters of a lookup; combine them with {@link Predicate#and}. */
@@ -13,7 +14,7 @@ public final class ServiceFilter {
 
   private static boolean hasTag(ServiceEntry entry, String tag) {
     for (String each : entry.instance().tags()) { // no stream: this runs for each instance
-      if (tag.equalsIgnoreCase(each)) {
+      if (Names.equal(tag, each)) {
         return true;
       }
     }

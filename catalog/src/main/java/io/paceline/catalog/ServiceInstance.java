@@ -3,6 +3,7 @@ package io.paceline.catalog;
 import com.google.auto.value.AutoValue;
 import io.paceline.collect.OrderedMap;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,23 +112,23 @@ public abstract class ServiceInstance {
 
     /** 1 to 255 bytes without control characters. Does not change the id. */
     public Builder service(String value) {
-      return setService(Arguments.name("service name", value));
+      return setService(Names.require("service name", value));
     }
 
     /** 1 to 255 bytes without control characters; the service's name by default. */
     public Builder id(String value) {
-      return setId(Arguments.name("service id", value));
+      return setId(Names.require("service id", value));
     }
 
     /** Filled in on registration. An empty text clears it; an external node overrides it. */
     public Builder node(String value) {
       return setNode(
-          Arguments.unlessEmpty("node", value).map(name -> Arguments.name("node name", name)));
+          Arguments.unlessEmpty("node", value).map(name -> Names.require("node name", name)));
     }
 
     /** Places the instance on a node that runs no member, and adds that node to the catalog. */
     public Builder externalNode(NodeEntry value) {
-      Arguments.name("node name", value.name());
+      Names.require("node name", value.name());
       return setExternalNode(Optional.of(value));
     }
 

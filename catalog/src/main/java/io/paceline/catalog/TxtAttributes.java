@@ -1,11 +1,11 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.validation.Names;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -84,7 +84,7 @@ public abstract class TxtAttributes {
     Map<String, Attribute> unique = new LinkedHashMap<>();
     int bytes = 0;
     for (Attribute entry : entries) {
-      if (unique.putIfAbsent(lowerCase(entry.key()), entry) == null) {
+      if (unique.putIfAbsent(Names.lowerCase(entry.key()), entry) == null) {
         bytes += 1 + entry.key().length() + entry.value().map(v -> 1 + v.size()).orElse(0);
       }
     }
@@ -112,13 +112,13 @@ public abstract class TxtAttributes {
 
   /** Whether the key is there, with or without a value. */
   public boolean contains(String key) {
-    return entries().stream().anyMatch(e -> e.key().equalsIgnoreCase(key));
+    return entries().stream().anyMatch(e -> Names.equal(e.key(), key));
   }
 
   /** The value of a key as UTF-8 text; absent if the key is missing or has no value. */
   public Optional<String> text(String key) {
     return entries().stream()
-        .filter(e -> e.key().equalsIgnoreCase(key))
+        .filter(e -> Names.equal(e.key(), key))
         .findFirst()
         .flatMap(Attribute::value)
         .map(Bytes::utf8);
@@ -140,10 +140,6 @@ public abstract class TxtAttributes {
     string[key.length] = '=';
     value.copyTo(string, key.length + 1);
     return Bytes.wrap(string);
-  }
-
-  private static String lowerCase(String key) {
-    return key.toLowerCase(Locale.ROOT);
   }
 
   @Override

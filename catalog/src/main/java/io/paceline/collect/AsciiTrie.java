@@ -1,5 +1,6 @@
 package io.paceline.collect;
 
+import io.paceline.validation.Names;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ public final class AsciiTrie<V> {
     return (AsciiTrie<V>) EMPTY;
   }
 
-  /** The values, ordered by their names in {@link #lowerCase}. */
+  /** The values, ordered by their names in {@link Names#ORDER}. */
   public List<V> values() {
     return values;
   }
@@ -79,7 +80,7 @@ public final class AsciiTrie<V> {
   public AsciiTrie<V> with(String key, V value) {
     Leaf<V> leaf = new Leaf<>(hash(key), key, value, null);
     return new AsciiTrie<>(
-        root == null ? leaf : put(root, leaf, 0), sorted.with(lowerCase(key), value));
+        root == null ? leaf : put(root, leaf, 0), sorted.with(Names.lowerCase(key), value));
   }
 
   /** This map without a name; this same map if it does not have it. */
@@ -87,19 +88,7 @@ public final class AsciiTrie<V> {
     if (root == null || get(key) == null) {
       return this;
     }
-    return new AsciiTrie<>(remove(root, hash(key), key, 0), sorted.without(lowerCase(key)));
-  }
-
-  /** A name with its ASCII letters in lower case; the same object if they already are. */
-  public static String lowerCase(String name) {
-    char[] lowered = null;
-    for (int i = 0; i < name.length(); i++) {
-      if (lower(name.charAt(i)) != name.charAt(i)) {
-        lowered = lowered == null ? name.toCharArray() : lowered;
-        lowered[i] = lower(lowered[i]);
-      }
-    }
-    return lowered == null ? name : new String(lowered);
+    return new AsciiTrie<>(remove(root, hash(key), key, 0), sorted.without(Names.lowerCase(key)));
   }
 
   private static <V> Slot<V> put(Slot<V> slot, Leaf<V> leaf, int shift) {
@@ -138,7 +127,7 @@ public final class AsciiTrie<V> {
 
   private static <V> @Nullable Leaf<V> find(@Nullable Leaf<V> chain, int hash, String key) {
     for (Leaf<V> leaf = chain; leaf != null; leaf = leaf.next) {
-      if (leaf.hash == hash && sameName(leaf.key, key)) {
+      if (leaf.hash == hash && Names.equal(leaf.key, key)) {
         return leaf;
       }
     }
@@ -147,7 +136,9 @@ public final class AsciiTrie<V> {
 
   private static <V> @Nullable Leaf<V> unchained(Leaf<V> chain, String key) {
     Leaf<V> rest = chain.next == null ? null : unchained(chain.next, key);
-    return sameName(chain.key, key) ? rest : new Leaf<>(chain.hash, chain.key, chain.value, rest);
+    return Names.equal(chain.key, key)
+        ? rest
+        : new Leaf<>(chain.hash, chain.key, chain.value, rest);
   }
 
   private static int bit(int hash, int shift) {
@@ -183,26 +174,7 @@ public final class AsciiTrie<V> {
   }
 
   private static int hash(String key) {
-    int hash = 0;
-    for (int i = 0; i < key.length(); i++) {
-      hash = 31 * hash + lower(key.charAt(i));
-    }
+    int hash = Names.hash(key);
     return hash * 0x9e3779b1 ^ (hash >>> 15); // names often differ in a trailing digit only
-  }
-
-  private static boolean sameName(String a, String b) {
-    if (a.length() != b.length()) {
-      return false;
-    }
-    for (int i = 0; i < a.length(); i++) {
-      if (lower(a.charAt(i)) != lower(b.charAt(i))) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static char lower(char c) {
-    return c >= 'A' && c <= 'Z' ? (char) (c | 0x20) : c;
   }
 }

@@ -3,7 +3,6 @@ package io.paceline.validation;
 import static java.util.Objects.requireNonNull;
 
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import java.util.Optional;
  * return the value to store.
  */
 public final class Arguments {
-  private static final int NAME_BYTES_MAX = 255;
 
   private Arguments() {}
 
@@ -51,21 +49,6 @@ public final class Arguments {
           what + " (" + address.getHostString() + ") cannot be resolved");
     }
     return address;
-  }
-
-  /** A name of 1 to 255 bytes without control characters. */
-  public static String name(String what, String name) {
-    int bytes = requireNonNull(name, what).getBytes(StandardCharsets.UTF_8).length;
-    if (bytes == 0 || bytes > NAME_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          what + " must have 1 to " + NAME_BYTES_MAX + " bytes, has " + bytes);
-    }
-    for (int i = 0; i < name.length(); i++) {
-      if (Character.isISOControl(name.charAt(i))) {
-        throw new IllegalArgumentException(what + " must not contain control characters");
-      }
-    }
-    return name;
   }
 
   /** The text, unless it is empty. */

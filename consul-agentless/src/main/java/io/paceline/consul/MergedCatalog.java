@@ -28,6 +28,7 @@ import io.paceline.consul.read.ConsulNames;
 import io.paceline.consul.read.NameList;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.consul.status.ClusterMember.Status;
+import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -103,7 +104,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private Collection<NodeEntry> ourNodes = List.of();
   private Collection<NodeEntry> theirNodes = List.of();
-  private final Map<String, ServiceView> unshared = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Map<String, ServiceView> unshared = new TreeMap<>(Names.ORDER);
   private final Map<String, NodeEntry> registered = new HashMap<>(); // by member
   private Set<String> listed = Set.of();
   private Set<String> gone = Set.of();
@@ -232,7 +233,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private void merge() {
     CatalogSnapshot ours = gossip.snapshot();
     CatalogSnapshot theirs = consul.snapshot();
-    Set<String> now = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    Set<String> now = new TreeSet<>(Names.ORDER);
     ours.services().forEach(view -> now.add(view.service()));
     theirs.services().forEach(view -> now.add(view.service()));
     listed.stream().filter(service -> !now.contains(service)).forEach(this::forget);
@@ -396,9 +397,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       if (theirs.node(name).isPresent()) {
         return theirs.nodeFreshness(name);
       }
-      return name.equalsIgnoreCase(self) && node(name).isPresent()
-          ? Freshness.CURRENT
-          : freshness();
+      return Names.equal(name, self) && node(name).isPresent() ? Freshness.CURRENT : freshness();
     }
 
     @Override

@@ -10,7 +10,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.Suspicion;
-import io.paceline.dns.records.Labels;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -65,7 +65,7 @@ public final class FixedCatalog implements ServiceCatalog {
   }
 
   private static <T> Map<String, T> ordered() {
-    return new TreeMap<>(Comparator.comparing(Labels::lowerCase));
+    return new TreeMap<>(Comparator.comparing(Names::lowerCase));
   }
 
   private static <T> Map<String, T> copy(Map<String, T> map) {

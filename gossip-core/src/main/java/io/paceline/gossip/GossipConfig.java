@@ -22,6 +22,7 @@ import io.paceline.gossip.wire.KeyringFile;
 import io.paceline.gossip.wire.WireLimits;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.Names;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -218,7 +219,7 @@ public abstract class GossipConfig {
   // ---- the rules ----
 
   private void check() {
-    Arguments.name("node name", name());
+    Names.requireMember("node name", name());
     Arguments.resolved("bind address", bind());
     seeds().forEach(seed -> HostAndPort.parse(seed, DEFAULT_PORT));
     requireTags(tags());

@@ -18,6 +18,7 @@ import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.Members;
+import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -119,7 +120,7 @@ public final class MemberServiceCatalog implements ServiceCatalog {
 
     @Override
     public ServiceView service(String name) {
-      return name.equalsIgnoreCase(SERVICE) ? view() : registered.service(name);
+      return Names.equal(name, SERVICE) ? view() : registered.service(name);
     }
 
     @Override

@@ -6,12 +6,12 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.SelectionContext;
 import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.validation.Names;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Makes {@link InetAddress} resolve the services of a catalog until this resolver is closed:
@@ -70,7 +70,7 @@ public final class CatalogResolver implements AutoCloseable {
 
     /** Adds a domain, such as {@code paceline} or {@code service.consul}. */
     public Builder domain(String name) {
-      String bare = name.toLowerCase(Locale.ROOT);
+      String bare = Names.lowerCase(name);
       if (bare.isEmpty() || bare.startsWith(".") || bare.endsWith(".")) {
         throw new IllegalArgumentException(
             "domain \"" + name + "\" must not be empty, or begin or end with a dot");

@@ -8,7 +8,7 @@ import io.paceline.catalog.selection.SelectionContext;
 import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.selection.ServiceChoosers;
-import java.util.Locale;
+import io.paceline.validation.Names;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -83,9 +83,7 @@ final class ServedDomain {
     int end = host.endsWith(".") ? host.length() - 1 : host.length();
     int dot = end - name.length() - 1;
     boolean inside =
-        dot > 0
-            && host.charAt(dot) == '.'
-            && host.substring(dot + 1, end).toLowerCase(Locale.ROOT).equals(name);
+        dot > 0 && host.charAt(dot) == '.' && Names.equal(host.substring(dot + 1, end), name);
     return inside ? host.substring(0, dot) : "";
   }
 }

@@ -14,6 +14,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.probe.CheckSource;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -115,7 +116,7 @@ final class AliasChecks {
   }
 
   private boolean isLocal(CheckSource.Alias alias) {
-    return alias.node().isEmpty() || alias.node().equalsIgnoreCase(nodeName);
+    return alias.node().isEmpty() || Names.equal(alias.node(), nodeName);
   }
 
   /** Without the alias check itself, which would keep itself critical. */
@@ -141,7 +142,7 @@ final class AliasChecks {
         snapshot.services().stream()
             .flatMap(view -> view.entries().stream())
             .map(ServiceEntry::instance)
-            .filter(instance -> instance.node().orElseThrow().equalsIgnoreCase(node));
+            .filter(instance -> Names.equal(instance.node().orElseThrow(), node));
     return id.isEmpty()
         ? snapshot
             .node(node)

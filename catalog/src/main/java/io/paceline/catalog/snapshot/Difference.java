@@ -3,8 +3,8 @@ package io.paceline.catalog.snapshot;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
-import io.paceline.collect.AsciiTrie;
 import io.paceline.collect.SortedTree;
+import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -28,14 +28,13 @@ public record Difference<T>(@Nullable T before, @Nullable T after) {
   /** The differences between the nodes of two snapshots. */
   public static List<Difference<NodeEntry>> ofNodes(
       Collection<NodeEntry> before, Collection<NodeEntry> after) {
-    return between(before, after, Comparator.comparing(node -> AsciiTrie.lowerCase(node.name())));
+    return between(before, after, Comparator.comparing(node -> Names.lowerCase(node.name())));
   }
 
   /** The differences between the services of two snapshots. */
   public static List<Difference<ServiceView>> ofServices(
       Collection<ServiceView> before, Collection<ServiceView> after) {
-    return between(
-        before, after, Comparator.comparing(view -> AsciiTrie.lowerCase(view.service())));
+    return between(before, after, Comparator.comparing(view -> Names.lowerCase(view.service())));
   }
 
   /** The differences between the instances of two snapshots, service by service. */

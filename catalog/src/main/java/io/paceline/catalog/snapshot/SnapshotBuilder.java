@@ -9,6 +9,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.collect.AsciiTrie;
 import io.paceline.collect.SortedTree;
+import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class SnapshotBuilder {
     }
   }
 
-  private final Map<String, Pending> pending = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Map<String, Pending> pending = new TreeMap<>(Names.ORDER);
   private PersistentSnapshot last = PersistentSnapshot.EMPTY;
   private AsciiTrie<NodeEntry> nodes = AsciiTrie.empty();
   private Freshness freshness = Freshness.CURRENT;
@@ -73,6 +74,11 @@ public final class SnapshotBuilder {
   public void resetFreshness(String service) {
     exceptions = exceptions.without(service);
     pending(service);
+  }
+
+  /** The node of this name, after all changes so far. */
+  public Optional<NodeEntry> node(String name) {
+    return Optional.ofNullable(nodes.get(name));
   }
 
   /** Adds or updates a node. The caller must update the entries that refer to it. */
@@ -133,7 +139,7 @@ public final class SnapshotBuilder {
 
   /** The services of a snapshot, with one view added or replaced. */
   public static List<ServiceView> servicesWith(CatalogSnapshot snapshot, ServiceView view) {
-    Function<ServiceView, String> key = service -> AsciiTrie.lowerCase(service.service());
+    Function<ServiceView, String> key = service -> Names.lowerCase(service.service());
     return SortedTree.of(snapshot.services(), key).with(key.apply(view), view).values();
   }
 

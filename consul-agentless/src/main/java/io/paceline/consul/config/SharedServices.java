@@ -1,7 +1,7 @@
 package io.paceline.consul.config;
 
+import io.paceline.validation.Names;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The names of the services that gossip and Consul share. Their instances are merged into one view,
@@ -40,7 +40,7 @@ public final class SharedServices {
       throw new IllegalArgumentException(
           "shared service (\"" + name + "\") must be a name, a prefix that ends in *, or *");
     }
-    String lowerCase = name.toLowerCase(Locale.ROOT);
+    String lowerCase = Names.lowerCase(name);
     if (lowerCase.equals(SERVERS)) {
       throw new IllegalArgumentException(
           "service \"" + name + "\" cannot be shared: clients find Consul's servers by it");
@@ -55,14 +55,8 @@ public final class SharedServices {
 
   /** Whether the service of this name is shared. */
   public boolean contains(String service) {
-    String name = service.toLowerCase(Locale.ROOT);
-    return !name.equals(SERVERS) && names.stream().anyMatch(shared -> matches(shared, name));
-  }
-
-  private static boolean matches(String shared, String name) {
-    return shared.endsWith("*")
-        ? name.startsWith(shared.substring(0, shared.length() - 1))
-        : name.equals(shared);
+    String name = Names.lowerCase(service);
+    return !name.equals(SERVERS) && names.stream().anyMatch(shared -> Names.matches(shared, name));
   }
 
   /** The names as they were given, in lower case. */

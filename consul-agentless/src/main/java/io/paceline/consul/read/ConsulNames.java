@@ -1,8 +1,8 @@
 package io.paceline.consul.read;
 
 import io.paceline.consul.config.ServiceNameStore;
+import io.paceline.validation.Names;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -36,7 +36,7 @@ public final class ConsulNames {
 
   /** Whether Consul is known to have this name, or to have had it. */
   public synchronized boolean contains(String service) {
-    return names.contains(service.toLowerCase(Locale.ROOT));
+    return names.contains(Names.lowerCase(service));
   }
 
   /** Whether all of Consul's service names are known. */
@@ -46,7 +46,7 @@ public final class ConsulNames {
 
   /** Consul has a service of this name. */
   public synchronized void add(String service) {
-    names.add(service.toLowerCase(Locale.ROOT));
+    names.add(Names.lowerCase(service));
   }
 
   /** The names of all services that Consul has now, in lower case; called by one thread. */

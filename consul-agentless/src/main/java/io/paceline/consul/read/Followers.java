@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
-import io.paceline.collect.AsciiTrie;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.LoggingScheduler;
@@ -17,6 +16,7 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.client.WireRequest;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.read.QueryFollower.State;
+import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -135,7 +135,7 @@ public final class Followers implements AutoCloseable {
   }
 
   private static String key(String service) {
-    return service.equals(ServiceCatalog.LISTS) ? ALL : AsciiTrie.lowerCase(service);
+    return service.equals(ServiceCatalog.LISTS) ? ALL : Names.lowerCase(service);
   }
 
   private synchronized void reconcile() {

@@ -3,7 +3,6 @@ package io.paceline.consul.read;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.gson.JsonObject;
-import io.paceline.collect.AsciiTrie;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.Backoff;
@@ -15,6 +14,7 @@ import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -88,7 +88,7 @@ public final class NameList implements AutoCloseable {
     if (!(response.json() instanceof JsonObject list)) {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response is not a list of services");
     }
-    Set<String> listed = list.keySet().stream().map(AsciiTrie::lowerCase).collect(toSet());
+    Set<String> listed = list.keySet().stream().map(Names::lowerCase).collect(toSet());
     listed.forEach(names::add);
     if (!hasToken && response.headers().defaultDeny()) {
       warn("ACLs deny by default and may hide services; configure a token");

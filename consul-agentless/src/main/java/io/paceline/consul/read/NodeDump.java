@@ -20,6 +20,7 @@ import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.mapping.HealthAnswer;
 import io.paceline.consul.mapping.ServiceMeta;
+import io.paceline.validation.Names;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -28,7 +29,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -149,7 +149,7 @@ final class NodeDump {
 
     /** Consul matches names and IDs in any letter case. */
     private static String key(String text) {
-      return text.toLowerCase(Locale.ROOT);
+      return Names.lowerCase(text);
     }
 
     void addEntries() {

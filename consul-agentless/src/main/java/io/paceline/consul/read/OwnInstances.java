@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.register.OwnNode;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ public record OwnInstances(OwnNode node, Map<String, ServiceInstance> wanted) {
       return Optional.of(copy);
     }
     ServiceInstance local = wanted.get(copy.instance().id());
-    if (local == null || !local.service().equalsIgnoreCase(copy.instance().service())) {
+    if (local == null || !Names.equal(local.service(), copy.instance().service())) {
       return Optional.empty();
     }
     List<CheckReport> checks = new ArrayList<>();

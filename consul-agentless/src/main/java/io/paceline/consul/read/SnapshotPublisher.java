@@ -10,8 +10,8 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.catalog.watch.CatalogWatches;
-import io.paceline.collect.AsciiTrie;
 import io.paceline.consul.read.CatalogPart.Result;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -80,7 +80,7 @@ public final class SnapshotPublisher {
     own = now;
     Collection<String> changed =
         before == null || now == null ? services.keySet() : now.changedSince(before);
-    changed.forEach(service -> showService(AsciiTrie.lowerCase(service)));
+    changed.forEach(service -> showService(Names.lowerCase(service)));
     publish();
   }
 
@@ -103,7 +103,7 @@ public final class SnapshotPublisher {
     services =
         results.stream()
             .flatMap(result -> result.entries().stream())
-            .collect(groupingBy(entry -> AsciiTrie.lowerCase(entry.instance().service())));
+            .collect(groupingBy(entry -> Names.lowerCase(entry.instance().service())));
     before.keySet().stream().filter(name -> !services.containsKey(name)).forEach(this::showService);
     services.forEach(
         (name, entries) -> {

@@ -1,6 +1,7 @@
 package io.paceline.http.access;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -62,20 +63,12 @@ public abstract class Rights {
 
   /** Whether the instances of this service may be changed. Names ignore the case of ASCII. */
   public boolean covers(String service) {
-    return operate() || services().stream().anyMatch(granted -> matches(granted, service));
+    return operate() || services().stream().anyMatch(granted -> Names.matches(granted, service));
   }
 
   /** Whether every service is covered, as a change of a whole node requires. */
   public boolean coversAllServices() {
     return operate() || services().contains(ALL);
-  }
-
-  private static boolean matches(String granted, String service) {
-    boolean prefix = granted.endsWith(ALL);
-    int length = granted.length() - (prefix ? 1 : 0);
-    return (prefix || service.length() == length)
-        && service.regionMatches(true, 0, granted, 0, length)
-        && service.chars().limit(length).allMatch(c -> c < 0x80); // U+017F would match "s"
   }
 
   /** The text form. */

@@ -21,6 +21,7 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.validation.Names;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -108,7 +109,7 @@ public final class AgentServiceApi {
   HttpReply byName(HttpCall call) {
     String name = named(call, "service Name");
     List<ServiceInstance> found =
-        agent.registrations().stream().filter(s -> s.service().equalsIgnoreCase(name)).toList();
+        agent.registrations().stream().filter(s -> Names.equal(s.service(), name)).toList();
     return reply(
         call,
         found,

@@ -18,6 +18,7 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,7 +93,7 @@ public final class CatalogApi {
       CatalogRead.requireCurrent(agent.catalog().sourceFreshness());
     }
     CatalogRead.requireCurrent(agent.catalog().remotesFreshness());
-    TreeSet<String> others = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    TreeSet<String> others = new TreeSet<>(Names.ORDER);
     others.addAll(agent.poolDatacenters().of(agent.catalog()));
     others.remove(agent.datacenter());
     List<String> ordered = new ArrayList<>(others);
@@ -119,7 +120,7 @@ public final class CatalogApi {
   /** Names and the tags that any of the instances has. */
   HttpReply services(HttpCall call) {
     CatalogRead read = new CatalogRead(call, agent);
-    Map<String, TreeSet<String>> tagsByService = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    Map<String, TreeSet<String>> tagsByService = new TreeMap<>(Names.ORDER);
     Predicate<ServiceEntry> filter = ConsulFilters.of(call, ConsulFilters.CATALOG_SERVICE);
     for (ServiceEntry entry : read.everything().stream().filter(filter).toList()) {
       tagsByService

@@ -18,6 +18,7 @@ import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -113,7 +114,7 @@ public final class CatalogRead {
   }
 
   public boolean admits(NodeEntry node) {
-    return node.datacenter().equalsIgnoreCase(datacenter) && matches(node);
+    return Names.equal(node.datacenter(), datacenter) && matches(node);
   }
 
   private boolean matches(NodeEntry node) {
@@ -248,7 +249,7 @@ public final class CatalogRead {
     Freshness all = Freshness.CURRENT;
     for (String service : call.parameters("service")) {
       Freshness freshness = catalog.service(service).freshness();
-      if (shown.stream().noneMatch(entry -> entry.instance().service().equals(service))) {
+      if (shown.stream().noneMatch(entry -> Names.equal(entry.instance().service(), service))) {
         requireCurrent(freshness);
       }
       all = all.and(freshness);

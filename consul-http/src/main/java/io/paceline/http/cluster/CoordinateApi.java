@@ -22,6 +22,7 @@ import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.validation.Names;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,7 @@ public final class CoordinateApi {
     members.forEach((name, at) -> shown.put(name, Coord.of(at)));
     shown.keySet().removeIf(name -> read.catalog().node(name).filter(read::admits).isEmpty());
     if (!call.rest().isEmpty()) {
-      shown.keySet().removeIf(name -> !name.equalsIgnoreCase(call.rest()));
+      shown.keySet().removeIf(name -> !Names.equal(name, call.rest()));
       if (shown.isEmpty()) {
         throw new HttpProblem(404, "no coordinate is known for node \"" + call.rest() + '"');
       }

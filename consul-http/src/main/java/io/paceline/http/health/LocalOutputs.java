@@ -4,6 +4,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.validation.Names;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,7 @@ import java.util.TreeMap;
 final class LocalOutputs {
   private final String self;
   private final List<ServiceInstance> registrations;
-  private final Map<String, Map<String, List<CheckReport>>> byService =
-      new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Map<String, Map<String, List<CheckReport>>> byService = new TreeMap<>(Names.ORDER);
 
   LocalOutputs(String self, List<ServiceInstance> registrations) {
     this.self = self;

@@ -5,6 +5,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
+import io.paceline.validation.Names;
 import java.util.Optional;
 
 /**
@@ -52,7 +53,7 @@ public final class Datacenters {
   }
 
   private static boolean isInPool(String name, LocalAgent agent, CatalogSnapshot catalog) {
-    return agent.poolDatacenters().of(catalog).stream().anyMatch(name::equalsIgnoreCase);
+    return agent.poolDatacenters().of(catalog).stream().anyMatch(each -> Names.equal(each, name));
   }
 
   /** Rejects a write to another datacenter than the agent's. */
@@ -67,7 +68,7 @@ public final class Datacenters {
   }
 
   private static boolean isLocal(String name, LocalAgent agent) {
-    return name.isEmpty() || name.equalsIgnoreCase(agent.datacenter());
+    return name.isEmpty() || Names.equal(name, agent.datacenter());
   }
 
   private static HttpProblem noPath() {

@@ -11,6 +11,7 @@ import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.Ignored;
 import io.paceline.consul.json.SessionJson;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.validation.Names;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +41,7 @@ public final class SessionNode {
 
   /** Consul's name for a node that a client names. */
   String nameInConsul(String node) {
-    return node.equalsIgnoreCase(config.member()) ? config.node() : node;
+    return Names.equal(node, config.member()) ? config.node() : node;
   }
 
   /**
@@ -51,7 +52,7 @@ public final class SessionNode {
     JsonObject session = body.isEmpty() ? new JsonObject() : ConsulJson.parseRequest(body);
     Fields fields = ConsulJson.readRequest(session, Fields.class);
     String named = fields.node();
-    if (!named.isEmpty() && !nameInConsul(named).equalsIgnoreCase(config.node())) {
+    if (!named.isEmpty() && !Names.equal(nameInConsul(named), config.node())) {
       return CompletableFuture.completedFuture(body);
     }
     replace(session, "Node", new JsonPrimitive(config.node()));
@@ -79,7 +80,7 @@ public final class SessionNode {
   }
 
   private void replaceSerfHealth(JsonObject session, Fields fields) {
-    if (session.keySet().stream().noneMatch("NodeChecks"::equalsIgnoreCase)) {
+    if (session.keySet().stream().noneMatch(key -> Names.equal(key, "NodeChecks"))) {
       replace(session, "NodeChecks", withLiveness(List.of(SERF_HEALTH)));
     } else if (fields.nodeChecks().contains(SERF_HEALTH)) {
       replace(session, "NodeChecks", withLiveness(fields.nodeChecks()));
@@ -97,7 +98,7 @@ public final class SessionNode {
   }
 
   private static void replace(JsonObject session, String name, JsonElement value) {
-    session.keySet().removeIf(name::equalsIgnoreCase);
+    session.keySet().removeIf(key -> Names.equal(key, name));
     session.add(name, value);
   }
 

@@ -21,6 +21,7 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
+import io.paceline.validation.Names;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -146,10 +147,10 @@ public final class CatalogWriteApi {
     if (name.isEmpty()) {
       throw new HttpProblem(500, "Must provide node"); // Consul's status and message
     }
-    if (name.equalsIgnoreCase(agent.name())) {
+    if (Names.equal(name, agent.name())) {
       return agent.name();
     }
-    if (agent.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(name))) {
+    if (agent.members().stream().anyMatch(member -> Names.equal(member.name(), name))) {
       throw new HttpProblem(
           CONFLICT, "node \"" + name + "\" and its services are written by its own agent only");
     }

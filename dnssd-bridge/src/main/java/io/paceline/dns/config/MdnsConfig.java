@@ -2,9 +2,9 @@ package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.Names;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -123,7 +123,7 @@ public abstract class MdnsConfig {
       otherLinks(List.copyOf(otherLinks()));
       publish(List.copyOf(publish()));
       proxy(List.copyOf(proxy()));
-      browse(browse().stream().map(type -> type.toLowerCase(Locale.ROOT)).distinct().toList());
+      browse(browse().stream().map(Names::lowerCase).distinct().toList());
 
       MdnsConfig config = autoBuild();
       requireUnicast(config.address());

@@ -1,8 +1,8 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.dns.records.Labels;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ public abstract class TtlConfig {
 
   /** The TTL of one service, by its exact name or else by the longest prefix. */
   public Duration service(String service) {
-    String name = Labels.lowerCase(service);
+    String name = Names.lowerCase(service);
     Duration best = services().get(name);
     if (best != null) {
       return best;
@@ -102,7 +102,7 @@ public abstract class TtlConfig {
           "service of a TTL",
           "\"" + value + "\"",
           "have * at its end only");
-      return Labels.lowerCase(value);
+      return Names.lowerCase(value);
     }
 
     /** RFC 2181 section 8: a TTL has 31 bits. */

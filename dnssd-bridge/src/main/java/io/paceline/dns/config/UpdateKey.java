@@ -1,9 +1,9 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
-import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.Names;
 import java.util.List;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
@@ -46,7 +46,7 @@ public abstract class UpdateKey {
       return new AutoValue_UpdateKey(
           Name.fromString(name, Name.root).canonicalize().toString(true),
           new SecretKeySpec(secret, "HmacSHA256"),
-          services.stream().map(Labels::lowerCase).toList());
+          services.stream().map(Names::lowerCase).toList());
     } catch (TextParseException e) {
       throw new IllegalArgumentException("key name (" + name + ") must be a domain name", e);
     }

@@ -9,12 +9,12 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.hash.RendezvousRank;
+import io.paceline.validation.Names;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -54,7 +54,7 @@ public final class ImportCandidates {
 
   /** Notes that a host name on the link is a member's. */
   void addMemberHost(String host) {
-    memberHosts.add(host.toLowerCase(Locale.ROOT));
+    memberHosts.add(Names.lowerCase(host));
     if (memberHosts.size() > MEMBER_HOSTS_MAX) {
       memberHosts.remove(memberHosts.iterator().next());
     }
@@ -95,7 +95,7 @@ public final class ImportCandidates {
 
   private static Set<String> defaultHosts(CatalogSnapshot catalog) {
     return catalog.nodes().stream()
-        .map(each -> Publications.defaultHost(each.name()).toLowerCase(Locale.ROOT) + ".local.")
+        .map(each -> Names.lowerCase(Publications.defaultHost(each.name())) + ".local.")
         .collect(Collectors.toSet());
   }
 
@@ -142,6 +142,6 @@ public final class ImportCandidates {
 
   private static boolean hasSameAddress(ServiceEntry entry, DiscoveredInstance instance) {
     return instance.address().equals(NetUtil.createInetAddressFromIpAddressString(entry.address()))
-        || instance.host().equalsIgnoreCase(entry.address() + ".");
+        || Names.equal(instance.host(), entry.address() + ".");
   }
 }

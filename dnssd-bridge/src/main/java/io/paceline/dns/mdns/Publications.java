@@ -17,6 +17,7 @@ import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
 import io.paceline.dns.records.SrvRecords;
 import io.paceline.dns.records.TxtRecords;
+import io.paceline.validation.Names;
 import java.net.InetAddress;
 import java.text.Normalizer;
 import java.util.LinkedHashMap;
@@ -156,7 +157,7 @@ final class Publications {
 
   private void addInstance(ServiceEntry entry, String label) {
     ServiceInstance instance = entry.instance();
-    String service = Labels.lowerCase(instance.service());
+    String service = Names.lowerCase(instance.service());
     require(instances.size() < INSTANCES_MAX, "the link has " + INSTANCES_MAX + " instances");
     require(TYPE_LABEL.matcher(service).matches(), "its service name is no valid service type");
     require(instance.port() != 0, "it has no port");

@@ -4,6 +4,7 @@ import static io.paceline.catalog.snapshot.MirroredInstances.isMirrored;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.validation.Names;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -61,7 +62,7 @@ public final class InstanceName {
   }
 
   private static String key(ServiceEntry entry, String name) {
-    return Labels.lowerCase(name) + "." + entry.instance().transport().label();
+    return Names.lowerCase(name) + "." + entry.instance().transport().label();
   }
 
   /** The name that an instance gets if it is unique and short enough. */

@@ -80,30 +80,4 @@ public final class Labels {
     }
     return result;
   }
-
-  /** Whether two texts are equal, ignoring ASCII case (RFC 4343). */
-  public static boolean same(String one, String other) {
-    if (one.length() != other.length()) {
-      return false;
-    }
-    for (int i = 0; i < one.length(); i++) {
-      if (lowerCase(one.charAt(i)) != lowerCase(other.charAt(i))) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** The letters A to Z in lower case, all else as it is. */
-  public static String lowerCase(String text) {
-    char[] chars = text.toCharArray();
-    for (int i = 0; i < chars.length; i++) {
-      chars[i] = lowerCase(chars[i]);
-    }
-    return new String(chars);
-  }
-
-  private static char lowerCase(char c) {
-    return c >= 'A' && c <= 'Z' ? (char) (c + ('a' - 'A')) : c;
-  }
 }

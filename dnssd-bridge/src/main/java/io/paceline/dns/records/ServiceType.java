@@ -1,6 +1,7 @@
 package io.paceline.dns.records;
 
 import io.paceline.catalog.Transport;
+import io.paceline.validation.Names;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
@@ -18,7 +19,7 @@ public record ServiceType(String service, Transport transport) {
   /** Reads two labels; null if they are no service type. */
   public static @Nullable ServiceType parse(String service, String transport) {
     Transport parsed =
-        switch (Labels.lowerCase(transport)) {
+        switch (Names.lowerCase(transport)) {
           case "_tcp" -> Transport.TCP;
           case "_udp" -> Transport.UDP;
           default -> null;

@@ -3,6 +3,7 @@ package io.paceline.dns.records;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.TxtAttributes.Attribute;
+import io.paceline.validation.Names;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class TxtRecords {
   }
 
   private static List<Bytes> strings(String key, String value) {
-    boolean verbatim = Labels.lowerCase(key).startsWith(VERBATIM_PREFIX);
+    boolean verbatim = Names.lowerCase(key).startsWith(VERBATIM_PREFIX);
     String text = verbatim ? value : quoted(key) + "=" + value;
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     List<Bytes> strings = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.paceline.dns.records;
 import io.netty.util.NetUtil;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TaggedAddress;
+import io.paceline.validation.Names;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -106,6 +107,6 @@ public final class UpdateMeta {
   }
 
   private static String ttlKey(int type) {
-    return TTL_PREFIX + Labels.lowerCase(Type.string(type));
+    return TTL_PREFIX + Names.lowerCase(Type.string(type));
   }
 }

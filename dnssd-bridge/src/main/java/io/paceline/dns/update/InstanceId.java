@@ -3,6 +3,7 @@ package io.paceline.dns.update;
 import io.paceline.dns.records.InstanceName;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
+import io.paceline.validation.Names;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
@@ -40,14 +41,14 @@ record InstanceId(String label, ServiceType type) {
         size < 2 ? null : ServiceType.parse(labels.get(size - 2), labels.get(size - 1));
     return type != null
             && ServiceType.UPDATABLE.matcher(type.service()).matches()
-            && !Labels.same(type.service(), "dns-sd")
+            && !Names.equal(type.service(), "dns-sd")
         ? type
         : null;
   }
 
   /** The id in the registry. It is in lower case, because DNS ignores case. */
   String text() {
-    return Labels.lowerCase(label + "._" + type.service() + "._" + type.transport().label());
+    return Names.lowerCase(label + "._" + type.service() + "._" + type.transport().label());
   }
 
   /** The name in a domain; null if it would be too long. */

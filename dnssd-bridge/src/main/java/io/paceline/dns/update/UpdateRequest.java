@@ -7,6 +7,7 @@ import io.paceline.dns.config.UpdateKey;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
 import io.paceline.dns.zone.DnsResponder;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -106,7 +107,7 @@ record UpdateRequest(
 
   /** Whether a key may change the instances of a type. */
   static boolean permits(UpdateKey key, ServiceType type) {
-    String service = Labels.lowerCase(type.service());
+    String service = Names.lowerCase(type.service());
     return key.services().stream()
         .anyMatch(
             s -> s.endsWith("*") ? service.startsWith(s.replace("*", "")) : service.equals(s));

@@ -7,6 +7,7 @@ import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.ServiceType;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -164,7 +165,7 @@ final class UpdateTransaction {
     Name name = update.getName();
     List<String> labels = Labels.before(name, domain);
     boolean subtype =
-        labels.size() == 4 && labels.get(0).matches("_.+") && Labels.same(labels.get(1), "_sub");
+        labels.size() == 4 && labels.get(0).matches("_.+") && Names.equal(labels.get(1), "_sub");
     boolean valid = InstanceId.typeOf(name, domain) != null && (subtype || labels.size() == 2);
     require(valid, Rcode.REFUSED, update, "is not at a service type or at _TAG._sub below one");
     Name type = subtype ? new Name(name, 2) : name;

@@ -14,6 +14,7 @@ import io.paceline.dns.records.ServiceType;
 import io.paceline.dns.records.SrvRecords;
 import io.paceline.dns.records.TxtRecords;
 import io.paceline.dns.records.UpdateMeta;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -58,14 +59,14 @@ final class BrowsingZone implements Zone {
   public @Nullable NameRecords find(Lookup lookup) {
     List<String> labels = lookup.labels();
     int size = labels.size();
-    String last = Labels.lowerCase(labels.get(size - 1));
+    String last = Names.lowerCase(labels.get(size - 1));
     if (!last.equals("_tcp") && !last.equals("_udp")) {
       return host(lookup);
     }
     if (size == 1) {
       return NameRecords.NONE;
     }
-    if (last.equals("_udp") && Labels.same(labels.get(size - 2), DNS_SD)) {
+    if (last.equals("_udp") && Names.equal(labels.get(size - 2), DNS_SD)) {
       return size > 3 ? null : meta(size == 2 ? "" : labels.get(0), lookup);
     }
     ServiceType type = ServiceType.parse(labels.get(size - 2), last);
@@ -97,7 +98,7 @@ final class BrowsingZone implements Zone {
 
   /** Below {@code _dns-sd._udp}: all types (section 9), and the domains to use (section 11). */
   private @Nullable NameRecords meta(String label, Lookup lookup) {
-    return switch (Labels.lowerCase(label)) {
+    return switch (Names.lowerCase(label)) {
       case "" -> NameRecords.NONE;
       case "_services" -> types(lookup);
       case "b", "db", "r", "dr", "lb" ->
@@ -135,7 +136,7 @@ final class BrowsingZone implements Zone {
       case 2 -> pointers(type, lookup, entry -> true);
       case 3 -> instance(labels.get(0), type, lookup);
       case 4 ->
-          Labels.same(labels.get(1), SUBTYPE)
+          Names.equal(labels.get(1), SUBTYPE)
               ? pointers(type, lookup, entry -> hasSubtype(entry, labels.get(0)))
               : null;
       default -> null;
@@ -220,7 +221,7 @@ final class BrowsingZone implements Zone {
       }
     }
     boolean aboveSubtypes =
-        Labels.same(label, SUBTYPE)
+        Names.equal(label, SUBTYPE)
             && instances.keySet().stream().anyMatch(e -> !e.instance().tags().isEmpty());
     return aboveSubtypes ? NameRecords.NONE : null;
   }
@@ -229,7 +230,7 @@ final class BrowsingZone implements Zone {
   private static boolean hasSubtype(ServiceEntry entry, String label) {
     String tag = label.startsWith("_") ? label.substring(1) : label;
     return entry.instance().tags().stream()
-        .anyMatch(each -> Labels.same(each, tag) || Labels.same(each, label));
+        .anyMatch(each -> Names.equal(each, tag) || Names.equal(each, label));
   }
 
   private static Record pointer(Name owner, long ttl, Name target) {

@@ -9,8 +9,8 @@ import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.collect.SortedTree;
 import io.paceline.dns.records.IpAddress;
-import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.UpdateMeta;
+import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -33,12 +33,12 @@ final class CatalogIndex {
   private static final class Indexes {
     final PrefixIndex<NodeEntry, NodeEntry> byDatacenter =
         new PrefixIndex<>(
-            Difference::ofNodes, node -> Labels.lowerCase(node.datacenter()) + END + node.name());
+            Difference::ofNodes, node -> Names.lowerCase(node.datacenter()) + END + node.name());
     final PrefixIndex<NodeEntry, NodeEntry> byReversedName =
         new PrefixIndex<>(Difference::ofNodes, node -> reverse(node.name()));
     final PrefixIndex<NodeEntry, NodeEntry> byAddress =
         new PrefixIndex<>(
-            Difference::ofNodes, node -> addressKey(node.address(), Labels.lowerCase(node.name())));
+            Difference::ofNodes, node -> addressKey(node.address(), Names.lowerCase(node.name())));
     final PrefixIndex<ServiceView, ServiceEntry> instancesByAddress =
         new PrefixIndex<>(
             (before, after) -> Difference.ofInstances(before, after).toList(),
@@ -62,10 +62,7 @@ final class CatalogIndex {
   }
 
   boolean hasDatacenter(String datacenter) {
-    return !indexes
-        .byDatacenter
-        .find(catalog.nodes(), Labels.lowerCase(datacenter) + END)
-        .isEmpty();
+    return !indexes.byDatacenter.find(catalog.nodes(), Names.lowerCase(datacenter) + END).isEmpty();
   }
 
   /** Whether some node's name ends in a dot and this text. */
@@ -146,7 +143,7 @@ final class CatalogIndex {
   private static String identity(ServiceEntry entry) {
     ServiceInstance instance = entry.instance();
     return String.join(
-        END, Labels.lowerCase(instance.service()), entry.node().name(), instance.id());
+        END, Names.lowerCase(instance.service()), entry.node().name(), instance.id());
   }
 
   /** The number of digits separates IPv4 from IPv6. A host name has no key. */
@@ -156,7 +153,7 @@ final class CatalogIndex {
   }
 
   private static String reverse(String name) {
-    return new StringBuilder(Labels.lowerCase(name)).reverse().toString();
+    return new StringBuilder(Names.lowerCase(name)).reverse().toString();
   }
 
   /**

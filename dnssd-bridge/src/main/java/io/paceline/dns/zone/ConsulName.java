@@ -1,6 +1,6 @@
 package io.paceline.dns.zone;
 
-import io.paceline.dns.records.Labels;
+import io.paceline.validation.Names;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,7 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
    */
   static @Nullable ConsulName parse(List<String> labels) {
     for (int i = labels.size() - 1; i >= 0; i--) {
-      String label = Labels.lowerCase(labels.get(i));
+      String label = Names.lowerCase(labels.get(i));
       List<String> before = labels.subList(0, i);
       List<String> behind = labels.subList(i + 1, labels.size());
       switch (label) {
@@ -63,7 +63,7 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
   }
 
   private static @Nullable ConsulName datacenterOnly(List<String> labels) {
-    boolean bareSuffix = labels.size() == 1 && Labels.same(labels.get(0), DATACENTER_LABEL);
+    boolean bareSuffix = labels.size() == 1 && Names.equal(labels.get(0), DATACENTER_LABEL);
     return of(Kind.DATACENTER, List.of(), bareSuffix ? List.of() : labels);
   }
 
@@ -72,7 +72,7 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
       case 0 -> new ConsulName(kind, labels, "");
       case 1 -> new ConsulName(kind, labels, suffix.get(0));
       case 2 ->
-          Labels.same(suffix.get(1), DATACENTER_LABEL)
+          Names.equal(suffix.get(1), DATACENTER_LABEL)
               ? new ConsulName(kind, labels, suffix.get(0))
               : null;
       default -> null;

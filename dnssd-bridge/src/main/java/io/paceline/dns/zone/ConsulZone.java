@@ -14,7 +14,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.records.CacheDependency;
-import io.paceline.dns.records.Labels;
+import io.paceline.validation.Names;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +86,7 @@ final class ConsulZone implements Zone {
     int last = labels.size() - 1;
     String tag = String.join(".", labels.subList(0, last));
     NameRecords found = tagged(name, lookup, labels.get(last), tag);
-    boolean aboveUnderscored = last == 0 && Labels.same(labels.get(0), ANY_TRANSPORT);
+    boolean aboveUnderscored = last == 0 && Names.equal(labels.get(0), ANY_TRANSPORT);
     return found == null && aboveUnderscored ? NameRecords.NONE : found;
   }
 
@@ -98,7 +98,7 @@ final class ConsulZone implements Zone {
       NameRecords found = underscored(name, lookup);
       return found == null ? null : new WithoutAddresses(found);
     }
-    boolean above = name.labels().size() == 1 && Labels.same(name.labels().get(0), "_tcp");
+    boolean above = name.labels().size() == 1 && Names.equal(name.labels().get(0), "_tcp");
     return above ? NameRecords.NONE : null;
   }
 
@@ -106,11 +106,11 @@ final class ConsulZone implements Zone {
   private @Nullable NameRecords underscored(ConsulName name, Lookup lookup) {
     String service = name.labels().get(0).substring(1);
     String tag = name.labels().get(1).substring(1);
-    if (Labels.same(tag, Transport.TCP.label())) {
+    if (Names.equal(tag, Transport.TCP.label())) {
       return select(name, lookup, service, entry -> true);
     }
     Predicate<ServiceEntry> wanted = entry -> hasTag(entry, tag);
-    if (Labels.same(tag, Transport.UDP.label())) {
+    if (Names.equal(tag, Transport.UDP.label())) {
       wanted = wanted.or(entry -> entry.instance().transport() == Transport.UDP);
     }
     return select(name, lookup, service, wanted);
@@ -171,7 +171,7 @@ final class ConsulZone implements Zone {
 
   private static boolean hasTag(ServiceEntry entry, String tag) {
     for (String each : entry.instance().tags()) {
-      if (Labels.same(each, tag)) {
+      if (Names.equal(each, tag)) {
         return true;
       }
     }
@@ -179,9 +179,9 @@ final class ConsulZone implements Zone {
   }
 
   private static boolean hasTagBelow(ServiceEntry entry, String tag) {
-    String suffix = "." + Labels.lowerCase(tag);
+    String suffix = "." + Names.lowerCase(tag);
     return entry.instance().tags().stream()
-        .anyMatch(each -> Labels.lowerCase(each).endsWith(suffix));
+        .anyMatch(each -> Names.lowerCase(each).endsWith(suffix));
   }
 
   /** The SRV and TXT records of a name, without its other records. */

@@ -14,6 +14,7 @@ import io.paceline.dns.records.DnsResponse;
 import io.paceline.dns.records.Labels;
 import io.paceline.dns.resolve.HostRecords;
 import io.paceline.dns.wire.DnsQuery;
+import io.paceline.validation.Names;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -138,7 +139,7 @@ public final class DnsResponder {
     if (labels.isEmpty()) {
       return authority.apex(lookup.origin(), lookup.catalog());
     }
-    boolean server = labels.size() == 1 && Labels.same(labels.get(0), ZoneAuthority.NAME_SERVER);
+    boolean server = labels.size() == 1 && Names.equal(labels.get(0), ZoneAuthority.NAME_SERVER);
     boolean ownServer = server && !ReverseName.isBelowArpa(lookup.origin());
     return ownServer ? authority.server(lookup) : zone.find(lookup);
   }

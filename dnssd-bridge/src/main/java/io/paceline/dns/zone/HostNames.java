@@ -9,6 +9,7 @@ import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.Labels;
+import io.paceline.validation.Names;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ final class HostNames {
 
   /** Whether a name may carry this datacenter; a name without one means our own. */
   boolean isDatacenter(String name, CatalogIndex index) {
-    return name.isEmpty() || Labels.same(name, datacenter) || index.hasDatacenter(name);
+    return name.isEmpty() || Names.equal(name, datacenter) || index.hasDatacenter(name);
   }
 
   /** The linked datacenter in a name; null if there is none. A datacenter in the pool wins. */
@@ -55,7 +56,7 @@ final class HostNames {
 
   /** Whether a node lies in the datacenter that a name carries. */
   boolean isIn(NodeEntry node, String wanted) {
-    return Labels.same(datacenterOf(node), wanted.isEmpty() ? datacenter : wanted);
+    return Names.equal(datacenterOf(node), wanted.isEmpty() ? datacenter : wanted);
   }
 
   /**
@@ -143,10 +144,10 @@ final class HostNames {
     }
     lookup.read().add(remote.catalog().freshness());
     lookup.loads().start(RemoteCatalogs.ALL, true);
-    String suffix = "." + Labels.lowerCase(name);
+    String suffix = "." + Names.lowerCase(name);
     boolean above =
         remote.catalog().nodes().stream()
-            .anyMatch(one -> Labels.lowerCase(one.name()).endsWith(suffix));
+            .anyMatch(one -> Names.lowerCase(one.name()).endsWith(suffix));
     return lookup.withoutRecords(above);
   }
 

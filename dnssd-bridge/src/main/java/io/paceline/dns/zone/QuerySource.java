@@ -1,7 +1,7 @@
 package io.paceline.dns.zone;
 
-import io.paceline.dns.records.Labels;
 import io.paceline.dns.wire.DnsQuery;
+import io.paceline.validation.Names;
 import java.net.InetAddress;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +40,6 @@ public record QuerySource(String name, boolean isMember) {
     if (member == null) {
       return new QuerySource(hex + "/" + bits, false);
     }
-    return Labels.same(member, node) ? HERE : new QuerySource(member, true);
+    return Names.equal(member, node) ? HERE : new QuerySource(member, true);
   }
 }

@@ -1,6 +1,7 @@
 package io.paceline.dns.zone;
 
 import io.paceline.dns.records.Labels;
+import io.paceline.validation.Names;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
@@ -43,7 +44,7 @@ record ReverseName(String hex, int digits) {
 
   private static String nibble(String label) {
     boolean legal = label.length() == 1 && java.util.HexFormat.isHexDigit(label.charAt(0));
-    return legal ? Labels.lowerCase(label) : "";
+    return legal ? Names.lowerCase(label) : "";
   }
 
   /** Decimal without leading zeros: 010 would be a second name of the same address. */

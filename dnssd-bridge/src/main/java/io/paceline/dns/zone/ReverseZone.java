@@ -2,6 +2,7 @@ package io.paceline.dns.zone;
 
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.records.Labels;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +49,11 @@ final class ReverseZone implements Zone {
     List<String> labels = lookup.labels();
     int size = labels.size();
     boolean below =
-        size >= 3 && Labels.same(labels.get(1), "_dns-sd") && Labels.same(labels.get(2), "_udp");
+        size >= 3 && Names.equal(labels.get(1), "_dns-sd") && Names.equal(labels.get(2), "_udp");
     if (!below || browsingDomains.isEmpty()) {
       return null;
     }
-    return switch (Labels.lowerCase(labels.get(0))) {
+    return switch (Names.lowerCase(labels.get(0))) {
       case "b", "r", "lb" -> new PointerRecords(domains(lookup.name(), browsingDomains), null);
       case "db", "dr" ->
           new PointerRecords(domains(lookup.name(), browsingDomains.subList(0, 1)), null);

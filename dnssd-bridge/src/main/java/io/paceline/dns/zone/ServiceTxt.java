@@ -3,8 +3,8 @@ package io.paceline.dns.zone;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.TxtAttributes;
-import io.paceline.dns.records.Labels;
 import io.paceline.dns.records.TxtRecords;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -55,7 +55,7 @@ final class ServiceTxt {
    * randomize. The longest names exceed one string, and continue under the same key.
    */
   private void addTargetAndPort(SRVRecord srv) {
-    String target = Labels.lowerCase(srv.getTarget().toString()); // ASCII, with escapes
+    String target = Names.lowerCase(srv.getTarget().toString()); // ASCII, with escapes
     int room = TxtRecords.STRING_BYTES_MAX - TARGET.length() - 1;
     for (int at = 0; at < target.length(); at += room) {
       append(string(TARGET, target.substring(at, Math.min(target.length(), at + room))));
@@ -90,7 +90,7 @@ final class ServiceTxt {
   }
 
   private void add(String key, Bytes string) {
-    if (keys.add(Labels.lowerCase(key))) {
+    if (keys.add(Names.lowerCase(key))) {
       append(string);
     }
   }

@@ -5,6 +5,7 @@ import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.swim.SwimMember;
+import io.paceline.validation.Names;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -43,9 +44,10 @@ public record CatalogPeer(
     return PROTOCOL.matcher(announced).matches() ? Integer.parseInt(announced) : 0;
   }
 
-  /** The datacenter of a member with these tags; the default is Consul's. */
+  /** The datacenter of a member with these tags; without a valid one, Consul's default. */
   public static String datacenter(Map<String, String> tags) {
-    return tags.getOrDefault("dc", "dc1");
+    String tag = tags.getOrDefault("dc", "");
+    return Names.isValid(tag) ? tag : "dc1";
   }
 
   boolean isCapable() {

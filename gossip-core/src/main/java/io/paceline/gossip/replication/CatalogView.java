@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class CatalogView {
   private final PeerTable peers;
   private final SnapshotBuilder builder = new SnapshotBuilder();
-  private final ExternalNodes external = new ExternalNodes(builder, name -> up(name) != null);
+  private final ShownNodes nodes = new ShownNodes(builder, name -> up(name) != null);
+  private final ExternalNodes external =
+      new ExternalNodes(builder, nodes, name -> up(name) != null);
   private final IncompleteServices incomplete = new IncompleteServices(builder);
 
   /** The local member, which is not among the peers; null unless it is alive or suspect. */
@@ -31,8 +33,8 @@ final class CatalogView {
   }
 
   /** Shows the nodes of a snapshot in place of the present ones. */
-  void preload(CatalogSnapshot nodes) {
-    builder.replaceNodes(nodes);
+  void preload(CatalogSnapshot built) {
+    builder.replaceNodes(built);
   }
 
   /** Adds or updates the local member and its services. */
@@ -43,7 +45,7 @@ final class CatalogView {
 
   /** Adds or updates a peer and its services. */
   void show(CatalogPeer peer, List<ServiceInstance> instances) {
-    builder.putNode(peer.node());
+    nodes.put(peer.node());
     external.onMember(peer.name());
     incomplete.onMember(peer.name(), peer.node().meta());
     for (ServiceInstance instance : instances) {
@@ -56,7 +58,7 @@ final class CatalogView {
     if (local != null && local.name().equals(name)) {
       local = null;
     }
-    builder.removeNode(name);
+    nodes.remove(name);
     hideServices(name, instances);
     external.onMember(name);
     incomplete.onMember(name, Map.of());

@@ -25,11 +25,13 @@ final class ExternalNodes {
   }
 
   private final SnapshotBuilder builder;
+  private final ShownNodes nodes;
   private final Predicate<String> isMember;
   private final Map<String, NavigableMap<Claim, ServiceEntry>> byNode =
       new HashMap<>(); // looked up, never iterated
 
-  ExternalNodes(SnapshotBuilder builder, Predicate<String> isMember) {
+  ExternalNodes(SnapshotBuilder builder, ShownNodes nodes, Predicate<String> isMember) {
+    this.nodes = nodes;
     this.builder = builder;
     this.isMember = isMember;
   }
@@ -103,11 +105,11 @@ final class ExternalNodes {
     }
     ServiceEntry own = effectiveEntry(claims, NodeRecord.id(name));
     if (own != null && NodeRecord.is(own.instance())) {
-      builder.putNode(NodeRecord.node(own.instance()));
+      nodes.put(NodeRecord.node(own.instance()));
     } else if (claims.isEmpty()) {
-      builder.removeNode(name);
+      nodes.remove(name);
     } else {
-      builder.putNode(claims.firstEntry().getValue().node());
+      nodes.put(claims.firstEntry().getValue().node());
     }
   }
 }

@@ -2,8 +2,8 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.validation.Names;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -31,7 +31,7 @@ final class IncompleteServices {
       before.forEach(service -> update(service, members -> members.remove(member)));
     }
     if (!tag.isEmpty()) {
-      List<String> services = List.of(tag.toLowerCase(Locale.ROOT).split(","));
+      List<String> services = List.of(Names.lowerCase(tag).split(","));
       byMember.put(member, services);
       services.forEach(service -> update(service, members -> members.add(member)));
     }

@@ -7,8 +7,8 @@ import io.paceline.gossip.message.SerfMessage.LeaveIntent;
 import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.swim.BroadcastQueue.Broadcast;
 import io.paceline.gossip.swim.Counters;
-import io.paceline.gossip.wire.MemberNames;
 import io.paceline.gossip.wire.SerfCodec;
+import io.paceline.validation.Names;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -212,7 +212,7 @@ final class Intents {
    */
   void forceLeave(long nowNanos, String name, boolean prune) {
     MemberEntry entry = directory.get(name);
-    if (entry == null && !(prune && MemberNames.isValid(name))) {
+    if (entry == null && !(prune && Names.isValidMember(name))) {
       throw new IllegalArgumentException("unknown member \"" + name + "\"");
     }
     if (name.equals(localName)) {

@@ -3,8 +3,8 @@ package io.paceline.gossip.wan;
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.limits.WanLimits;
-import io.paceline.gossip.wan.limits.WanNames;
 import io.paceline.validation.Arguments;
+import io.paceline.validation.Names;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -199,7 +199,7 @@ public abstract class WanConfig {
     public Builder imports(List<String> value) {
       for (String name : value) {
         Arguments.require(
-            WanNames.isValid(name) && name.matches("[^*]+|\\*"),
+            Names.isValid(name) && name.matches("[^*]+|\\*"),
             "import",
             name,
             "be a service's name or *");
@@ -230,9 +230,8 @@ public abstract class WanConfig {
           value,
           "be at most " + WanLimits.DATACENTERS + " names");
       value.forEach(
-          name ->
-              Arguments.require(WanNames.isValid(name), "datacenter", name, "be 1 to 255 bytes"));
-      return setFailoverOrder(value.stream().map(WanNames::fold).toList());
+          name -> Arguments.require(Names.isValid(name), "datacenter", name, "be 1 to 255 bytes"));
+      return setFailoverOrder(value.stream().map(Names::lowerCase).toList());
     }
 
     /**

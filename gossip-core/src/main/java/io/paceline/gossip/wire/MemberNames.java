@@ -1,23 +1,16 @@
 package io.paceline.gossip.wire;
 
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.validation.DisplayText;
+import io.paceline.validation.Names;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The rule for names of members: 1 to 255 bytes of printable UTF-8. The Go peers accept any bytes;
+ * Reads names of members, which {@link Names#isValidMember} defines. The Go peers accept any bytes;
  * control and format characters are rejected here because names end up in logs, pages and DNS.
  */
-public final class MemberNames {
+final class MemberNames {
   private MemberNames() {}
-
-  /** Whether a name obeys the rule. */
-  public static boolean isValid(String name) {
-    return !name.isEmpty()
-        && Utf8.length(name) <= WireLimits.NAME_BYTES
-        && name.codePoints().allMatch(DisplayText::isSafe);
-  }
 
   /** Reads a name that must be there. */
   static String read(MsgpackReader in) throws WireFormatException {
@@ -50,7 +43,7 @@ public final class MemberNames {
     } catch (CharacterCodingException e) {
       throw invalid("name is not valid UTF-8");
     }
-    if (!name.codePoints().allMatch(DisplayText::isSafe)) {
+    if (!Names.isValidMember(name)) {
       throw invalid("name has a character that cannot be printed");
     }
     return name;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.validation.Names;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +22,7 @@ class MemberNamesTest {
   @ParameterizedTest
   @ValueSource(strings = {"a", "web-1.example.com", "bad name/!", "größe", "节点", "😀"})
   void printable_text_is_a_name(String name) throws Exception {
-    assertThat(MemberNames.isValid(name)).isTrue();
+    assertThat(Names.isValidMember(name)).isTrue();
     assertThat(MemberNames.read(text(name))).isEqualTo(name);
   }
 
@@ -29,7 +30,7 @@ class MemberNamesTest {
   @ValueSource(
       strings = {"", "a\nb", "a\u0000", "\u007f", "\u0085", "\u200e", "\u2028", "\ud83d", "\u202e"})
   void control_and_format_characters_make_no_name(String name) {
-    assertThat(MemberNames.isValid(name)).isFalse();
+    assertThat(Names.isValidMember(name)).isFalse();
     if (!name.equals("\ud83d")) { // which has no encoding
       assertInvalid(text(name));
     }
@@ -43,11 +44,11 @@ class MemberNamesTest {
 
   @Test
   void a_name_has_255_bytes_at_most() throws Exception {
-    assertThat(MemberNames.isValid("x".repeat(255))).isTrue();
+    assertThat(Names.isValidMember("x".repeat(255))).isTrue();
     assertThat(MemberNames.read(text("x".repeat(255)))).hasSize(255);
-    assertThat(MemberNames.isValid("x".repeat(256))).isFalse();
+    assertThat(Names.isValidMember("x".repeat(256))).isFalse();
     assertInvalid(text("x".repeat(256)));
-    assertThat(MemberNames.isValid("é".repeat(128))).isFalse();
+    assertThat(Names.isValidMember("é".repeat(128))).isFalse();
     assertInvalid(text("é".repeat(128)));
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -252,5 +253,39 @@ class ArchitectureTest {
     public String getDescription() {
       return "packages";
     }
+  }
+
+  /** Java folds Unicode, and DNS does not. Two definitions let a look-alike enter a service. */
+  @Test
+  void names_are_compared_only_by_the_one_definition() {
+    String handleKeywords =
+        "HealthStatus|HttpCheckRequest|LocalService|HttpTransport|ConsulAddress|NodeIdentity"
+            + "|HttpCaller|HostGuard|Normalizer|HttpProbe|PacelineServiceRegistry"
+            + "|Browser|BrowserCache"; // these two look up the keys of JmDNS
+    noClasses()
+        .that(
+            DescribedPredicate.describe(
+                "are libraries and handle no keywords of a protocol",
+                (JavaClass type) ->
+                    !folderOf(type).matches(NOT_SHIPPED + "|sidecar")
+                        && !type.getName().matches(".*\\.(" + handleKeywords + ")(\\$.*)?")))
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe("Unicode is folded", ArchitectureTest::foldsUnicode))
+        .because("io.paceline.validation.Names defines equal names")
+        .check(classes);
+  }
+
+  private static boolean foldsUnicode(JavaAccess<?> access) {
+    boolean labelsConstant =
+        access.getOrigin().getMethodCallsFromSelf().stream()
+            .anyMatch(
+                call ->
+                    call.getName().equals("name")
+                        && (call.getTargetOwner().isEnum()
+                            || call.getTargetOwner().isEquivalentTo(Enum.class)));
+    return access.getTargetOwner().isEquivalentTo(String.class)
+        && (access.getName().matches("CASE_INSENSITIVE_ORDER|.*IgnoreCase|regionMatches")
+            || (access.getName().equals("toLowerCase") && !labelsConstant));
   }
 }

@@ -6,11 +6,11 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Suspicion;
 import io.paceline.gossip.replication.RecordCodec;
-import io.paceline.gossip.wan.limits.WanNames;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.validation.Names;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ final class EntryCodec {
               .taggedAddresses(RecordCodec.readMap(in))
               .build();
       ServiceInstance instance = RecordCodec.decode(node.name(), id(key), in.bytes());
-      if (!WanNames.fold(instance.service()).equals(topic.service())
+      if (!Names.lowerCase(instance.service()).equals(topic.service())
           || !instance.node().equals(Optional.of(node.name()))) {
         throw new WireFormatException(Reason.INVALID_VALUE, "record of another service or node");
       }

@@ -2,7 +2,7 @@ package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
-import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.validation.Names;
 
 /**
  * One export of a pool, such as {@code api-*@berlin}.
@@ -17,7 +17,7 @@ record ExportRule(String pattern, String reader) {
     int at = text.lastIndexOf('@');
     return at < 0 || at == text.length() - 1
         ? new ExportRule(text, "")
-        : new ExportRule(text.substring(0, at), WanNames.fold(text.substring(at + 1)));
+        : new ExportRule(text.substring(0, at), Names.lowerCase(text.substring(at + 1)));
   }
 
   boolean exports(ServiceEntry entry, String datacenter) {
@@ -28,9 +28,6 @@ record ExportRule(String pattern, String reader) {
     if (pattern.startsWith(BY_TAG)) {
       return ServiceFilter.tag(pattern.substring(BY_TAG.length())).test(entry);
     }
-    String service = entry.instance().service();
-    return pattern.endsWith("*")
-        ? service.regionMatches(true, 0, pattern, 0, pattern.length() - 1)
-        : service.equalsIgnoreCase(pattern);
+    return Names.matches(pattern, entry.instance().service());
   }
 }

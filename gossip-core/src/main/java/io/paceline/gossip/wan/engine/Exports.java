@@ -9,7 +9,7 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.limits.WanLimits;
-import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.validation.Names;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -116,14 +116,14 @@ final class Exports {
     Map<String, Bytes> names = new LinkedHashMap<>();
     for (ServiceView view : catalog.services()) {
       if (view.entries().stream().anyMatch(entry -> isExported(entry, reader))) {
-        names.put(WanNames.fold(view.service()), LISTED);
+        names.put(Names.lowerCase(view.service()), LISTED);
       }
     }
     return names;
   }
 
   private boolean isExported(ServiceEntry entry, String reader) {
-    return entry.node().datacenter().equalsIgnoreCase(state.pool.datacenter())
+    return Names.equal(entry.node().datacenter(), state.pool.datacenter())
         && (ServiceFilter.tag(WanConfig.EXPORT_TAG).test(entry)
             || state.pool.exports().stream().anyMatch(rule -> rule.exports(entry, reader)));
   }

@@ -9,8 +9,8 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.collect.AsciiTrie;
 import io.paceline.gossip.wan.limits.WanLimits;
-import io.paceline.gossip.wan.limits.WanNames;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.validation.Names;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -167,7 +167,7 @@ final class ImportedCatalog {
 
   private void onListed(Map<String, Bytes> changes) {
     changes.keySet().stream()
-        .filter(key -> WanNames.isValid(key) && key.equals(WanNames.fold(key)))
+        .filter(key -> Names.isValid(key) && key.equals(Names.lowerCase(key)))
         .filter(key -> !key.equals(TopicName.DIRECTORY))
         .forEach(dirty::add);
   }

@@ -12,8 +12,8 @@ import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.WanStatus;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.limits.WanLimits;
-import io.paceline.gossip.wan.limits.WanNames;
 import io.paceline.hash.StableHash;
+import io.paceline.validation.Names;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -174,7 +174,7 @@ public final class LanPool {
   static Optional<HostAndPort> address(String text) {
     try {
       return Optional.of(HostAndPort.parse(text, WanConfig.DEFAULT_PORT))
-          .filter(address -> WanNames.isValid(address.host()));
+          .filter(address -> Names.isValid(address.host()));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -186,7 +186,7 @@ public final class LanPool {
         Optional.ofNullable(tags.get(ADVERTISE)).flatMap(LanPool::address);
     return address("host:" + tags.get(PORT)) // validates the port
         .map(parsed -> HostAndPort.of(host(member), parsed.port()))
-        .filter(inPool -> WanNames.isValid(member.name()))
+        .filter(inPool -> Names.isValid(member.name()))
         .map(
             inPool ->
                 new Candidate(
@@ -213,7 +213,7 @@ public final class LanPool {
   }
 
   private static String datacenter(Member member) {
-    return WanNames.fold(CatalogPeer.datacenter(member.tags()));
+    return Names.lowerCase(CatalogPeer.datacenter(member.tags()));
   }
 
   String datacenter() {

@@ -12,11 +12,11 @@ import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
-import io.paceline.gossip.wan.limits.WanNames;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -205,12 +205,12 @@ final class WanCodec {
   }
 
   private static String folded(MsgpackReader in) throws WireFormatException {
-    return WanNames.fold(name(in));
+    return Names.lowerCase(name(in));
   }
 
   private static String name(MsgpackReader in) throws WireFormatException {
     String name = in.string();
-    require(WanNames.isValid(name), "invalid name");
+    require(Names.isValid(name), "invalid name");
     return name;
   }
 

@@ -18,7 +18,6 @@ import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
-import io.paceline.gossip.wan.limits.WanNames;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.List;
 import java.util.Map;
@@ -112,8 +111,7 @@ public final class WanEngine {
   }
 
   /**
-   * Starts (true) or ends (false) the import of services: valid and folded {@link WanNames}, or
-   * {@code *}.
+   * Starts (true) or ends (false) the import of services: valid names in lower case, or {@code *}.
    */
   public void onImports(long nowNanos, Map<String, Boolean> changes) {
     input(nowNanos, () -> changes.forEach(imports::select));

@@ -4,7 +4,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.wan.Wan;
-import io.paceline.gossip.wan.limits.WanNames;
+import io.paceline.validation.Names;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -64,12 +64,12 @@ final class ImportedNames {
 
   /** See {@link Wan#importService}. */
   CompletableFuture<Void> query(String service) {
-    String name = WanNames.fold(service);
+    String name = Names.lowerCase(service);
     if (name.equals(Wan.ALL)) {
       allQueriedNanos = clockNanos.getAsLong();
     }
     if (!queried.contains(name)) {
-      if (!WanNames.isValid(name)) {
+      if (!Names.isValid(name)) {
         return Futures.DONE;
       }
       add(name);
@@ -112,8 +112,8 @@ final class ImportedNames {
   }
 
   Subscription retain(String service) {
-    String name = WanNames.fold(service);
-    if (!WanNames.isValid(name)) {
+    String name = Names.lowerCase(service);
+    if (!Names.isValid(name)) {
       return () -> {};
     }
     count(name, 1);

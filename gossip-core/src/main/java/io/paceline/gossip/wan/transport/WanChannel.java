@@ -9,9 +9,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.engine.WanStream;
-import io.paceline.gossip.wan.limits.WanNames;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
+import io.paceline.validation.Names;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateParsingException;
@@ -117,7 +117,8 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
       return names != null
           && names.stream()
               .filter(each -> DNS_NAME.equals(each.get(0)))
-              .anyMatch(each -> WanNames.fold((String) each.get(1)).equals(WanNames.fold(name)));
+              .anyMatch(
+                  each -> Names.lowerCase((String) each.get(1)).equals(Names.lowerCase(name)));
     } catch (SSLException | CertificateParsingException e) {
       return false;
     }

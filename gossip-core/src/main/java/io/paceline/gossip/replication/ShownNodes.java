@@ -1,0 +1,66 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.validation.Names;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The nodes of the visible catalog. Gossip tells "web" from "Web", but a catalog has one node for
+ * both. It shows a member before an external node, and then the first by name, so the result does
+ * not depend on arrival order.
+ */
+final class ShownNodes {
+  private final SnapshotBuilder builder;
+  private final Predicate<String> isMember;
+
+  /** Only names that have several spellings, by their lower case; looked up, never iterated. */
+  private final Map<String, NavigableMap<String, NodeEntry>> spellings = new HashMap<>();
+
+  ShownNodes(SnapshotBuilder builder, Predicate<String> isMember) {
+    this.builder = builder;
+    this.isMember = isMember;
+  }
+
+  void put(NodeEntry node) {
+    String key = Names.lowerCase(node.name());
+    builder
+        .node(key)
+        .filter(shown -> !shown.name().equals(node.name()))
+        .ifPresent(
+            shown -> spellings.computeIfAbsent(key, k -> new TreeMap<>()).put(shown.name(), shown));
+    NavigableMap<String, NodeEntry> all = spellings.get(key);
+    if (all == null) {
+      builder.putNode(node);
+    } else {
+      all.put(node.name(), node);
+      showFirst(all);
+    }
+  }
+
+  void remove(String name) {
+    String key = Names.lowerCase(name);
+    NavigableMap<String, NodeEntry> all = spellings.get(key);
+    if (all != null) {
+      all.remove(name);
+      showFirst(all);
+      if (all.size() == 1) {
+        spellings.remove(key);
+      }
+    } else if (builder.node(key).filter(shown -> shown.name().equals(name)).isPresent()) {
+      builder.removeNode(name);
+    }
+  }
+
+  private void showFirst(NavigableMap<String, NodeEntry> all) {
+    builder.putNode(
+        all.values().stream()
+            .filter(node -> isMember.test(node.name()))
+            .findFirst()
+            .orElse(all.firstEntry().getValue()));
+  }
+}

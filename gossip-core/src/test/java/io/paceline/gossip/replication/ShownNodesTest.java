@@ -1,0 +1,45 @@
+package io.paceline.gossip.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ShownNodesTest {
+  private final SnapshotBuilder builder = new SnapshotBuilder();
+  private final ShownNodes nodes = new ShownNodes(builder, Set.of("web", "Web")::contains);
+
+  @Test
+  void an_external_node_in_another_case_neither_replaces_nor_removes_a_member() {
+    put("web");
+    put("WEB");
+    assertThat(shown()).containsExactly("web");
+
+    nodes.remove("WEB");
+    nodes.remove("WEB");
+    assertThat(shown()).containsExactly("web");
+  }
+
+  @Test
+  void a_member_is_shown_when_its_namesake_in_another_case_leaves() {
+    put("Web");
+    put("web");
+    assertThat(shown()).containsExactly("Web");
+
+    nodes.remove("Web");
+    assertThat(shown()).containsExactly("web");
+    nodes.remove("web");
+    assertThat(shown()).isEmpty();
+  }
+
+  private void put(String name) {
+    nodes.put(NodeEntry.builder(name, "10.0.0.1", "dc1").build());
+  }
+
+  private List<String> shown() {
+    return builder.snapshot().nodes().stream().map(NodeEntry::name).toList();
+  }
+}
