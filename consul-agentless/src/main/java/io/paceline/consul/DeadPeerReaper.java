@@ -20,13 +20,16 @@ import org.slf4j.LoggerFactory;
  * before its session expires. They remove its node later. Only the member itself can mark its
  * services healthy again.
  *
+ * <p>The members also keep comparing Consul's nodes with the membership. A node without a member
+ * and without a session is treated in the same way, however it was left behind.
+ *
  * <p>Thread-safe; a dedicated thread does the work.
  */
 public final class DeadPeerReaper implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(DeadPeerReaper.class);
 
-  /** Further events are dropped; the sessions of these members still expire. */
+  /** Further events are dropped; a sweep finds the nodes of these members. */
   private static final int EVENTS_MAX = 100_000;
 
   private final ServerGroup servers;
@@ -57,7 +60,8 @@ public final class DeadPeerReaper implements AutoCloseable {
 
   private DeadPeerReaper(ServerGroup servers, ReaperConfig config, Cluster cluster) {
     this.servers = servers;
-    this.loop = new ReaperLoop(servers, config, cluster.localName(), cluster.members());
+    this.loop =
+        new ReaperLoop(servers, config, cluster.localName(), cluster.members(), servers.nanoTime());
     this.membership = cluster.listen(this::onMembership, SharedThreads.EXECUTOR);
   }
 

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,10 @@ public final class FakeConsul implements BufferedTransport {
   public final List<Long> putTimes = new ArrayList<>();
   public int raftEntries;
   public boolean down;
+
+  /** Requests that are answered with this, instead of being executed. */
+  public Function<ConsulRequest, Optional<ConsulResponse>> refusal = request -> Optional.empty();
+
   public boolean knowsSessionChecks = true;
   public UnaryOperator<ConsulResponse> answer = response -> response;
   private long index = 10;
@@ -76,7 +81,7 @@ public final class FakeConsul implements BufferedTransport {
     if (request.method() == ConsulRequest.Method.PUT) {
       putTimes.add(clock.getAsLong());
     }
-    return answer.apply(route(request));
+    return answer.apply(refusal.apply(request).orElseGet(() -> route(request)));
   }
 
   private ConsulResponse route(ConsulRequest request) {
@@ -86,6 +91,7 @@ public final class FakeConsul implements BufferedTransport {
       case "catalog/register" -> register(body(request).getAsJsonObject());
       case "catalog/deregister" -> deregister(body(request).getAsJsonObject());
       case "catalog/node" -> ok(catalogNode(last));
+      case "catalog/nodes" -> ok(values(nodes));
       case "health/node" -> ok(values(checks.get(last)));
       case "session/create" -> createSession(body(request).getAsJsonObject());
       case "session/renew" -> renewSession(last);
@@ -113,7 +119,7 @@ public final class FakeConsul implements BufferedTransport {
             OptionalLong.empty()));
   }
 
-  private static ConsulResponse error(int status, String text) {
+  public static ConsulResponse error(int status, String text) {
     return new ConsulResponse(status, text, ConsulResponse.Headers.NONE);
   }
 

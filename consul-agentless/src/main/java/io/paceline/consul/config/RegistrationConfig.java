@@ -83,7 +83,7 @@ public abstract class RegistrationConfig {
 
   /** The name of the session that keeps the node alive outside the LAN pool. */
   public String sessionName() {
-    return member() + ":session";
+    return NodeIdentity.sessionName(member());
   }
 
   /** Collects the settings. Not thread-safe. */

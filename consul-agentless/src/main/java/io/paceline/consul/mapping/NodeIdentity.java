@@ -52,6 +52,11 @@ public record NodeIdentity(String name, String id) {
     return member + ":liveness";
   }
 
+  /** The name of the session that a member renews while it runs. */
+  public static String sessionName(String member) {
+    return member + ":session";
+  }
+
   /** The incarnation in a node's meta; 0 if it has none. */
   public static long incarnation(Map<String, String> nodeMeta) {
     String text = nodeMeta.getOrDefault("incarnation", "");

@@ -10,12 +10,13 @@ import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.NodeServicesJson;
+import io.paceline.consul.json.SessionJson;
 import io.paceline.consul.json.TxnOpJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,27 +32,62 @@ record PeerRecord(NodeJson node, Optional<CheckJson> liveness) {
   /** The timeout per request. A server that failed with the member must not delay failover. */
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** The record, or null if there is none that peers of this cluster may touch. */
-  static @Nullable PeerRecord read(
-      ServerGroup servers, ReaperConfig config, String member, ReadConsistency consistency)
-      throws ConsulException {
-    String name = NodeIdentity.of(config.prefix(), member).name();
-    NodeJson node = get(servers, consistency, "catalog", name).as(NodeServicesJson.class).node();
-    Map<String, String> meta = node.meta();
-    if (!member.equals(meta.get("member")) || !config.cluster().equals(meta.get("gossip"))) {
-      return null;
-    }
-    Optional<CheckJson> liveness =
-        get(servers, consistency, "health", name).asList(CheckJson.class).stream()
-            .filter(check -> check.checkId().equals(NodeIdentity.livenessId(member)))
-            .findFirst();
-    return new PeerRecord(node, liveness);
+  /** The members that have a node in Consul, as any server knows them. */
+  static List<String> listMembers(ServerGroup servers, ReaperConfig config) throws ConsulException {
+    ConsulRequest request =
+        ConsulRequest.get(servers.requestDeadline(), "catalog", "nodes")
+            .with("node-meta", "agentless:paceline")
+            .with(ReadConsistency.STALE);
+    return servers.call(request).asList(NodeJson.class).stream()
+        .flatMap(node -> memberOf(node, config).stream())
+        .toList();
   }
 
-  private static ConsulResponse get(
-      ServerGroup servers, ReadConsistency consistency, String api, String name)
+  /** Absent unless peers of this cluster may touch the node. */
+  private static Optional<String> memberOf(NodeJson node, ReaperConfig config) {
+    return Optional.ofNullable(node.meta().get("member"))
+        .filter(member -> config.cluster().equals(node.meta().get("gossip")))
+        .filter(member -> node.node().equals(nodeName(config, member)));
+  }
+
+  /**
+   * Whether the member's process has renewed its session lately.
+   *
+   * @throws ConsulException {@code DENIED} if the node has sessions that the token may not read
+   */
+  static boolean hasSession(ServerGroup servers, ReaperConfig config, String member)
       throws ConsulException {
-    return servers.call(ConsulRequest.get(DEADLINE, api, "node", name).with(consistency));
+    ConsulResponse response = get(servers, "session", nodeName(config, member));
+    if (response.headers().filteredByAcls()) {
+      throw new ConsulException(Kind.DENIED, "ACLs hide the sessions of its node");
+    }
+    return response.asList(SessionJson.class).stream()
+        .anyMatch(session -> session.name().equals(NodeIdentity.sessionName(member)));
+  }
+
+  /** The record, or null if there is none that peers of this cluster may touch. */
+  static @Nullable PeerRecord read(ServerGroup servers, ReaperConfig config, String member)
+      throws ConsulException {
+    String name = nodeName(config, member);
+    // The check is read first. If the member registers in between, its node shows that.
+    Optional<CheckJson> liveness =
+        get(servers, "health", name).asList(CheckJson.class).stream()
+            .filter(check -> check.checkId().equals(NodeIdentity.livenessId(member)))
+            .findFirst();
+    NodeJson node = get(servers, "catalog", name).as(NodeServicesJson.class).node();
+    return memberOf(node, config).equals(Optional.of(member))
+        ? new PeerRecord(node, liveness)
+        : null;
+  }
+
+  private static String nodeName(ReaperConfig config, String member) {
+    return NodeIdentity.of(config.prefix(), member).name();
+  }
+
+  private static ConsulResponse get(ServerGroup servers, String api, String node)
+      throws ConsulException {
+    return servers.call(
+        ConsulRequest.get(DEADLINE, api, "node", node).with(ReadConsistency.CONSISTENT));
   }
 
   long incarnation() {

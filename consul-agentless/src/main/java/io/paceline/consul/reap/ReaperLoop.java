@@ -2,35 +2,40 @@ package io.paceline.consul.reap;
 
 import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.consul.status.ClusterMember.Status;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.hash.RendezvousRank;
-import io.paceline.ratelimit.TokenBucket;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine of a reaper. Time is a parameter, requests block, one thread owns it.
+ * Reconciles the cluster's nodes in Consul with its membership (Consul: the leader's {@code
+ * reconcile}). Time is a parameter, requests block, one thread owns it.
  *
- * <p>Each death is a case with three steps. The record is read at once, to remember the incarnation
- * of the registration that is to be turned critical: a member that returns registers with a higher
- * one, which is not touched. After {@code 1 s + 3 s · rank} the record is read again, from the
- * leader, and turned critical by compare-and-set; the next member in rank finds it done. After
- * {@code reapAfter} the node is removed, by compare-and-set again.
+ * <p>A node whose member is not alive is an orphan. It is marked critical, and later removed, both
+ * by compare-and-set, if there is evidence that its process has ended:
  *
- * <p>A member that was declared dead and came back twice within 5 minutes has a bad connection to
- * its peers, or crashes repeatedly: for 10 minutes its session alone decides.
+ * <ol>
+ *   <li>Gossip has reported the member as failed or left, and the node still has the incarnation
+ *       that it had then. This takes seconds: five members act in turn, 3 s apart.
+ *   <li>The node has no session. This needs no history, so it covers every other case: missed
+ *       events, a mass failure, a member that this one never knew. A process that runs outside this
+ *       cluster, or is cut off from it, renews its session and is not touched.
+ * </ol>
+ *
+ * <p>A sweep lists the nodes and finds the orphans that no event has reported. The member of rank r
+ * sweeps every 30 s · (r + 1)². So each member sweeps eventually, but a cluster of any size sweeps
+ * less than twice in 30 s (ADR 88).
  */
 public final class ReaperLoop {
   private static final Logger log = LoggerFactory.getLogger(ReaperLoop.class);
@@ -38,62 +43,72 @@ public final class ReaperLoop {
   private static final int RANKS = 5;
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final long MINUTE = 60 * SECOND;
-  private static final int CASES_MAX = 10_000;
-  private static final int RETURNS_MAX = 2;
+  private static final long SWEEP_INTERVAL = 30 * SECOND;
+
+  /** Its interval is about a year; later ranks would overflow. */
+  private static final int SWEEP_RANK_MAX = 1_000;
+
+  /** Limits a reaper to ten inspections, and so to ten writes, per second. */
+  private static final long INSPECTION_GAP = SECOND / 10;
+
+  /** Further orphans are found by a later sweep. */
+  private static final int ORPHANS_MAX = 10_000;
 
   /** Short, because the leader may have failed with the member and an election takes seconds. */
   private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
 
   private static final Duration RETRY_LONGEST = Duration.ofSeconds(10);
 
-  private enum Step {
-    REMEMBER,
-    TURN_CRITICAL,
-    REMOVE
+  /** What gossip has reported about the registration that a node has now. */
+  private enum Report {
+    FAILED,
+    LEFT,
+    /** Nothing, so the session decides. */
+    NONE
   }
 
-  /** A dead member, and what to do next about it. */
-  private static final class Case {
+  /** A node whose member is not alive. */
+  private final class Orphan {
     final String member;
-    final long diedAt;
     final int rank;
-    final Backoff backoff;
-    Step step = Step.REMEMBER;
-    long at;
-    long incarnation;
+    final Backoff backoff = new Backoff(RETRY_FIRST, RETRY_LONGEST, servers.random());
+    Report report;
+    long inspectAt;
+    long incarnation = -1; // until the node is read
+    long removeAt;
+    boolean denialLogged;
 
-    Case(String member, long diedAt, int rank, RandomGenerator random) {
+    Orphan(String member, Report report, int rank, long now) {
       this.member = member;
-      this.diedAt = diedAt;
+      this.report = report;
       this.rank = rank;
-      this.backoff = new Backoff(RETRY_FIRST, RETRY_LONGEST, random);
-      this.at = diedAt;
+      this.inspectAt = now;
     }
   }
-
-  /** How often a member that was declared dead came back. */
-  private record Returns(int count, long since) {}
 
   private final ServerGroup servers;
   private final ReaperConfig config;
   private final String self;
   private final MassFailureGuard guard = new MassFailureGuard();
-  private final TokenBucket marks;
-  private final TokenBucket removals;
 
   private final Map<String, ClusterMember> members = new TreeMap<>();
-  private final Map<String, Case> cases = new TreeMap<>();
-  private final Map<String, Returns> returns = new TreeMap<>();
+  private final Map<String, Orphan> orphans = new TreeMap<>();
+  private long sweptAt;
+  private long inspectedAt;
   private int marked;
   private int removed;
 
   public ReaperLoop(
-      ServerGroup servers, ReaperConfig config, String self, List<ClusterMember> members) {
+      ServerGroup servers,
+      ReaperConfig config,
+      String self,
+      List<ClusterMember> members,
+      long nowNanos) {
     this.servers = servers;
     this.config = config;
     this.self = self;
-    this.marks = new TokenBucket(10, 10);
-    this.removals = new TokenBucket(2, 2);
+    this.sweptAt = nowNanos; // the first interval leaves time to join the cluster
+    this.inspectedAt = nowNanos - INSPECTION_GAP;
     members.forEach(member -> this.members.put(member.name(), member));
   }
 
@@ -107,163 +122,155 @@ public final class ReaperLoop {
 
   public void onEvent(long now, ClusterMember member) {
     ClusterMember before = members.put(member.name(), member);
-    boolean wasFailed = before != null && before.status() == Status.FAILED;
+    if (before != null && before.status() == member.status()) {
+      return;
+    }
     switch (member.status()) {
-      case ALIVE -> {
-        if (wasFailed) {
-          onReturn(now, member.name());
-        }
-      }
+      case ALIVE -> orphans.remove(member.name());
       case FAILED -> {
-        if (!wasFailed) {
-          onDeath(now, member.name());
+        guard.onDeath(now);
+        onGone(now, member.name(), Report.FAILED);
+      }
+      case LEFT -> onGone(now, member.name(), Report.LEFT); // its deregistration may have failed
+      case REAPED -> members.remove(member.name());
+    }
+  }
+
+  private void onGone(long now, String member, Report report) {
+    int rank = rank(member);
+    if (rank < RANKS && !member.equals(self) && orphans.size() < ORPHANS_MAX) {
+      orphans.put(member, new Orphan(member, report, rank, now));
+    }
+  }
+
+  /** This member's place among those that may write to Consul. */
+  private int rank(String subject) {
+    return RendezvousRank.of(
+        self, subject, members.keySet().stream().filter(this::maintainsItsNode).toList());
+  }
+
+  private boolean maintainsItsNode(String name) {
+    ClusterMember member = members.get(name);
+    return member != null
+        && member.status() == Status.ALIVE
+        && member.hasAccessTo(config.datacenter());
+  }
+
+  /** Runs at most one inspection, so that events are seen in between. Returns the next deadline. */
+  public long tick(long now) {
+    if (now - inspectedAt >= INSPECTION_GAP) {
+      mostUrgent(now).ifPresent(orphan -> inspectOrRetry(now, orphan));
+    }
+    long turn = Math.min(rank(config.cluster()), SWEEP_RANK_MAX) + 1L;
+    long sweepInterval = SWEEP_INTERVAL * turn * turn;
+    if (now - sweptAt >= sweepInterval) {
+      sweep(now);
+    }
+    long wait = sweptAt + sweepInterval - now;
+    for (Orphan orphan : orphans.values()) {
+      wait = Math.min(wait, Math.max(orphan.inspectAt - now, INSPECTION_GAP));
+    }
+    return now + wait;
+  }
+
+  /** A member that has just failed does not wait for the findings of a sweep. */
+  private Optional<Orphan> mostUrgent(long now) {
+    return orphans.values().stream()
+        .filter(orphan -> now - orphan.inspectAt >= 0)
+        .min(
+            Comparator.<Orphan, Report>comparing(orphan -> orphan.report)
+                .thenComparingLong(orphan -> orphan.inspectAt - now));
+  }
+
+  private void sweep(long now) {
+    sweptAt = now;
+    try {
+      for (String member : PeerRecord.listMembers(servers, config)) {
+        Orphan known = orphans.get(member);
+        if (known != null) { // its node may have changed while it waits for its removal
+          known.inspectAt = now + Math.min(known.inspectAt - now, SWEEP_INTERVAL / 2);
+        } else if (!member.equals(self)
+            && !maintainsItsNode(member)
+            && orphans.size() < ORPHANS_MAX) {
+          orphans.put(member, new Orphan(member, Report.NONE, 0, now));
         }
       }
-      case LEFT -> cases.remove(member.name()); // it removes its node itself
-      case REAPED -> members.remove(member.name()); // its node still has to be removed
-    }
-  }
-
-  private void onDeath(long now, String member) {
-    guard.onDeath(now);
-    int rank = RendezvousRank.of(self, member, candidates(member));
-    if (rank >= RANKS || member.equals(self) || isMuted(now, member)) {
-      return;
-    }
-    if (cases.size() < CASES_MAX) {
-      cases.put(member, new Case(member, now, rank, servers.random()));
-    }
-  }
-
-  /**
-   * Counted by every member, not only the one that acted: else the next in rank would take over.
-   */
-  private void onReturn(long now, String member) {
-    cases.remove(member);
-    Returns before = returns.get(member);
-    int recent = before != null && now - before.since() < 5 * MINUTE ? before.count() : 0;
-    returns.put(member, new Returns(recent + 1, now));
-  }
-
-  private boolean isMuted(long now, String member) {
-    returns.values().removeIf(entry -> now - entry.since() > 10 * MINUTE);
-    Returns entry = returns.get(member);
-    return entry != null && entry.count() >= RETURNS_MAX;
-  }
-
-  /** The alive members whose tag says that they may write to Consul. */
-  private List<String> candidates(String dead) {
-    List<String> candidates = new ArrayList<>();
-    for (ClusterMember member : members.values()) {
-      boolean access = member.hasAccessTo(config.datacenter());
-      if (member.status() == Status.ALIVE && access && !member.name().equals(dead)) {
-        candidates.add(member.name());
-      }
-    }
-    return candidates;
-  }
-
-  /** Runs the due tasks and returns the next deadline. */
-  public long tick(long now) {
-    for (Case open : List.copyOf(cases.values())) {
-      if (now - open.at >= 0) {
-        tryStep(now, open);
-      }
-    }
-    long next = now + MINUTE;
-    for (Case open : cases.values()) {
-      next = open.at - next < 0 ? open.at : next;
-    }
-    return next;
-  }
-
-  private void tryStep(long now, Case open) {
-    if (open.step != Step.REMEMBER && isHeld(now, open)) {
-      return;
-    }
-    try {
-      step(now, open);
     } catch (ConsulException e) {
-      log.debug("could not update the node of failed member {}: {}", open.member, e.getMessage());
-      open.at = now + open.backoff.nextNanos();
-      if (e.kind() == Kind.DENIED) { // the next in rank may have a better token
-        cases.remove(open.member);
+      log.debug("could not list the nodes in Consul; retrying later: {}", e.getMessage());
+    }
+  }
+
+  private void inspectOrRetry(long now, Orphan orphan) {
+    inspectedAt = now;
+    try {
+      inspect(now, orphan);
+      orphan.backoff.reset();
+    } catch (ConsulException e) {
+      boolean denied = e.kind() == Kind.DENIED;
+      orphan.inspectAt = now + (denied ? SWEEP_INTERVAL : orphan.backoff.nextNanos());
+      if (denied && !orphan.denialLogged) {
+        orphan.denialLogged = true;
         log.warn(
-            "could not update the node of failed member {}; giving up: {}",
-            open.member,
+            "could not reconcile the node of {}, which is not an alive member; retrying. The token"
+                + " needs node_prefix \"{}-\" { policy = \"write\" } and session_prefix \"{}-\" {"
+                + " policy = \"read\" }: {}",
+            orphan.member,
+            config.prefix(),
+            config.prefix(),
             e.getMessage());
+      } else {
+        log.debug("could not reconcile the node of {}: {}", orphan.member, e.getMessage());
       }
     }
   }
 
-  /** Whether this step has to wait, for the guard or for the rate. */
-  private boolean isHeld(long now, Case open) {
-    int alive = (int) members.values().stream().filter(m -> m.status() == Status.ALIVE).count();
-    if (guard.isTripped(now, alive)) {
-      log.info("too many members failed at once; not marking {} critical yet", open.member);
-      open.at = now + 10 * SECOND;
-      return true;
+  private void inspect(long now, Orphan orphan) throws ConsulException {
+    if (orphan.report == Report.FAILED && guard.isTripped(now, alive())) {
+      log.info("too many members failed at once; the session of {} decides", orphan.member);
+      orphan.report = Report.NONE;
     }
-    TokenBucket rate = open.step == Step.REMOVE ? removals : marks;
-    if (!rate.tryTake(now)) {
-      open.at = now + SECOND / 4;
-      return true;
-    }
-    return false;
-  }
-
-  private void step(long now, Case open) throws ConsulException {
-    ReadConsistency consistency =
-        open.step == Step.REMEMBER ? ReadConsistency.DEFAULT : ReadConsistency.CONSISTENT;
-    PeerRecord record = PeerRecord.read(servers, config, open.member, consistency);
-    boolean other = record != null && record.incarnation() != open.incarnation;
-    if (record == null || (open.step != Step.REMEMBER && other)) {
-      cases.remove(open.member); // gone, or back
+    if (orphan.report == Report.NONE && PeerRecord.hasSession(servers, config, orphan.member)) {
+      orphans.remove(orphan.member); // the next sweep finds it again
       return;
     }
-    switch (open.step) {
-      case REMEMBER -> remember(open, record);
-      case TURN_CRITICAL -> turnCritical(now, open, record);
-      case REMOVE -> remove(open, record);
-    }
-  }
-
-  private void remember(Case open, PeerRecord record) {
-    open.incarnation = record.incarnation();
-    open.step = Step.TURN_CRITICAL;
-    open.at = open.diedAt + SECOND + 3 * SECOND * open.rank + servers.random().nextLong(SECOND);
-  }
-
-  private void turnCritical(long now, Case open, PeerRecord record) throws ConsulException {
-    if (!record.isCritical()) {
+    PeerRecord record = PeerRecord.read(servers, config, orphan.member);
+    if (record == null) {
+      orphans.remove(orphan.member);
+    } else if (record.incarnation() != orphan.incarnation) {
+      onRegistration(now, orphan, record.incarnation());
+    } else if (!record.isCritical()) {
       record.turnCritical(servers);
       marked++;
-      log.info("{} was declared dead; marked its services critical", open.member);
+      log.info("{} is not an alive member; marked its services critical", orphan.member);
+      orphan.inspectAt = orphan.removeAt;
+    } else if (now - orphan.removeAt >= 0) {
+      record.remove(servers);
+      removed++;
+      log.info("removed the node of {} from Consul", orphan.member);
+      orphans.remove(orphan.member);
+    } else {
+      orphan.inspectAt = orphan.removeAt;
     }
-    open.step = Step.REMOVE;
-    long after = config.reapAfter().toNanos();
-    long jitter = after * 3 / 4 + servers.random().nextLong(after / 2 + 1);
-    open.at = now + jitter + MINUTE * open.rank;
   }
 
-  private void remove(Case open, PeerRecord record) throws ConsulException {
-    cases.remove(open.member);
-    if (record.isCritical()) {
-      try {
-        record.remove(servers);
-        removed++;
-        log.info("removed the node of failed member {} from Consul", open.member);
-      } catch (ConsulException e) {
-        if (e.kind() != Kind.CONFLICT) { // a peer has removed it, or the member is back
-          cases.put(open.member, open);
-          throw e;
-        }
-      }
+  /** Nothing is written at first sight: the member may refute, or be about to open its session. */
+  private void onRegistration(long now, Orphan orphan, long incarnation) {
+    if (orphan.incarnation >= 0) {
+      orphan.report = Report.NONE; // the process has registered since, so it was running
     }
+    orphan.incarnation = incarnation;
+    orphan.inspectAt = now + SECOND + 3 * SECOND * orphan.rank + servers.random().nextLong(SECOND);
+    long after = config.reapAfter().toNanos();
+    long kept = after * 3 / 4 + servers.random().nextLong(after / 2 + 1) + MINUTE * orphan.rank;
+    orphan.removeAt = orphan.report == Report.LEFT ? now : now + kept;
+  }
+
+  private int alive() {
+    return (int) members.values().stream().filter(m -> m.status() == Status.ALIVE).count();
   }
 
   /**
-   * Suspends reaping when many members fail at once (Eureka: self-preservation). It is then more
+   * Distrusts gossip when many members fail at once (Eureka: self-preservation). It is then more
    * likely that this member is partitioned than that its peers are dead. Not thread-safe.
    */
   private static final class MassFailureGuard {
@@ -282,7 +289,7 @@ public final class ReaperLoop {
     }
 
     /**
-     * Whether reaping is suspended.
+     * Whether too many members have failed.
      *
      * @param alive the number of alive members; failures older than a minute do not count
      */

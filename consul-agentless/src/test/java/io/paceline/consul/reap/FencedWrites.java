@@ -1,7 +1,6 @@
 package io.paceline.consul.reap;
 
 import io.paceline.consul.client.ServerGroup;
-import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.status.ConsulException;
 import java.util.Objects;
@@ -13,9 +12,7 @@ public final class FencedWrites {
 
   public FencedWrites(ServerGroup servers, String member) throws ConsulException {
     this.servers = servers;
-    this.record =
-        Objects.requireNonNull(
-            PeerRecord.read(servers, ReaperConfig.of("dc1"), member, ReadConsistency.CONSISTENT));
+    this.record = Objects.requireNonNull(PeerRecord.read(servers, ReaperConfig.of("dc1"), member));
   }
 
   public void turnCritical() throws ConsulException {

@@ -1,11 +1,13 @@
 package io.paceline.consul.reap;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.FakeConsul;
 import io.paceline.consul.FakeMember;
 import io.paceline.consul.ManualClock;
+import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.mapping.NodeIdentity;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +36,11 @@ final class ReaperLoopTest {
   private final Map<String, ReaperLoop> reapers = new LinkedHashMap<>();
   private final List<String> silent = new ArrayList<>();
 
+  private final List<ClusterMember> members = new ArrayList<>();
+
+  /** The servers are older than 1.20: the end of a session changes no check. */
   ReaperLoopTest() {
-    List<ClusterMember> members = new ArrayList<>();
+    consul.knowsSessionChecks = false;
     for (int i = 0; i < MEMBERS; i++) {
       members.add(member("m" + i, Status.ALIVE));
     }
@@ -47,9 +53,13 @@ final class ReaperLoopTest {
               clock.getAsLong());
       registration.want(Map.of("a", ServiceInstance.builder("web").id("a").node("n").build()));
       registrations.put(name, registration);
-      reapers.put(name, new ReaperLoop(consul.servers(name.hashCode()), CONFIG, name, members));
+      reapers.put(name, reaper(name, members));
     }
     run(Duration.ofSeconds(2));
+  }
+
+  private ReaperLoop reaper(String name, List<ClusterMember> known) {
+    return new ReaperLoop(consul.servers(name.hashCode()), CONFIG, name, known, clock.getAsLong());
   }
 
   private static ClusterMember member(String name, Status status) {
@@ -159,18 +169,103 @@ final class ReaperLoopTest {
   }
 
   @Test
-  void living_member_refutes_and_is_let_alone_after_the_second_time() {
-    for (int i = 1; i <= 2; i++) {
-      declareDead("m3");
-      run(Duration.ofSeconds(20));
-      assertThat(liveness("m3")).as("refuted").isEqualTo("passing");
-      declareAlive("m3");
-      run(Duration.ofSeconds(1));
-    }
-    assertThat(marked()).isEqualTo(2);
+  void member_that_is_cut_off_from_its_peers_refutes_once_and_stays_passing() {
     declareDead("m3");
-    run(Duration.ofSeconds(30));
-    assertThat(marked()).isEqualTo(2);
+    run(Duration.ofMinutes(20));
+    assertThat(liveness("m3")).isEqualTo("passing");
+    assertThat(transactions()).isEqualTo(1);
+  }
+
+  @Test
+  void every_crash_is_marked_however_often_the_member_returned() {
+    for (int crash = 1; crash <= 4; crash++) {
+      kill("m3");
+      run(Duration.ofSeconds(3));
+      assertThat(liveness("m3")).as("crash %d", crash).isEqualTo("critical");
+      silent.remove("m3");
+      declareAlive("m3");
+      run(Duration.ofSeconds(20));
+      assertThat(liveness("m3")).isEqualTo("passing");
+    }
+  }
+
+  @Test
+  void node_of_a_member_that_left_while_consul_was_down_is_removed() {
+    consul.down = true;
+    silent.add("m3");
+    emit(member("m3", Status.LEFT));
+    run(Duration.ofSeconds(20));
+    consul.down = false;
+    run(Duration.ofSeconds(20));
+    assertThat(consul.hasNode("paceline-m3")).isFalse();
+  }
+
+  @Test
+  void node_of_a_member_that_no_reaper_ever_knew_is_marked_and_removed() {
+    silent.add("m3");
+    restartReapersWithout("m3");
+    run(Duration.ofSeconds(100));
+    assertThat(liveness("m3")).isEqualTo("critical");
+    run(Duration.ofMinutes(13));
+    assertThat(consul.hasNode("paceline-m3")).isFalse();
+  }
+
+  @Test
+  void process_outside_the_cluster_is_not_touched_while_it_holds_its_session() {
+    restartReapersWithout("m3");
+    run(Duration.ofMinutes(5));
+    assertThat(transactions()).isZero();
+  }
+
+  @Test
+  void session_that_acls_hide_does_not_count_as_ended() {
+    restartReapersWithout("m3");
+    ConsulResponse.Headers filtered =
+        ConsulResponse.Headers.parse(Map.of("X-Consul-Results-Filtered-By-ACLs", "true")::get);
+    consul.refusal =
+        request ->
+            Optional.of(new ConsulResponse(200, "[]", filtered))
+                .filter(hidden -> request.target().startsWith("/v1/session/node"));
+    run(Duration.ofMinutes(5));
+    assertThat(transactions()).isZero();
+  }
+
+  private void restartReapersWithout(String name) {
+    members.removeIf(member -> member.name().equals(name));
+    reapers.remove(name);
+    reapers.replaceAll((own, old) -> reaper(own, members));
+  }
+
+  @Test
+  void denied_repair_is_made_once_the_token_permits_it() {
+    consul.refusal =
+        request ->
+            Optional.of(FakeConsul.error(409, "Permission denied"))
+                .filter(denied -> request.target().equals("/v1/txn"));
+    kill("m3");
+    run(Duration.ofMinutes(2));
+    assertThat(liveness("m3")).isEqualTo("passing");
+    consul.refusal = request -> Optional.empty();
+    run(Duration.ofSeconds(31));
+    assertThat(liveness("m3")).isEqualTo("critical");
+  }
+
+  @Test
+  void member_that_loses_all_its_peers_marks_none_that_still_run() {
+    members.stream()
+        .skip(1)
+        .map(peer -> member(peer.name(), Status.FAILED))
+        .forEach(peer -> requireNonNull(reapers.get("m0")).onEvent(clock.getAsLong(), peer));
+    run(Duration.ofMinutes(5));
+    assertThat(transactions()).isZero();
+  }
+
+  @Test
+  void whole_cluster_lists_the_nodes_less_than_twice_in_30_s() {
+    run(Duration.ofMinutes(10));
+    assertThat(consul.requests)
+        .filteredOn(request -> request.startsWith("GET /v1/catalog/nodes"))
+        .hasSizeBetween(20, 33);
   }
 
   @Test
@@ -178,7 +273,7 @@ final class ReaperLoopTest {
     for (int i = 0; i < 5; i++) {
       kill("m" + i);
     }
-    run(Duration.ofSeconds(25));
+    run(Duration.ofSeconds(45));
     assertThat(marked()).isZero();
     run(Duration.ofSeconds(60));
     assertThat(liveness("m0")).as("its session has ended").isEqualTo("critical");
@@ -207,14 +302,6 @@ final class ReaperLoopTest {
     assertThat(consul.hasNode("paceline-m3")).isFalse();
     assertThat(reapers.values().stream().mapToInt(ReaperLoop::removed).sum()).isEqualTo(1);
     assertThat(consul.hasNode("paceline-m4")).isTrue();
-  }
-
-  @Test
-  void member_that_left_is_ignored() {
-    declareDead("m3");
-    emit(member("m3", Status.LEFT));
-    run(Duration.ofSeconds(30));
-    assertThat(transactions()).isZero();
   }
 
   @Test
