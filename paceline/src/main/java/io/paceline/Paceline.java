@@ -6,6 +6,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.failover.LinkedCatalog;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.consul.CatalogMirror;
 import io.paceline.consul.status.ClusterMember;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.MdnsBridge;
@@ -290,6 +291,7 @@ public final class Paceline implements AutoCloseable {
       GossipConfig.Builder complete = gossip.toBuilder().tag(DATACENTER_TAG, datacenter);
       if (consul.filter(AgentlessConfig::register).isPresent()) {
         complete.tag(ClusterMember.ACCESS_TAG, datacenter);
+        complete.serviceValidator(gossip.serviceValidator().andThen(CatalogMirror::requireValid));
       }
       WanConfig wan = gossip.wan();
       if (wan.isCandidate() && consul.filter(AgentlessConfig::showsConsul).isPresent()) {

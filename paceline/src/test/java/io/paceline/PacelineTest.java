@@ -89,6 +89,24 @@ class PacelineTest {
   }
 
   @Test
+  void service_that_consul_would_reject_fails_at_the_call_and_alone() throws Exception {
+    try (Paceline a = member(gossip("a")).consul(UNREACHABLE_CONSUL).prepare()) {
+      for (Map<String, String> meta :
+          List.of(
+              Map.of("app.version", "1"),
+              Map.of("consul-role", "1"),
+              Map.of("k", "é".repeat(300)))) {
+        var bad = a.registry().register(ServiceInstance.builder("bad").meta(meta).build());
+        a.registry().register(ServiceInstance.builder("web").build()).join();
+        assertThat(bad).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("Consul");
+      }
+      assertThat(a.registry().registrations())
+          .extracting(ServiceInstance::id)
+          .containsExactly("web");
+    }
+  }
+
+  @Test
   void peers_see_a_shutdown_as_a_failure() throws Exception {
     try (Paceline a = member(gossip("a")).start();
         Paceline b = member(gossip("b").seeds(address(a))).start()) {

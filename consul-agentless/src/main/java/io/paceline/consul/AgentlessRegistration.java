@@ -6,9 +6,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.consul.json.AddressFamily;
 import io.paceline.consul.mapping.ServiceMeta;
 import io.paceline.consul.register.RegistrationLoop;
 import io.paceline.consul.status.ConsulException;
@@ -29,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * until it is deregistered (Consul: anti-entropy). Unreachable servers only delay registrations.
  *
  * <p>Thread-safe. Only {@link #leave}, {@link #close} and {@link #onInterrupt} block; a dedicated
- * thread does the work.
+ * thread does the work. Futures complete on shared threads, so code that is chained to them may
+ * block.
  */
 public final class AgentlessRegistration implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AgentlessRegistration.class);
@@ -107,14 +110,15 @@ public final class AgentlessRegistration implements AutoCloseable {
    * Completes when the node is first alive in the catalog; exceptionally if this is closed before.
    */
   public CompletableFuture<Void> nodeRegistered() {
-    return nodeRegistered.copy();
+    return nodeRegistered.whenCompleteAsync((done, failure) -> {}, SharedThreads.EXECUTOR);
   }
 
   /**
    * Registers an instance, replacing any with the same ID. The instance's own node name is ignored.
    *
    * @return completed when the catalog has it; exceptionally with a {@link ConsulException} if the
-   *     servers reject it, or when this is closed
+   *     servers deny or reject it, or when this is closed. A failed instance stays registered here
+   *     and is retried; it delays no other
    * @throws IllegalArgumentException if Consul's rules forbid it
    */
   public CompletableFuture<Void> register(ServiceInstance instance) {
@@ -135,6 +139,9 @@ public final class AgentlessRegistration implements AutoCloseable {
    */
   public static void requireValid(ServiceInstance instance) {
     ServiceMeta.write(instance);
+    if (instance.address().filter(AddressFamily::isUnspecified).isPresent()) {
+      throw new IllegalArgumentException("Consul rejects a wildcard as the address of a service");
+    }
   }
 
   /** Deregisters the instance with this ID. The result is whether it was registered. */
@@ -150,7 +157,7 @@ public final class AgentlessRegistration implements AutoCloseable {
 
   private synchronized void await(Waiter waiter) {
     if (closed) {
-      waiter.done().completeExceptionally(new IllegalStateException("closed"));
+      SharedThreads.fail(waiter.done(), new IllegalStateException("closed"));
       return;
     }
     waiters.add(waiter);
@@ -203,29 +210,24 @@ public final class AgentlessRegistration implements AutoCloseable {
     return !closed;
   }
 
-  private void report() {
-    List<Runnable> completions = new ArrayList<>();
-    synchronized (this) {
-      boolean all = loop.hasNode() && wanted.values().stream().allMatch(loop::has);
-      state = State.of(all, Optional.ofNullable(loop.problem()), loop.incarnation());
-      waiters.removeIf(waiter -> settles(waiter, completions));
-    }
-    completions.forEach(Runnable::run); // callers' code, so not under our lock
+  private synchronized void report() {
+    boolean all = loop.hasNode() && wanted.values().stream().allMatch(loop::has);
+    state = State.of(all, Optional.ofNullable(loop.problem()), loop.incarnation());
+    waiters.removeIf(this::settles);
     if (loop.hasNode()) {
       nodeRegistered.complete(null);
     }
   }
 
-  private boolean settles(Waiter waiter, List<Runnable> completions) {
+  private boolean settles(Waiter waiter) {
     boolean superseded = !waiter.instance().equals(Optional.ofNullable(wanted.get(waiter.id())));
     if (superseded || isDone(waiter)) {
-      return completions.add(() -> waiter.done().complete(true));
+      SharedThreads.complete(waiter.done(), true);
+      return true;
     }
-    return waiter
-        .instance()
-        .map(loop::refusal)
-        .map(no -> completions.add(() -> waiter.done().completeExceptionally(no.reason())))
-        .orElse(false);
+    Optional<ConsulException> refusal = waiter.instance().flatMap(loop::refusal);
+    refusal.ifPresent(reason -> SharedThreads.fail(waiter.done(), reason));
+    return refusal.isPresent();
   }
 
   private boolean isDone(Waiter waiter) {
@@ -330,7 +332,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     }
     nodeRegistered.completeExceptionally(new IllegalStateException("closed"));
     pending.forEach(
-        waiter -> waiter.done().completeExceptionally(new IllegalStateException("closed")));
+        waiter -> SharedThreads.fail(waiter.done(), new IllegalStateException("closed")));
     return true;
   }
 }

@@ -4,7 +4,9 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.consul.config.MirrorConfig;
 import io.paceline.consul.mirror.MirrorPlan;
@@ -12,6 +14,7 @@ import io.paceline.consul.mirror.Origin;
 import io.paceline.consul.mirror.Tasks;
 import io.paceline.consul.read.OwnInstances;
 import io.paceline.consul.register.OwnNode;
+import io.paceline.consul.status.ConsulException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,6 +103,18 @@ public final class CatalogMirror implements AutoCloseable {
     return mirror;
   }
 
+  /**
+   * Checks a local instance before it enters gossip, so that its owner learns what Consul would
+   * reject. Copies from other catalogs and the services of external nodes are not checked.
+   *
+   * @throws IllegalArgumentException naming Consul's rule
+   */
+  public static void requireValid(ServiceInstance instance) {
+    if (!MirroredInstances.isMirrored(instance) && instance.externalNode().isEmpty()) {
+      AgentlessRegistration.requireValid(instance);
+    }
+  }
+
   /** Recovers the imports of an earlier run that were restored from the data directory. */
   private void recover() {
     for (ServiceInstance instance : cluster.registry().registrations()) {
@@ -131,7 +146,7 @@ public final class CatalogMirror implements AutoCloseable {
       keepCarried(wanted);
     }
     if (source != null) {
-      source.overlay(new OwnInstances(node, wanted));
+      source.overlay(new OwnInstances(node, node.entries(wanted.values())));
     }
     become(exported, wanted, registration::register, registration::deregister);
     if (source == null || config.shared().isEmpty()) {
@@ -183,7 +198,10 @@ public final class CatalogMirror implements AutoCloseable {
   }
 
   private void complain(ServiceInstance instance, @Nullable Throwable failure) {
-    if (failure != null && !loop.isShutdown()) {
+    // The registration logs what the servers refuse.
+    if (failure != null
+        && !(Futures.unwrap(failure) instanceof ConsulException)
+        && !loop.isShutdown()) {
       log.warn("could not mirror service {}: {}", instance.id(), failure.toString());
     }
   }

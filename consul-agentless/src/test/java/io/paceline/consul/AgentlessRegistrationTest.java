@@ -15,8 +15,10 @@ import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -98,6 +100,39 @@ final class AgentlessRegistrationTest {
     register("a");
     hanging.addAll(servers.addresses());
     assertThat(registration.leave(Duration.ofSeconds(4))).isFalse();
+  }
+
+  @Test
+  void code_that_is_chained_to_a_future_may_wait_for_another_registration() throws Exception {
+    CompletableFuture<?> chained;
+    synchronized (consul) { // no future completes before its code is chained
+      chained =
+          CompletableFuture.allOf(
+              registration.nodeRegistered().thenRun(() -> registration.register(web("a")).join()),
+              registration
+                  .register(web("b"))
+                  .thenRun(() -> registration.register(web("c")).join()));
+    }
+    chained.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    assertThat(consul.services("paceline-web-1")).containsExactly("a", "b", "c");
+  }
+
+  private static ServiceInstance web(String id) {
+    return ServiceInstance.builder("web").id(id).build();
+  }
+
+  @Test
+  void future_of_a_denied_service_fails_with_the_reason() {
+    synchronized (consul) {
+      consul.refusal =
+          request ->
+              Optional.of(FakeConsul.error(403, "Permission denied"))
+                  .filter(denied -> request.body().contains("\"bad\""));
+    }
+    assertThat(registration.register(web("bad")))
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("Permission denied");
   }
 
   @Test

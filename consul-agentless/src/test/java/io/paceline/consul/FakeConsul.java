@@ -346,6 +346,15 @@ public final class FakeConsul implements BufferedTransport {
     return found == null ? "none" : LenientJson.text(found, "Status");
   }
 
+  public String field(String node, String check, String name) {
+    return LenientJson.text(requireNonNull(requireNonNull(checks.get(node)).get(check)), name);
+  }
+
+  public String tags(String node, String id) {
+    return LenientJson.array(requireNonNull(requireNonNull(services.get(node)).get(id)), "Tags")
+        .toString();
+  }
+
   public List<String> services(String node) {
     return List.copyOf(services.getOrDefault(node, Map.of()).keySet());
   }

@@ -3,6 +3,7 @@ package io.paceline.gossip;
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.collect.OrderedMap;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.EngineConfig;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -70,6 +72,7 @@ public abstract class GossipConfig {
         .merge(JoinPolicy.ALL.merge())
         .compression(true)
         .checkTargets(address -> true)
+        .serviceValidator(instance -> {})
         .wan(WanConfig.builder().build());
   }
 
@@ -149,6 +152,9 @@ public abstract class GossipConfig {
   abstract Predicate<List<Member>> merge();
 
   abstract Predicate<? super InetAddress> checkTargets();
+
+  /** See {@link Builder#serviceValidator}. */
+  public abstract Consumer<ServiceInstance> serviceValidator();
 
   /** Omits the keys, which are secrets. */
   @Override
@@ -483,6 +489,12 @@ public abstract class GossipConfig {
      * must not block.
      */
     public abstract Builder checkTargets(Predicate<? super InetAddress> value);
+
+    /**
+     * Checks each local service that is registered or updated, for nodes whose services must also
+     * fit another catalog. The change fails with what it throws. It must not block. Default: none.
+     */
+    public abstract Builder serviceValidator(Consumer<ServiceInstance> value);
 
     /** Links to other datacenters. Default: the node imports through the gateways of its pool. */
     public abstract Builder wan(WanConfig value);

@@ -95,7 +95,14 @@ public final class GossipNode implements AutoCloseable {
     this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
     this.wan = new NodeWan(config.wan(), driver, events);
     this.catalog =
-        new NodeCatalog(config.name(), driver, events, wan, store, config.checkTargets());
+        new NodeCatalog(
+            config.name(),
+            driver,
+            events,
+            wan,
+            store,
+            config.checkTargets(),
+            config.serviceValidator());
     this.announcedTags =
         new AnnouncedTags(
             config.tags(),

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -18,14 +19,20 @@ import java.util.function.UnaryOperator;
 final class Draft implements RegistryDraft {
   private final String nodeName;
   private final LongSupplier epochMillis;
+  private final Consumer<ServiceInstance> validator;
   private final ServiceTable before;
 
   /** Empty for a service that was removed. */
   private final Map<String, Optional<LocalService>> changed = new LinkedHashMap<>();
 
-  Draft(String nodeName, LongSupplier epochMillis, ServiceTable before) {
+  Draft(
+      String nodeName,
+      LongSupplier epochMillis,
+      Consumer<ServiceInstance> validator,
+      ServiceTable before) {
     this.nodeName = nodeName;
     this.epochMillis = epochMillis;
+    this.validator = validator;
     this.before = before;
   }
 
@@ -74,6 +81,7 @@ final class Draft implements RegistryDraft {
     String id = instance.id();
     Optional<LocalService> old = find(id);
     ServiceInstance described = filledIn(instance, old);
+    validator.accept(described);
     for (CheckReport check : old.map(s -> s.instance().checks()).orElse(List.of())) {
       if (check.isMaintenance()) {
         described = described.toBuilder().putCheck(check).build();
@@ -115,6 +123,9 @@ final class Draft implements RegistryDraft {
     }
     if (changedInstance.node().isEmpty() && !old.isNode()) {
       changedInstance = changedInstance.toBuilder().node(nodeName).build();
+    }
+    if (!old.isNode()) {
+      validator.accept(changedInstance);
     }
     put(old.with(changedInstance, old.checks()));
   }

@@ -257,7 +257,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
     List<Call<?>> calls = new ArrayList<>();
     for (int i = 0; i < batchChangesMax && !waiting.isEmpty(); i++) {
       Call<?> call = waiting.removeFirst();
-      Draft draft = new Draft(nodeName, epochMillis, services);
+      Draft draft = new Draft(nodeName, epochMillis, owner::validate, services);
       try {
         call.applyTo(draft);
         calls.add(call);

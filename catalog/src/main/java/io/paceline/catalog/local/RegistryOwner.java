@@ -19,6 +19,13 @@ public interface RegistryOwner {
   ServiceCatalog catalog();
 
   /**
+   * Checks an instance that a change registers or updates, by itself.
+   *
+   * @throws IllegalArgumentException naming the rule; the change fails with it
+   */
+  default void validate(ServiceInstance instance) {}
+
+  /**
    * Sets room aside for changes, all or none. No reader sees them yet. The registry publishes or
    * releases each reservation before it makes the next.
    *

@@ -23,10 +23,10 @@ import java.util.function.UnaryOperator;
  * the call.
  *
  * <p>A change is validated, stored if there is a data directory, and then published. Its future
- * fails with {@link IllegalArgumentException} if it names an unknown service or does not fit in the
- * catalog, and with {@link java.io.IOException} if it could not be stored. No member sees any part
- * of a failed change. When the future succeeds, every reader at this node sees the change. Changes
- * are applied in call order.
+ * fails with {@link IllegalArgumentException} if it names an unknown service, or breaks a limit or
+ * rule of the catalog that it is published in, and with {@link java.io.IOException} if it could not
+ * be stored. No member sees any part of a failed change. When the future succeeds, every reader at
+ * this node sees the change. Changes are applied in call order.
  *
  * <p>A data directory stores services, checks, their last results, maintenance and drain. After a
  * restart, each check runs immediately, and keeps its last status unless that has expired. A TTL

@@ -6,6 +6,7 @@ import io.paceline.catalog.Transport;
 import io.paceline.catalog.TxtAttributes;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.consul.json.ServiceJson;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -84,9 +85,14 @@ public final class ServiceMeta {
       throw new IllegalArgumentException(
           "Consul's meta keys are 1 to 128 letters, digits, '-' and '_', not \"" + key + "\"");
     }
-    if (value.length() > VALUE_MAX) {
+    if (key.startsWith("consul-")) {
       throw new IllegalArgumentException(
-          "the meta value of \"" + key + "\" has " + value.length() + " characters, at most 512");
+          "Consul reserves meta keys that begin with \"consul-\", such as \"" + key + "\"");
+    }
+    int bytes = value.getBytes(StandardCharsets.UTF_8).length;
+    if (bytes > VALUE_MAX) {
+      throw new IllegalArgumentException(
+          "the meta value of \"" + key + "\" has " + bytes + " bytes; Consul takes at most 512");
     }
   }
 

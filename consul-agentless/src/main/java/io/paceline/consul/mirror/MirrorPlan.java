@@ -1,6 +1,7 @@
 package io.paceline.consul.mirror;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.ServiceView;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The instances that one member should mirror, as a pure function of the current state. Rendezvous
@@ -50,7 +52,7 @@ public final class MirrorPlan {
     for (ServiceInstance instance : own) {
       // an external node is registered in Consul itself, if it is wanted there
       if (isRegisteredHere(instance) && instance.externalNode().isEmpty()) {
-        wanted.put(instance.id(), instance);
+        wanted.put(instance.id(), withPublishedOutputs(instance, gossip));
       }
     }
     for (ServiceView view : gossip.services()) {
@@ -62,6 +64,29 @@ public final class MirrorPlan {
       }
     }
     return wanted;
+  }
+
+  /**
+   * The registry holds back an output that alone has changed. Consul gets it no sooner than gossip
+   * does, because each write wakes every watcher of the service.
+   */
+  private ServiceInstance withPublishedOutputs(ServiceInstance instance, CatalogSnapshot gossip) {
+    Optional<ServiceInstance> published =
+        gossip.service(instance.service()).entries().stream()
+            .filter(entry -> entry.node().name().equals(self))
+            .map(ServiceEntry::instance)
+            .filter(candidate -> candidate.id().equals(instance.id()))
+            .findFirst();
+    List<CheckReport> checks = new ArrayList<>();
+    for (CheckReport check : instance.checks()) {
+      checks.add(
+          published
+              .flatMap(shown -> shown.check(check.id()))
+              .filter(shown -> shown.status() == check.status())
+              .map(shown -> check.toBuilder().output(shown.output()).build())
+              .orElse(check));
+    }
+    return instance.toBuilder().checks(checks).build();
   }
 
   /**

@@ -5,49 +5,47 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.mapping.ServiceMeta;
+import io.paceline.consul.register.NodeEntries;
 import io.paceline.consul.register.OwnNode;
 import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The instances that this process wants on its node in Consul. They update or hide Consul's copies,
  * which are a round trip behind. They add none, because Consul's ACLs may reject it (ADR 27).
- *
- * @param wanted by ID
  */
-public record OwnInstances(OwnNode node, Map<String, ServiceInstance> wanted) {
+public record OwnInstances(OwnNode node, NodeEntries wanted) {
   /** An entry of Consul's catalog as it will be after the pending writes; empty if removed. */
   Optional<ServiceEntry> update(ServiceEntry copy) {
-    if (!copy.node().id().orElse("").equals(node.id())) {
+    if (!node.isOurs(copy.node().id().orElse(""), copy.node().meta())) {
       return Optional.of(copy);
     }
-    ServiceInstance local = wanted.get(copy.instance().id());
+    ServiceInstance local = wanted.services().get(copy.instance().id());
     if (local == null || !Names.equal(local.service(), copy.instance().service())) {
       return Optional.empty();
     }
     List<CheckReport> checks = new ArrayList<>();
     copy.instance().checks().stream()
-        .filter(CheckReport::isNodeCheck)
-        .map(this::alive)
+        .filter(check -> check.id().equals(node.livenessId()))
+        .map(OwnInstances::alive)
         .forEach(checks::add);
+    node.nodeChecks(wanted).forEach(check -> checks.add(check.toReport()));
     node.checks(local).forEach(check -> checks.add(check.toReport()));
     return Optional.of(ServiceEntry.of(describe(local, copy).checks(checks).build(), copy.node()));
   }
 
   /** In Consul the liveness is critical before the session exists, and after a false failure. */
-  private CheckReport alive(CheckReport check) {
-    return check.id().equals(node.livenessId())
-        ? check.toBuilder().status(HealthStatus.PASSING).build()
-        : check;
+  private static CheckReport alive(CheckReport liveness) {
+    return liveness.toBuilder().status(HealthStatus.PASSING).build();
   }
 
   private ServiceInstance.Builder describe(ServiceInstance local, ServiceEntry copy) {
     try {
-      return ServiceMeta.toInstance(node.service(local));
+      return ServiceMeta.toInstance(node.service(local))
+          .tags(local.enableTagOverride() ? copy.instance().tags() : local.tags());
     } catch (IllegalArgumentException e) {
       return copy.instance().toBuilder(); // invalid for Consul, which the mirror logs
     }
@@ -59,8 +57,9 @@ public record OwnInstances(OwnNode node, Map<String, ServiceInstance> wanted) {
   }
 
   private Stream<String> missingIn(OwnInstances other) {
-    return wanted.values().stream()
-        .filter(instance -> !instance.equals(other.wanted.get(instance.id())))
+    boolean all = !wanted.nodeChecks().equals(other.wanted.nodeChecks());
+    return wanted.services().values().stream()
+        .filter(instance -> all || !instance.equals(other.wanted.services().get(instance.id())))
         .map(ServiceInstance::service);
   }
 }

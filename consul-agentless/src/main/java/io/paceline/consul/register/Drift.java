@@ -12,8 +12,10 @@ import io.paceline.consul.json.WeightsJson;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,30 +25,34 @@ import org.jspecify.annotations.Nullable;
  * @param nodeLost whether the node is missing, or was changed externally
  * @param livenessLost whether the liveness check is missing or not passing, if this process
  *     maintains it
- * @param services ids of services to write again
- * @param foreignServices ids of services on our node that are not registered here
- * @param foreignChecks ids of checks on our node that are not registered here
+ * @param services IDs of services to write again
+ * @param checks IDs of checks that are missing or changed
+ * @param foreignServices IDs of services on our node that this process has not written
+ * @param foreignChecks checks on our node that this process has not written
  */
 record Drift(
     boolean nodeLost,
     boolean livenessLost,
-    List<String> services,
+    Set<String> services,
+    List<String> checks,
     List<String> foreignServices,
-    List<String> foreignChecks) {
+    List<CheckJson> foreignChecks) {
 
   boolean isNone() {
     return !nodeLost
         && !livenessLost
         && services.isEmpty()
+        && checks.isEmpty()
         && foreignServices.isEmpty()
         && foreignChecks.isEmpty();
   }
 
-  /** Compares the desired state with the node, services and checks that the catalog has. */
+  /** Compares what was written with the node, services and checks that the catalog has. */
   static Drift between(
       OwnNode own,
       long incarnation,
-      Collection<ServiceInstance> wanted,
+      Collection<ServiceInstance> writtenServices,
+      Collection<CheckJson> writtenChecks,
       NodeServicesJson found,
       List<CheckJson> foundChecks) {
     // What is ours is removed from these two, so that the foreign ones are left.
@@ -55,23 +61,58 @@ record Drift(
     foundChecks.forEach(check -> checks.put(check.checkId(), check));
     checks.remove(own.livenessId());
 
-    List<String> differing = new ArrayList<>();
-    for (ServiceInstance instance : wanted) {
-      boolean same = sameService(own.service(instance), services.remove(instance.id()));
-      for (CheckJson ours : own.checks(instance)) {
-        CheckJson theirs = checks.remove(ours.checkId());
-        same &= theirs != null && theirs.status().equals(ours.status());
+    Set<String> changedServices = new LinkedHashSet<>();
+    for (ServiceInstance instance : writtenServices) {
+      if (!sameService(own.service(instance), services.remove(instance.id()))) {
+        changedServices.add(instance.id());
       }
-      if (!same) {
-        differing.add(instance.id());
+    }
+    List<String> changedChecks = new ArrayList<>();
+    for (CheckJson ours : writtenChecks) {
+      if (!sameCheck(ours, checks.remove(ours.checkId()))) {
+        changedChecks.add(ours.checkId());
+        if (!ours.isOfNode()) {
+          changedServices.add(ours.serviceId());
+        }
       }
     }
     return new Drift(
         !sameNode(own, incarnation, found.node()),
         own.isLivenessLost(foundChecks),
-        differing,
+        changedServices,
+        changedChecks,
         List.copyOf(services.keySet()),
-        List.copyOf(checks.keySet()));
+        List.copyOf(checks.values()));
+  }
+
+  /** The same without the items that are about to be overwritten. */
+  Drift withoutForeign(Set<String> serviceIds, Set<String> checkIds) {
+    return new Drift(
+        nodeLost,
+        livenessLost,
+        services,
+        checks,
+        foreignServices.stream().filter(id -> !serviceIds.contains(id)).toList(),
+        foreignChecks.stream().filter(check -> !checkIds.contains(check.checkId())).toList());
+  }
+
+  /** For the log. The definition of a foreign check may hold secrets. */
+  @Override
+  public String toString() {
+    return "node lost: %s, liveness lost: %s, changed: %s %s, foreign: %s %s"
+        .formatted(
+            nodeLost,
+            livenessLost,
+            services,
+            checks,
+            foreignServices,
+            foreignChecks.stream().map(CheckJson::checkId).toList());
+  }
+
+  private static boolean sameCheck(CheckJson ours, @Nullable CheckJson theirs) {
+    return theirs != null
+        && theirs.status().equals(ours.status())
+        && theirs.serviceId().equals(ours.serviceId());
   }
 
   private static boolean sameNode(OwnNode own, long incarnation, NodeJson node) {
@@ -81,11 +122,13 @@ record Drift(
   }
 
   private static boolean sameService(ServiceJson ours, @Nullable ServiceJson theirs) {
+    boolean overridable = Boolean.TRUE.equals(ours.enableTagOverride());
     return theirs != null
         && theirs.service().equals(ours.service())
         && theirs.address().equals(ours.address())
         && requireNonNullElse(theirs.port(), 0).equals(ours.port())
-        && theirs.tags().equals(ours.tags())
+        && overridable == Boolean.TRUE.equals(theirs.enableTagOverride())
+        && (overridable || theirs.tags().equals(ours.tags()))
         && theirs.meta().equals(ours.meta())
         && (ours.weights() == null
             || requireNonNullElse(theirs.weights(), WeightsJson.of(Weights.DEFAULT))

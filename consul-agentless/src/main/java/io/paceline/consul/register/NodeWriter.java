@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes this process's node: as few raft entries as possible, which is one per request. Requests
@@ -63,16 +64,16 @@ final class NodeWriter {
     }
   }
 
-  /** The node, its liveness and the services: one entry for one service, a transaction for more. */
-  void writeAll(long incarnation, List<ServiceInstance> services) throws ConsulException {
-    if (node.isServers()) {
-      writeServices(services);
-      return;
-    }
-    register(() -> node.registration(incarnation, services.isEmpty() ? null : services.get(0)));
-    writeServices(services.stream().skip(1).toList());
+  /** The node, its liveness and possibly a service, in one entry. */
+  void writeNode(long incarnation, @Nullable ServiceInstance service) throws ConsulException {
+    register(() -> node.registration(incarnation, service));
   }
 
+  void writeCheck(CheckJson check) throws ConsulException {
+    register(() -> node.update(check));
+  }
+
+  /** One entry for one service, a transaction for more. */
   void writeServices(List<ServiceInstance> services) throws ConsulException {
     if (services.size() == 1) {
       register(() -> node.update(services.get(0)));

@@ -2,9 +2,9 @@ package io.paceline.consul.register;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.json.CheckJson;
-import io.paceline.consul.json.NodeJson;
 import io.paceline.consul.json.RegisterJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.json.SessionJson;
@@ -12,6 +12,7 @@ import io.paceline.consul.json.TxnOpJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.mapping.ServiceMeta;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,11 +78,15 @@ public final class OwnNode {
     return knowsField.test("SessionName");
   }
 
-  /** Whether a node of this name in the catalog belongs to this process, or to an earlier run. */
-  boolean isOurs(NodeJson found) {
-    return isServers()
-        ? id().equals(found.id())
-        : config.member().equals(found.meta().get("member"));
+  /**
+   * Whether a node in the catalog belongs to this process, or to an earlier run. Members of two
+   * clusters can have the same name, and then derive the same ID.
+   */
+  public boolean isOurs(String nodeId, Map<String, String> meta) {
+    return id().equals(nodeId)
+        && (isServers()
+            || (config.member().equals(meta.get("member"))
+                && config.cluster().equals(meta.get("gossip"))));
   }
 
   /** A liveness that is passing stays so: a critical one would end the sessions of applications. */
@@ -127,6 +132,14 @@ public final class OwnNode {
    * must be written again.
    */
   RegisterJson update(ServiceInstance instance) {
+    return update(service(instance), checks(instance));
+  }
+
+  RegisterJson update(CheckJson check) {
+    return update(null, List.of(check));
+  }
+
+  private RegisterJson update(@Nullable ServiceJson service, List<CheckJson> checks) {
     return new RegisterJson(
         isServers() ? null : id(),
         name(),
@@ -134,9 +147,9 @@ public final class OwnNode {
         null,
         null,
         isServers() ? null : meta(0),
-        service(instance),
+        service,
         null,
-        checks(instance),
+        checks,
         /* skipNodeUpdate= */ true);
   }
 
@@ -184,12 +197,21 @@ public final class OwnNode {
     return ServiceJson.forServers(instance, ServiceMeta.write(instance), knowsField);
   }
 
-  /** The instance's ID makes theirs unique on the node, as Consul wants it. */
+  /** Arranges instances on this node. */
+  public NodeEntries entries(Collection<ServiceInstance> instances) {
+    return NodeEntries.of(instances, livenessId());
+  }
+
+  /** The checks of one of the {@link #entries}. */
   public List<CheckJson> checks(ServiceInstance instance) {
     return instance.checks().stream()
-        .map(
-            check ->
-                CheckJson.forServers(name(), instance.id() + ":" + check.id(), instance, check))
+        .map(check -> CheckJson.forServers(name(), instance.id(), instance.service(), check))
+        .toList();
+  }
+
+  public List<CheckJson> nodeChecks(NodeEntries entries) {
+    return entries.nodeChecks().values().stream()
+        .map(check -> CheckJson.forServers(name(), "", "", NodeChecks.unmark(check)))
         .toList();
   }
 }

@@ -11,11 +11,13 @@ import io.paceline.consul.json.NodeServicesJson;
 import io.paceline.consul.mapping.NodeIdentity;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.validation.DisplayText;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Syncs this process's desired state to the catalog (Consul: anti-entropy). Three tasks are
- * scheduled independently: renewing the session, writing changes, and comparing the catalog with
- * the desired state. Time is a parameter, requests block, one thread owns it.
+ * scheduled independently: keeping the session, writing changes ({@link NodeContent}), and
+ * comparing the catalog with the desired state. Time is a parameter, requests block, one thread
+ * owns it.
  *
  * <p>Unchanged entries are not rewritten; only the comparison (30 s ± 20 %) detects their loss. It
  * uses a stale read and confirms differences with the leader, because a follower may lack the last
@@ -45,46 +48,55 @@ public final class RegistrationLoop {
   private static final long SPREAD_MAX_NANOS = Duration.ofSeconds(30).toNanos();
   private static final long START_SPREAD_MAX_NANOS = Duration.ofSeconds(5).toNanos();
 
+  private enum Task {
+    WRITE,
+    OPEN_SESSION,
+    VERIFY
+  }
+
   private final ServerGroup servers;
   private final RegistrationConfig config;
   private final OwnNode node;
   private final NodeWriter writer;
+  private final NodeContent content;
   private final Session session;
   private final Backoff backoff;
+  private final Backoff sessionBackoff;
   private final Backoff verifyBackoff;
   private final Cancellation cancellation = new Cancellation();
 
-  private Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
-  private final Map<String, ServiceInstance> written = new LinkedHashMap<>();
-
-  /** Instances that the servers rejected. They are not retried until they change. */
-  private final Map<String, Refused> refused = new LinkedHashMap<>();
+  private Map<String, ServiceInstance> wanted = Map.of();
 
   private boolean claimed;
+
   private boolean nodeWritten;
   private long incarnation;
   private long writeAt;
+  private long sessionAt;
   private long verifyAt;
-  private @Nullable String problem;
-
-  /** A rejected instance and the server's error. */
-  public record Refused(ServiceInstance instance, ConsulException reason) {}
+  private final Map<Task, String> problems = new EnumMap<>(Task.class);
 
   public RegistrationLoop(ServerGroup servers, RegistrationConfig config, long nowNanos) {
     this.servers = servers;
     this.config = config;
     this.node = new OwnNode(config, servers::knowsField);
     this.writer = new NodeWriter(servers, node, servers.requestDeadline(), cancellation);
+    this.content = new NodeContent(node, writer, servers.random());
     this.session = new Session(servers, node, config.sessionTtl(), cancellation);
     this.backoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
+    this.sessionBackoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
     this.verifyBackoff = new Backoff(BACKOFF_FIRST, BACKOFF_LONGEST, servers.random());
     this.writeAt = nowNanos + spread(START_SPREAD_MAX_NANOS);
+    this.sessionAt = nowNanos;
     this.verifyAt = nowNanos + verifyInterval();
   }
 
   /** Sets the desired instances, by ID. */
   public void want(Map<String, ServiceInstance> instances) {
-    wanted = new LinkedHashMap<>(instances);
+    if (!wanted.equals(instances)) {
+      wanted = new LinkedHashMap<>(instances);
+      content.want(wanted.values());
+    }
   }
 
   /**
@@ -105,8 +117,15 @@ public final class RegistrationLoop {
     if (nodeWritten && nowNanos - verifyAt >= 0) {
       verifyOrRetry(nowNanos);
     }
-    if (isDirty() && nowNanos - writeAt >= 0) {
+    if (writeWaitNanos(nowNanos) == 0) {
       writeOrRetry(nowNanos);
+    }
+    if (lacksSession() && nowNanos - sessionAt >= 0) {
+      openSessionOrRetry(nowNanos);
+    }
+    content.forgetObsoleteFailures();
+    if (writeWaitNanos(nowNanos) == Long.MAX_VALUE) {
+      problems.remove(Task.WRITE); // the failed write may no longer be needed
     }
     return next(nowNanos);
   }
@@ -134,8 +153,8 @@ public final class RegistrationLoop {
   }
 
   private long next(long now) {
-    long next = now + VERIFY_NANOS;
-    next = isDirty() ? earlier(next, writeAt) : next;
+    long next = now + Math.min(VERIFY_NANOS, writeWaitNanos(now));
+    next = lacksSession() ? earlier(next, sessionAt) : next;
     next = nodeWritten ? earlier(next, verifyAt) : next;
     return session.isHeld() ? earlier(next, session.renewAt()) : next;
   }
@@ -144,35 +163,20 @@ public final class RegistrationLoop {
     return a - b < 0 ? a : b;
   }
 
-  private boolean isDirty() {
-    return !hasNode() || !changed().isEmpty() || !removed().isEmpty();
-  }
-
-  private List<ServiceInstance> changed() {
-    List<ServiceInstance> changed = new ArrayList<>();
-    for (ServiceInstance instance : wanted.values()) {
-      Refused no = refused.get(instance.id());
-      boolean known = instance.equals(written.get(instance.id()));
-      if (!known && (no == null || !no.instance().equals(instance))) {
-        changed.add(instance);
-      }
-    }
-    return changed;
-  }
-
-  private List<String> removed() {
-    return written.keySet().stream().filter(id -> !wanted.containsKey(id)).toList();
+  /** The time until a write is due; {@link Long#MAX_VALUE} if there is none. */
+  private long writeWaitNanos(long now) {
+    return Math.max(writeAt - now, nodeWritten ? content.waitNanos(now) : 0);
   }
 
   private void writeOrRetry(long now) {
     try {
       write(now);
       backoff.reset();
-      problem = null;
+      problems.remove(Task.WRITE);
     } catch (ConsulException e) {
       claimed &= nodeWritten; // the node may change before the next attempt
-      noticeFailure(e);
-      writeAt = now + retryAfter(e, backoff);
+      noticeFailure(Task.WRITE, e);
+      writeAt = now + Math.max(1, retryAfter(e, backoff));
     }
   }
 
@@ -181,23 +185,13 @@ public final class RegistrationLoop {
     if (!claimed) {
       dropLeftovers(now, claim(writer));
     }
-    for (String id : removed()) {
-      writer.removeService(id);
-      written.remove(id);
-    }
-    List<ServiceInstance> changed = changed();
-    try {
-      writeChanged(changed);
-      changed.forEach(instance -> written.put(instance.id(), instance));
-    } catch (ConsulException e) {
-      if (changed.isEmpty() || e.kind() == Kind.UNREACHABLE || e.kind() == Kind.CANCELLED) {
-        throw e;
+    if (!nodeWritten) {
+      if (!node.isServers()) {
+        content.writeNode(incarnation);
       }
-      writeOneByOne(changed); // so that one bad service does not keep the others out
+      nodeWritten = true;
     }
-    if (!hasNode()) {
-      openSession(now);
-    }
+    content.write(now);
   }
 
   /**
@@ -210,41 +204,7 @@ public final class RegistrationLoop {
     if (node.isServers() || node.wasFoundPassing()) {
       verifyAt = leftovers.isEmpty() ? verifyAt : now + LEFTOVER_NANOS;
     } else {
-      for (String id : leftovers) {
-        writer.removeService(id);
-      }
-    }
-  }
-
-  private void writeChanged(List<ServiceInstance> changed) throws ConsulException {
-    if (!nodeWritten) {
-      writer.writeAll(incarnation, changed);
-      nodeWritten = true;
-    } else {
-      writer.writeServices(changed);
-    }
-  }
-
-  private void writeOneByOne(List<ServiceInstance> changed) throws ConsulException {
-    if (!nodeWritten) {
-      writer.writeAll(incarnation, List.of());
-      nodeWritten = true;
-    }
-    ConsulException retry = null;
-    for (ServiceInstance instance : changed) {
-      try {
-        writer.writeServices(List.of(instance));
-        written.put(instance.id(), instance);
-      } catch (ConsulException e) {
-        retry = e;
-        if (e.kind() == Kind.REJECTED) {
-          refused.put(instance.id(), new Refused(instance, e));
-          log.warn("could not register service {}: {}", instance.id(), e.getMessage());
-        }
-      }
-    }
-    if (retry != null && retry.kind() != Kind.REJECTED) {
-      throw retry;
+      content.remove(now, leftovers);
     }
   }
 
@@ -261,14 +221,37 @@ public final class RegistrationLoop {
       throw new ConsulException(
           Kind.NOT_FOUND, "the servers have no node " + node.name() + " in their pool yet");
     }
-    if (exists && !node.isOurs(found)) {
+    if (exists && !node.isOurs(found.id(), found.meta())) {
       throw new ConsulException(
-          Kind.DENIED, "node " + node.name() + " belongs to another process; not changing it");
+          Kind.DENIED,
+          "node %s belongs to another process%s; not changing it"
+              .formatted(node.name(), owner(found)));
     }
     node.onClaimed(exists && !node.isServers() && isLivenessPassing(reader));
     incarnation = Math.max(incarnation, NodeIdentity.incarnation(found.meta())) + 1;
     claimed = true;
     return stored.services().keySet();
+  }
+
+  private static String owner(NodeJson found) {
+    String cluster = found.meta().get("gossip");
+    return cluster == null ? "" : " (of the cluster \"" + DisplayText.excerpt(cluster) + "\")";
+  }
+
+  private boolean lacksSession() {
+    return nodeWritten && !hasNode();
+  }
+
+  private void openSessionOrRetry(long now) {
+    try {
+      openSession(now);
+      sessionBackoff.reset();
+      problems.remove(Task.OPEN_SESSION);
+    } catch (ConsulException e) {
+      noticeFailure(Task.OPEN_SESSION, e);
+      session.forget(); // it is found again; the liveness check may not be passing yet
+      sessionAt = now + retryAfter(e, sessionBackoff);
+    }
   }
 
   private void openSession(long now) throws ConsulException {
@@ -286,7 +269,7 @@ public final class RegistrationLoop {
       }
     }
     if (!node.isSessionBacked()) {
-      writer.writeAll(incarnation, List.of());
+      writer.writeNode(incarnation, null);
     }
   }
 
@@ -296,29 +279,20 @@ public final class RegistrationLoop {
 
   private void verifyOrRetry(long now) {
     try {
-      Drift drift = drift(ReadConsistency.STALE);
+      Drift drift = content.drift(incarnation, ReadConsistency.STALE);
       if (!drift.isNone()) {
-        repair(now, drift(ReadConsistency.CONSISTENT));
+        repair(now, content.drift(incarnation, ReadConsistency.CONSISTENT));
       }
       verifyBackoff.reset();
-      problem = isDirty() ? problem : null;
+      problems.remove(Task.VERIFY);
       verifyAt = now + verifyInterval();
     } catch (ConsulException e) {
-      noticeFailure(e);
+      noticeFailure(Task.VERIFY, e);
       verifyAt = now + retryAfter(e, verifyBackoff);
     }
   }
 
-  private Drift drift(ReadConsistency consistency) throws ConsulException {
-    return Drift.between(
-        node,
-        incarnation,
-        written.values(),
-        writer.readNode(consistency),
-        writer.readChecks(consistency));
-  }
-
-  private void repair(long now, Drift drift) throws ConsulException {
+  private void repair(long now, Drift drift) {
     if (drift.isNone()) {
       return;
     }
@@ -326,20 +300,15 @@ public final class RegistrationLoop {
     if (drift.nodeLost() || drift.livenessLost()) {
       loseNode(now);
     }
-    drift.services().forEach(written::remove);
-    for (String id : drift.foreignServices()) {
-      writer.removeService(id);
-    }
-    for (String id : drift.foreignChecks()) {
-      writer.removeCheck(id);
-    }
+    content.onDrift(drift); // nothing is removed before the node is claimed again
   }
 
   /** Schedules a full rewrite with a higher incarnation, which refutes the failure. */
   private void loseNode(long now) {
     claimed = false;
     nodeWritten = false;
-    written.clear();
+    problems.remove(Task.VERIFY);
+    content.onNodeLost();
     session.forget();
     writeAt = now + spread(SPREAD_MAX_NANOS);
   }
@@ -360,15 +329,15 @@ public final class RegistrationLoop {
     return hopeless ? verifyInterval() : wait;
   }
 
-  private void noticeFailure(ConsulException e) {
+  private void noticeFailure(Task task, ConsulException e) {
     if (e.kind() == Kind.CANCELLED) {
       return;
     }
     String text = String.valueOf(e.getMessage());
-    if (problem == null) {
+    if (problems.isEmpty()) {
       log.warn("could not register node {}; retrying: {}", node.name(), text);
     }
-    problem = text;
+    problems.put(task, text);
   }
 
   /**
@@ -380,9 +349,7 @@ public final class RegistrationLoop {
   public void leave(Duration deadline) throws ConsulException {
     NodeWriter last = new NodeWriter(servers, node, deadline, new Cancellation());
     if (node.isServers()) {
-      for (String id : written.keySet()) {
-        last.removeService(id);
-      }
+      content.removeAll(last);
     } else {
       if (!claimed) {
         claim(last); // throws if the node belongs to another process
@@ -391,7 +358,7 @@ public final class RegistrationLoop {
     }
     nodeWritten = false;
     session.forget();
-    written.clear();
+    content.onNodeLost();
   }
 
   /** Aborts the current request and all later ones except {@link #leave}. Thread-safe. */
@@ -401,7 +368,9 @@ public final class RegistrationLoop {
 
   /** Whether the catalog has this instance, in just this form, and the node is alive there. */
   public boolean has(ServiceInstance instance) {
-    return hasNode() && instance.equals(written.get(instance.id()));
+    return hasNode()
+        && instance.equals(wanted.get(instance.id()))
+        && content.isWritten(instance.id());
   }
 
   public boolean hasNode() {
@@ -409,16 +378,16 @@ public final class RegistrationLoop {
   }
 
   public boolean hasNothingOf(String id) {
-    return !written.containsKey(id);
+    return !content.isPresent(id);
   }
 
-  public @Nullable Refused refusal(ServiceInstance instance) {
-    Refused no = refused.get(instance.id());
-    return no != null && no.instance().equals(instance) ? no : null;
+  /** Why the servers deny or reject this instance, if they do. It is retried all the same. */
+  public Optional<ConsulException> refusal(ServiceInstance instance) {
+    return content.refusal(instance.id()).filter(no -> instance.equals(wanted.get(instance.id())));
   }
 
   public @Nullable String problem() {
-    return problem;
+    return problems.isEmpty() ? content.problem() : problems.values().iterator().next();
   }
 
   public long incarnation() {

@@ -11,6 +11,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.register.OwnNode;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,8 +21,16 @@ final class OwnInstancesTest {
   private final OwnNode node = new OwnNode(RegistrationConfig.of("a", "10.0.0.1"), field -> true);
 
   private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul) {
-    NodeEntry at = NodeEntry.builder("paceline-a", "10.0.0.1", "dc1").id(node.id()).build();
-    return new OwnInstances(node, Map.of(local.id(), local))
+    return shown(local, inConsul, "");
+  }
+
+  private ServiceInstance shown(ServiceInstance local, ServiceInstance inConsul, String cluster) {
+    NodeEntry at =
+        NodeEntry.builder("paceline-a", "10.0.0.1", "dc1")
+            .id(node.id())
+            .meta(Map.of("member", "a", "gossip", cluster))
+            .build();
+    return new OwnInstances(node, node.entries(List.of(local)))
         .update(ServiceEntry.of(inConsul, at))
         .orElseThrow()
         .instance();
@@ -34,9 +43,22 @@ final class OwnInstancesTest {
   }
 
   @Test
-  void own_liveness_passes_and_other_node_checks_come_from_consul() {
+  void own_liveness_passes_and_other_node_checks_come_from_the_registry() {
     assertThat(shown(WEB, withCriticalNodeCheck(node.livenessId())).health()).isEqualTo(PASSING);
-    assertThat(shown(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(CRITICAL);
+    assertThat(shown(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(PASSING);
+    assertThat(shown(withCriticalNodeCheck("disk"), WEB).health()).isEqualTo(CRITICAL);
+  }
+
+  @Test
+  void overridable_tags_come_from_consul() {
+    ServiceInstance local = WEB.toBuilder().tags("standby").enableTagOverride(true).build();
+    assertThat(shown(local, local.toBuilder().tags("primary").build()).tags())
+        .containsExactly("primary");
+  }
+
+  @Test
+  void node_of_the_same_name_in_another_cluster_is_shown_as_consul_has_it() {
+    assertThat(shown(WEB.toBuilder().port(1).build(), WEB, "green").port()).isZero();
   }
 
   @Test

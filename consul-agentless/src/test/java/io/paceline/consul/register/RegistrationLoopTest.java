@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.MirroredInstances;
+import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.FakeConsul;
 import io.paceline.consul.ManualClock;
 import io.paceline.consul.client.ConsulResponse;
@@ -16,7 +18,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A registration against a server in memory, in virtual time. */
 final class RegistrationLoopTest {
@@ -143,14 +149,135 @@ final class RegistrationLoopTest {
     assertThat(consul.services(NODE)).containsExactly("b");
   }
 
+  private static ServiceInstance checked(String id, String checkId, HealthStatus status) {
+    return service(id).toBuilder().putCheck(CheckReport.builder(checkId, status).build()).build();
+  }
+
   @Test
-  void service_check_is_written_without_its_output() {
+  void check_is_written_once_with_its_id_and_output() {
     CheckReport check =
-        CheckReport.builder("c", HealthStatus.WARNING).name("n").output("at 12:01").build();
-    want(service("a").toBuilder().checks(List.of(check)).build());
+        CheckReport.builder("c", HealthStatus.WARNING).output("90 s behind").build();
+    want(service("a").toBuilder().putCheck(check).build());
     run(Duration.ofMinutes(2));
-    assertThat(consul.status(NODE, "a:c")).isEqualTo("warning");
+    assertThat(consul.status(NODE, "c")).isEqualTo("warning");
+    assertThat(consul.field(NODE, "c", "Output")).isEqualTo("90 s behind");
     assertThat(consul.raftEntries).isEqualTo(2);
+  }
+
+  @Test
+  void checks_of_two_instances_with_one_id_stay_apart() {
+    want(checked("a", "ttl", HealthStatus.PASSING));
+    run(Duration.ofSeconds(1));
+    want(checked("a", "ttl", HealthStatus.PASSING), checked("b", "ttl", HealthStatus.CRITICAL));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "a:ttl")).isEqualTo("passing");
+    assertThat(consul.status(NODE, "b:ttl")).isEqualTo("critical");
+    assertThat(consul.status(NODE, "ttl")).isEqualTo("none");
+  }
+
+  private static ServiceInstance inNodeMaintenance(String id) {
+    CheckReport check = CheckReport.builder("_node_maintenance", HealthStatus.CRITICAL).build();
+    return service(id).toBuilder().putCheck(NodeChecks.mark(check)).build();
+  }
+
+  @Test
+  void check_of_the_node_is_written_once_and_removed_when_it_ends() {
+    want(inNodeMaintenance("a"), inNodeMaintenance("b"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "_node_maintenance")).isEqualTo("critical");
+    assertThat(consul.field(NODE, "_node_maintenance", "ServiceID")).isEmpty();
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "_node_maintenance")).isEqualTo("none");
+  }
+
+  @Test
+  void check_of_the_node_does_not_apply_to_instances_of_other_members() {
+    ServiceInstance carried =
+        service("b").toBuilder().meta(Map.of(MirroredInstances.SOURCE_KEY, "gossip/x")).build();
+    want(inNodeMaintenance("a"), carried);
+    run(Duration.ofSeconds(1));
+    assertThat(consul.field(NODE, "_node_maintenance", "ServiceID")).isEqualTo("a");
+  }
+
+  @Test
+  void overridable_tags_stay_as_the_catalog_has_them_until_their_owner_changes_them()
+      throws ConsulException {
+    ServiceInstance standby =
+        service("a").toBuilder().tags("standby").enableTagOverride(true).build();
+    want(standby);
+    run(Duration.ofSeconds(1));
+    consul.put(
+        "catalog/register",
+        """
+        {"Node":"paceline-web-1","SkipNodeUpdate":true,"Service":
+         {"ID":"a","Service":"web","Port":80,"Tags":["primary"],"EnableTagOverride":true}}""");
+    int before = consul.raftEntries;
+    run(Duration.ofMinutes(2));
+    assertThat(consul.raftEntries).isEqualTo(before);
+
+    want(standby.toBuilder().port(81).build());
+    run(Duration.ofSeconds(1));
+    assertThat(consul.tags(NODE, "a")).contains("primary");
+    want(standby.toBuilder().tags("retired").build());
+    run(Duration.ofSeconds(1));
+    assertThat(consul.tags(NODE, "a")).contains("retired");
+  }
+
+  private void refuse(String text, int status, String reason) {
+    consul.refusal =
+        request ->
+            Optional.of(FakeConsul.error(status, reason))
+                .filter(refused -> (request.target() + request.body()).contains(text));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"403,Permission denied", "400,Invalid", "500,failed inserting service"})
+  void refused_service_delays_neither_the_others_nor_the_liveness(int status, String reason) {
+    refuse("\"bad\"", status, reason);
+    want(service("bad"), checked("a", "c", HealthStatus.PASSING), service("b"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    assertThat(consul.status(NODE, LIVENESS)).isEqualTo("passing");
+    assertThat(loop.problem()).contains("service bad", reason);
+
+    run(Duration.ofMinutes(5));
+    want(service("bad"), checked("a", "c", HealthStatus.CRITICAL));
+    loop.tick(clock.getAsLong());
+    assertThat(consul.status(NODE, "c")).isEqualTo("critical");
+    assertThat(consul.services(NODE)).containsExactly("a");
+
+    consul.refusal = request -> Optional.empty();
+    run(Duration.ofSeconds(31));
+    assertThat(consul.services(NODE)).containsExactly("a", "bad");
+    assertThat(loop.problem()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"catalog/deregister", "session/create"})
+  void denied_removal_or_session_delays_no_service(String denied) {
+    refuse(denied, 403, "Permission denied");
+    want(service("a"));
+    run(Duration.ofSeconds(1));
+    want();
+    run(Duration.ofMinutes(2));
+    want(service("b"));
+    loop.tick(clock.getAsLong());
+    assertThat(consul.services(NODE)).contains("b");
+    assertThat(loop.problem()).contains("Permission denied");
+  }
+
+  @Test
+  void member_of_the_same_name_in_another_cluster_leaves_the_node_alone() {
+    want(service("a"));
+    run(Duration.ofSeconds(1));
+    int before = consul.raftEntries;
+    RegistrationConfig green = CONFIG.toBuilder().cluster("green").build();
+    loop = new RegistrationLoop(consul.servers(2), green, clock.getAsLong());
+    want(service("b"));
+    run(Duration.ofSeconds(50));
+    assertThat(consul.raftEntries).isEqualTo(before);
+    assertThat(loop.problem()).contains("belongs to another process");
   }
 
   @Test

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Classifies IP literals without a DNS lookup. */
-final class AddressFamily {
+public final class AddressFamily {
   private static final String BYTE = "(?:[01]?\\d?\\d|2[0-4]\\d|25[0-5])";
   private static final Pattern IPV4 = Pattern.compile(String.join("\\.", BYTE, BYTE, BYTE, BYTE));
 
@@ -21,7 +21,7 @@ final class AddressFamily {
   }
 
   /** Whether this is the wildcard address, which clients cannot connect to. */
-  static boolean isUnspecified(String address) {
+  public static boolean isUnspecified(String address) {
     return address.matches("0{1,3}(\\.0{1,3}){3}")
         || ipv6(address).filter(InetAddress::isAnyLocalAddress).isPresent();
   }

@@ -106,22 +106,23 @@ public record CheckJson(
   }
 
   /**
-   * A check of an instance for Consul's servers. It lacks the output: one that changes at each run
-   * would wake every watcher of the service.
+   * A check for Consul's servers.
+   *
+   * @param serviceId empty for a check of the node, as is the service's name
    */
   public static CheckJson forServers(
-      String node, String id, ServiceInstance instance, CheckReport check) {
+      String node, String serviceId, String serviceName, CheckReport check) {
     return new CheckJson(
         node,
-        id,
+        check.id(),
         check.name(),
         check.status().text(),
         check.notes(),
-        "",
-        instance.id(),
-        instance.service(),
+        check.output(),
+        serviceId,
+        serviceName,
         null,
-        null,
+        check.type(),
         null,
         null,
         null,
@@ -131,7 +132,7 @@ public record CheckJson(
   }
 
   /**
-   * A check of a node for Consul's servers.
+   * The liveness check of a node for Consul's servers.
    *
    * @param session the name of the session whose state the servers copy to it, if there is one
    */

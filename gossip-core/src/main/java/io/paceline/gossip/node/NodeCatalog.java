@@ -41,6 +41,7 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   private final NodeEvents events;
   private final LinkedCatalog linked;
   private final NodeStore store;
+  private final Consumer<ServiceInstance> validator;
   private final LocalRegistry registry;
   private final EstimatedRoundTrips roundTrips;
 
@@ -53,12 +54,14 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
       NodeEvents events,
       RemoteCatalogs remotes,
       NodeStore store,
-      Predicate<? super InetAddress> checkTargets) {
+      Predicate<? super InetAddress> checkTargets,
+      Consumer<ServiceInstance> validator) {
     this.nodeName = nodeName;
     this.driver = driver;
     this.events = events;
     this.linked = LinkedCatalog.of(events.watches(), remotes);
     this.store = store;
+    this.validator = validator;
     this.registry =
         LocalRegistry.of(nodeName, new Owner(), new NettyProber(nodeName, checkTargets));
     this.roundTrips =
@@ -168,6 +171,11 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     @Override
     public ServiceCatalog catalog() {
       return NodeCatalog.this;
+    }
+
+    @Override
+    public void validate(ServiceInstance instance) {
+      validator.accept(instance);
     }
 
     @Override

@@ -47,11 +47,16 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     return catalog;
   }
 
+  @Override
+  public void validate(ServiceInstance instance) {
+    AgentlessRegistration.requireValid(instance);
+  }
+
   /** Consul limits each instance, but not their sum, so there is nothing to set aside. */
   @Override
   public synchronized CompletableFuture<Reservation> reserve(
       List<ServiceInstance> registered, List<String> deregistered) {
-    registered.forEach(AgentlessRegistration::requireValid);
+
     if (config == null && !registered.isEmpty()) {
       config = nodeForService.apply(registered.get(0).id());
     }

@@ -1,0 +1,368 @@
+package io.paceline.consul.register;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.consul.client.Backoff;
+import io.paceline.consul.config.ReadConsistency;
+import io.paceline.consul.json.CheckJson;
+import io.paceline.consul.json.ServiceJson;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The services and checks on this process's node: those that are wanted, those that the catalog
+ * has, and the writes that remove the difference. Requests block; not thread-safe.
+ *
+ * <p>Each service and each check is an item that fails alone. A failed item has its own backoff,
+ * and is written again at once if it changes. Only a failure of the servers is thrown.
+ */
+final class NodeContent {
+  private static final Logger log = LoggerFactory.getLogger(NodeContent.class);
+
+  private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
+  private static final Duration RETRY_LONGEST = Duration.ofSeconds(30);
+
+  private interface Write {
+    void run() throws ConsulException;
+  }
+
+  /**
+   * A pending write.
+   *
+   * @param action what it does to which item, such as "register service web"
+   * @param content differs if the request does
+   */
+  private record Change(String action, Object content, Write write) {}
+
+  private record Failure(Object content, ConsulException reason, Backoff backoff, long retryAt) {}
+
+  private final OwnNode node;
+  private final NodeWriter writer;
+  private final RandomGenerator random;
+
+  private NodeEntries wanted = NodeEntries.EMPTY;
+  private final Map<String, Failure> failures = new LinkedHashMap<>(); // by action
+
+  // The catalog's state, by ID.
+  private final Map<String, ServiceInstance> written = new LinkedHashMap<>();
+  private final Map<String, CheckJson> checks = new LinkedHashMap<>();
+
+  /** Also foreign services, and those whose write has failed: it may have been applied. */
+  private final Set<String> present = new LinkedHashSet<>();
+
+  NodeContent(OwnNode node, NodeWriter writer, RandomGenerator random) {
+    this.node = node;
+    this.writer = writer;
+    this.random = random;
+  }
+
+  void want(Collection<ServiceInstance> instances) {
+    wanted = node.entries(instances);
+  }
+
+  // What is to do.
+
+  private List<ServiceInstance> unwritten() {
+    return wanted.services().values().stream().filter(service -> !isWritten(service.id())).toList();
+  }
+
+  private List<Change> serviceRemovals() {
+    return present.stream()
+        .filter(id -> !wanted.services().containsKey(id))
+        .map(id -> new Change("deregister service " + id, id, () -> removeService(id)))
+        .toList();
+  }
+
+  private List<Change> nodeCheckWrites() {
+    return node.nodeChecks(wanted).stream()
+        .filter(check -> !check.equals(checks.get(check.checkId())))
+        .map(check -> new Change("register check " + check.checkId(), check, () -> write(check)))
+        .toList();
+  }
+
+  private List<Change> serviceWrites() {
+    return unwritten().stream().map(this::serviceWrite).toList();
+  }
+
+  private Change serviceWrite(ServiceInstance service) {
+    return new Change("register service " + service.id(), service, () -> write(List.of(service)));
+  }
+
+  /** A check stays until its service is written: its replacement may be critical too. */
+  private List<Change> checkRemovals() {
+    Set<String> kept = wantedCheckIds();
+    return checks.values().stream()
+        .filter(check -> !kept.contains(check.checkId()))
+        .filter(check -> check.isOfNode() || isWritten(check.serviceId()))
+        .map(c -> new Change("deregister check " + c.checkId(), c, () -> removeCheck(c)))
+        .toList();
+  }
+
+  private Set<String> wantedCheckIds() {
+    Set<String> ids = new HashSet<>(wanted.nodeChecks().keySet());
+    wanted.services().values().forEach(one -> one.checks().forEach(check -> ids.add(check.id())));
+    return ids;
+  }
+
+  private List<Change> pending() {
+    return Stream.of(serviceRemovals(), nodeCheckWrites(), serviceWrites(), checkRemovals())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private Optional<Failure> failure(Change change) {
+    return Optional.ofNullable(failures.get(change.action()))
+        .filter(failure -> failure.content().equals(change.content()));
+  }
+
+  private long waitNanos(long now, Change change) {
+    return failure(change).map(failure -> Math.max(0, failure.retryAt() - now)).orElse(0L);
+  }
+
+  /** The time until a write is due; {@link Long#MAX_VALUE} if there is none. */
+  long waitNanos(long now) {
+    return pending().stream().mapToLong(one -> waitNanos(now, one)).min().orElse(Long.MAX_VALUE);
+  }
+
+  /** The services that can share a request, and so a Raft entry. */
+  private List<ServiceInstance> batchable() {
+    return unwritten().stream()
+        .filter(service -> !failures.containsKey(serviceWrite(service).action()))
+        .toList();
+  }
+
+  // Writing.
+
+  /** Writes the node and its liveness check, with a service if that works. */
+  void writeNode(long incarnation) throws ConsulException {
+    Optional<ServiceInstance> first =
+        batchable().stream().findFirst().filter(service -> nodeCheckWrites().isEmpty());
+    if (first.isPresent()) {
+      try {
+        present.add(first.get().id());
+        writer.writeNode(incarnation, withCatalogTags(List.of(first.get())).get(0));
+        onWritten(first.get());
+        return;
+      } catch (ConsulException e) {
+        requireItemsFault(e);
+      }
+    }
+    writer.writeNode(incarnation, null);
+  }
+
+  /** Makes the writes that are due. In this order, no service passes before its checks say so. */
+  void write(long now) throws ConsulException {
+    apply(now, serviceRemovals());
+    apply(now, nodeCheckWrites());
+    List<ServiceInstance> batch = batchable();
+    if (batch.size() > 1) {
+      try {
+        write(batch);
+      } catch (ConsulException e) {
+        requireItemsFault(e); // the single writes below find the item
+      }
+    }
+    apply(now, serviceWrites());
+    apply(now, checkRemovals());
+  }
+
+  /** Removes services of an earlier run. */
+  void remove(long now, List<String> leftovers) throws ConsulException {
+    present.addAll(leftovers);
+    apply(now, serviceRemovals());
+  }
+
+  private void apply(long now, List<Change> changes) throws ConsulException {
+    for (Change change : changes) {
+      if (waitNanos(now, change) == 0) {
+        try {
+          change.write().run();
+          failures.remove(change.action());
+        } catch (ConsulException e) {
+          requireItemsFault(e);
+          onFailure(now, change, e);
+        }
+      }
+    }
+  }
+
+  /** Consul answers 500 both to an invalid item and without a leader. A read tells them apart. */
+  private void requireItemsFault(ConsulException e) throws ConsulException {
+    switch (e.kind()) {
+      case DENIED, REJECTED, CONFLICT -> {}
+      case SERVER_ERROR -> writer.readChecks(ReadConsistency.CONSISTENT);
+      default -> throw e;
+    }
+  }
+
+  private void onFailure(long now, Change change, ConsulException e) {
+    Failure last = failures.get(change.action());
+    if (last == null || last.reason().kind() != e.kind()) {
+      log.warn("could not {} in Consul; retrying: {}", change.action(), e.getMessage());
+    }
+    Backoff backoff =
+        last == null ? new Backoff(RETRY_FIRST, RETRY_LONGEST, random) : last.backoff();
+    long retryAt = now + Math.max(RETRY_FIRST.toNanos(), backoff.nextNanos());
+    failures.put(change.action(), new Failure(change.content(), e, backoff, retryAt));
+  }
+
+  /** Forgets the failures of writes that are no longer needed. */
+  void forgetObsoleteFailures() {
+    if (!failures.isEmpty()) {
+      failures.keySet().retainAll(new HashSet<>(pending().stream().map(Change::action).toList()));
+    }
+  }
+
+  private void write(List<ServiceInstance> services) throws ConsulException {
+    services.forEach(service -> present.add(service.id()));
+    writer.writeServices(withCatalogTags(services));
+    services.forEach(this::onWritten);
+  }
+
+  /**
+   * With {@code EnableTagOverride} the catalog's tags stay, unless this process changes its own.
+   */
+  private List<ServiceInstance> withCatalogTags(List<ServiceInstance> services)
+      throws ConsulException {
+    if (services.stream().noneMatch(ServiceInstance::enableTagOverride)) {
+      return services;
+    }
+    Map<String, ServiceJson> found = writer.readNode(ReadConsistency.CONSISTENT).services();
+    List<ServiceInstance> result = new ArrayList<>();
+    for (ServiceInstance service : services) {
+      ServiceJson theirs = found.get(service.id());
+      boolean retagged = !written.getOrDefault(service.id(), service).tags().equals(service.tags());
+      result.add(
+          service.enableTagOverride() && theirs != null && !retagged
+              ? withTags(service, theirs.tags())
+              : service);
+    }
+    return result;
+  }
+
+  private static ServiceInstance withTags(ServiceInstance service, List<String> tags) {
+    try {
+      return service.toBuilder().tags(tags).build();
+    } catch (IllegalArgumentException e) { // Consul accepts any tag
+      log.warn("replacing the tags of service {} in Consul: {}", service.id(), e.getMessage());
+      return service;
+    }
+  }
+
+  private void onWritten(ServiceInstance service) {
+    written.put(service.id(), service);
+    node.checks(service).forEach(check -> checks.put(check.checkId(), check));
+  }
+
+  private void write(CheckJson check) throws ConsulException {
+    writer.writeCheck(check);
+    checks.put(check.checkId(), check);
+  }
+
+  private void removeService(String id) throws ConsulException {
+    writer.removeService(id);
+    present.remove(id);
+    written.remove(id);
+    checks.values().removeIf(check -> check.serviceId().equals(id));
+  }
+
+  private void removeCheck(CheckJson check) throws ConsulException {
+    writer.removeCheck(check.checkId());
+    checks.remove(check.checkId());
+  }
+
+  /** Removes everything from a node that stays. It tries each item, and throws the last failure. */
+  void removeAll(NodeWriter last) throws ConsulException {
+    List<Write> removals = new ArrayList<>();
+    present.forEach(id -> removals.add(() -> last.removeService(id)));
+    checks.values().stream()
+        .filter(CheckJson::isOfNode)
+        .forEach(check -> removals.add(() -> last.removeCheck(check.checkId())));
+    ConsulException denied = null;
+    for (Write removal : removals) {
+      try {
+        removal.run();
+      } catch (ConsulException e) {
+        if (e.kind() != Kind.DENIED) {
+          throw e;
+        }
+        denied = e;
+      }
+    }
+    if (denied != null) {
+      throw denied;
+    }
+  }
+
+  // Comparing.
+
+  /** Reads the node, and compares it with what was written. */
+  Drift drift(long incarnation, ReadConsistency consistency) throws ConsulException {
+    Drift all =
+        Drift.between(
+            node,
+            incarnation,
+            written.values(),
+            checks.values(),
+            writer.readNode(consistency),
+            writer.readChecks(consistency));
+    return all.withoutForeign(wanted.services().keySet(), wantedCheckIds());
+  }
+
+  /** Makes the writes pending that undo the drift. */
+  void onDrift(Drift drift) {
+    drift.services().forEach(written::remove);
+    drift.checks().forEach(checks::remove);
+    present.addAll(drift.foreignServices());
+    drift.foreignChecks().forEach(check -> checks.put(check.checkId(), check));
+  }
+
+  /**
+   * Everything has to be written again. A service that the node may still have is not forgotten.
+   */
+  void onNodeLost() {
+    written.clear();
+    checks.clear();
+  }
+
+  // State.
+
+  /** Whether the service is wanted, and the catalog has it in that form. */
+  boolean isWritten(String id) {
+    return written.containsKey(id) && Objects.equals(written.get(id), wanted.services().get(id));
+  }
+
+  boolean isPresent(String id) {
+    return present.contains(id);
+  }
+
+  /** Why the servers deny or reject the service in its wanted form, if they do. */
+  Optional<ConsulException> refusal(String id) {
+    return Optional.ofNullable(wanted.services().get(id))
+        .flatMap(service -> failure(serviceWrite(service)))
+        .map(Failure::reason)
+        .filter(reason -> reason.kind() != Kind.SERVER_ERROR);
+  }
+
+  @Nullable String problem() {
+    return failures.entrySet().stream()
+        .findFirst()
+        .map(one -> "could not " + one.getKey() + ": " + one.getValue().reason().getMessage())
+        .orElse(null);
+  }
+}
