@@ -1,0 +1,147 @@
+package io.paceline.consul.ecwid;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.local.LocalRegistry;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.consul.CatalogMirror;
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.RegistrationConfig;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * What {@link ServiceRegistry} promises, for every implementation. It is in this module because no
+ * other sees them all. No registry may need Consul's servers to keep these promises.
+ */
+@ParameterizedClass
+@EnumSource(RegistryContractTest.Implementation.class)
+final class RegistryContractTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
+  private static final ServiceInstance DB = ServiceInstance.builder("db").build();
+
+  enum Implementation {
+    GOSSIP,
+    CONSUL
+  }
+
+  private final ServiceRegistry registry;
+  private final Runnable stop;
+
+  RegistryContractTest(Implementation implementation) throws IOException {
+    if (implementation == Implementation.GOSSIP) {
+      GossipNode node =
+          GossipNode.start(
+              GossipConfig.local("a")
+                  .bind("127.0.0.1", 0)
+                  .serviceValidator(CatalogMirror::requireValid)
+                  .build());
+      registry = node.catalog();
+      stop = node::shutdown;
+    } else {
+      ConsulServers servers = ConsulServers.of(ConsulConfig.of("127.0.0.1:1"));
+      CatalogNode node = new CatalogNode(servers, id -> RegistrationConfig.of("a", "127.0.0.1"));
+      LocalRegistry local =
+          LocalRegistry.of("a", node, (probe, timeout) -> new CompletableFuture<>());
+      registry = local;
+      stop =
+          () -> {
+            local.close();
+            node.close();
+            servers.close();
+          };
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    stop.run();
+  }
+
+  private static <T> T get(CompletableFuture<T> future) throws Exception {
+    return future.get(PATIENCE.toSeconds(), SECONDS);
+  }
+
+  private static void assertFails(CompletableFuture<?> future, Class<? extends Exception> type) {
+    assertThat(future).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(type);
+  }
+
+  @Test
+  void changes_apply_in_call_order_and_are_seen_when_they_complete() throws Exception {
+    registry.register(WEB);
+    registry.register(DB);
+    registry.update("web", old -> old.toBuilder().port(81).build());
+    assertThat(get(registry.deregister("db"))).isTrue();
+    assertThat(get(registry.deregister("db"))).isFalse();
+    assertThat(registry.registrations())
+        .containsExactly(WEB.toBuilder().port(81).node("a").build());
+  }
+
+  @Test
+  void invalid_change_fails_as_a_whole_and_alone() throws Exception {
+    CompletableFuture<?> invalid =
+        registry.change(
+            draft -> {
+              draft.register(DB, List.of());
+              draft.register(WEB.toBuilder().meta(Map.of("consul-role", "")).build(), List.of());
+              return null;
+            });
+    get(registry.register(WEB));
+    assertFails(invalid, IllegalArgumentException.class);
+    assertFails(registry.update("db", old -> old), IllegalArgumentException.class);
+    assertThat(registry.registrations()).extracting(ServiceInstance::id).containsExactly("web");
+  }
+
+  @Test
+  void result_and_maintenance_survive_a_registration_of_the_same_service() throws Exception {
+    List<HealthCheck> checks = List.of(HealthCheck.ttl(Duration.ofHours(1)).id("ttl").build());
+    get(registry.register(WEB, checks));
+    get(registry.report("web", "ttl", CheckResult.of(HealthStatus.WARNING, "slow")));
+    get(
+        registry.change(
+            draft -> {
+              draft.beginMaintenance(RegisteredService.NODE, "");
+              return null;
+            }));
+    get(registry.register(WEB, checks));
+    List<CheckReport> results = registry.registrations().get(0).checks();
+    assertThat(results).extracting(CheckReport::id).containsExactly("ttl", "_node_maintenance");
+    assertThat(results.get(0).output()).isEqualTo("slow");
+  }
+
+  @Test
+  void code_that_is_chained_to_a_future_may_wait_for_another_change() throws Exception {
+    CompletableFuture<Void> chained = new CompletableFuture<>();
+    CompletableFuture<?> both =
+        registry
+            .change(draft -> chained.join()) // it must not complete before the code is chained
+            .thenRun(() -> registry.register(DB).join());
+    chained.complete(null);
+    get(both);
+    assertThat(registry.registrations()).extracting(ServiceInstance::id).containsExactly("db");
+  }
+
+  @Test
+  void change_after_the_close_fails() {
+    stop.run();
+    assertFails(registry.register(WEB), IllegalStateException.class);
+  }
+}
