@@ -133,8 +133,8 @@ final class HttpProbe {
   }
 
   /**
-   * The request that follows a redirect (RFC 9110 section 15.4). The check's headers go neither to
-   * another host nor from HTTPS to HTTP.
+   * The request that follows a redirect (RFC 9110 section 15.4). The check's headers and body may
+   * hold secrets, so they stay within its origin: scheme, host and port (RFC 6454).
    */
   private static HttpCheckRequest redirected(HttpCheckRequest from, int status, String header) {
     URI uri = from.uri();
@@ -146,14 +146,16 @@ final class HttpProbe {
     URI reference =
         HttpCheckRequest.parse(location.startsWith("?") ? path(uri) + location : location);
     URI to = (uri.getRawPath().isEmpty() ? uri.resolve("/") : uri).resolve(reference);
-    HttpCheckRequest next =
-        status >= 307 || from.method().equals("HEAD")
-            ? new HttpCheckRequest(from.method(), to, Map.of(), from.body())
-            : new HttpCheckRequest("GET", to, Map.of(), "");
-    boolean trusted =
-        next.target().host().equalsIgnoreCase(from.target().host())
-            && (next.isHttps() || !from.isHttps());
-    return trusted ? new HttpCheckRequest(next.method(), to, from.headers(), next.body()) : next;
+    boolean repeated = status >= 307 || from.method().equals("HEAD");
+    HttpCheckRequest bare =
+        new HttpCheckRequest(repeated ? from.method() : "GET", to, Map.of(), "");
+    boolean sameOrigin =
+        bare.isHttps() == from.isHttps()
+            && bare.target().host().equalsIgnoreCase(from.target().host())
+            && bare.target().port() == from.target().port();
+    return sameOrigin
+        ? new HttpCheckRequest(bare.method(), to, from.headers(), repeated ? from.body() : "")
+        : bare;
   }
 
   private static String path(URI uri) {

@@ -123,7 +123,7 @@ class ProbesTest {
   // HTTP.
 
   @Test
-  void only_307_and_308_keep_method_and_body_and_headers_stay_at_their_host() throws Exception {
+  void only_307_and_308_keep_the_method() throws Exception {
     int last = server(200, Map.of());
     int second = server(302, Map.of("Location", "http://localhost:" + last + "/c"));
     int first = server(307, Map.of("Location", url(second, "/b")));
@@ -133,7 +133,7 @@ class ProbesTest {
             .followRedirects(true)
             .build();
     assertThat(execute(check, LONG).status()).isEqualTo(HealthStatus.PASSING);
-    assertThat(requests).containsExactly("PATCH /a t{ä}", "PATCH /b t{ä}", "GET /c");
+    assertThat(requests).containsExactly("PATCH /a t{ä}", "PATCH /b", "GET /c");
   }
 
   @Test
@@ -150,6 +150,22 @@ class ProbesTest {
     HealthCheck check = HealthCheck.http(url(port, "/")).followRedirects(true).build();
     assertThat(execute(check, LONG).status()).isEqualTo(HealthStatus.PASSING);
     assertThat(requests).containsExactly("GET /", "GET /up?a=b%7Cc");
+  }
+
+  @Test
+  void headers_and_body_follow_a_redirect_only_within_their_origin() throws Exception {
+    int other = server(307, Map.of("Location", url(server(200, Map.of()), "/up")));
+    int same = server(307, Map.of("Location", "/again"));
+    for (int port : new int[] {other, same}) {
+      execute(
+          HealthCheck.http(url(port, "/"), Map.of("X-Token", "key"))
+              .request("PUT", "+body")
+              .followRedirects(true)
+              .build(),
+          LONG);
+    }
+    assertThat(requests)
+        .startsWith("PUT / key+body", "PUT /up", "PUT / key+body", "PUT /again key+body");
   }
 
   @Test

@@ -188,6 +188,15 @@ class CatalogWriteApiTest {
   }
 
   @Test
+  void the_secrets_of_a_definition_are_neither_stored_nor_shown() {
+    String definition =
+        "{'HTTP': 'http://u:secret@rds/up', 'header': {'A': ['secret']}, 'Body': 'secret'}";
+    register(NODE + ", 'Check': {'Name': 'c', 'Definition': " + definition + "}");
+    assertThat(agent.registry().registrations().get(0).check("c").orElseThrow().definition())
+        .contains("{\"HTTP\":\"http://rds/up\"}");
+  }
+
+  @Test
   void an_invalid_id_or_definition_is_rejected() {
     assertThat(register(NODE + ", 'ID': 'rds'")).isEqualTo(500);
     for (String field : List.of("'TCP': 1", "'Header': {'a': 'b'}", "'Timeout': '999999999h'")) {

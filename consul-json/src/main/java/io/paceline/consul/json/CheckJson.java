@@ -295,13 +295,23 @@ public record CheckJson(
       @Nullable JsonElement deregisterCriticalServiceAfter,
       Map<String, List<String>> header) {
 
-    /** The definition as Consul writes it: without unknown fields and zero values. */
+    /**
+     * The definition as Consul writes it: without unknown fields and zero values. Every member and
+     * every reader gets it, so the headers, the body and the credentials of the URL are dropped
+     * too.
+     */
     static JsonObject normalize(JsonObject given) {
       JsonObject json = ConsulJson.toTree(ConsulJson.readRequest(given, Definition.class));
       for (String name : List.of("Interval", "Timeout", "DeregisterCriticalServiceAfter")) {
         json.asMap().computeIfPresent(name, Definition::duration);
       }
       json.asMap().values().removeIf(Normalizer::isZero);
+      json.remove("Header");
+      json.remove("Body");
+      json.asMap()
+          .computeIfPresent(
+              "HTTP",
+              (name, url) -> new JsonPrimitive(url.getAsString().replaceFirst("//[^/?#]*@", "//")));
       return json;
     }
 
