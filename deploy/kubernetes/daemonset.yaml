@@ -4,7 +4,9 @@
 #   kubectl create namespace paceline
 #   kubectl label namespace paceline pod-security.kubernetes.io/enforce=privileged   # for hostPath
 #   kubectl -n paceline create secret generic paceline \
-#     --from-literal=keyring.json='["'"$(openssl rand -base64 32)"'"]' --from-literal=token="$(openssl rand -hex 32)"
+#     --from-literal=keyring.json='["'"$(openssl rand -base64 32)"'"]'
+#   paceline tokengen --file tokens web read,register:web > web.token   # one for each application; see docs/operations.md
+#   kubectl -n paceline create configmap paceline-tokens --from-file=tokens
 #   kubectl apply -f daemonset.yaml
 apiVersion: v1
 kind: Service
@@ -74,7 +76,7 @@ spec:
         # A secret volume is group-readable, and the agent rejects such a key file, so make a private copy.
         - name: secrets
           image: busybox:1.37
-          command: ["sh", "-c", "umask 077 && cp /secret/keyring.json /secret/token /run/paceline/"]
+          command: ["sh", "-c", "umask 077 && cp /secret/keyring.json /run/paceline/"]
           securityContext: &locked
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -106,7 +108,7 @@ spec:
             # The node's applications outlive this pod: their services stay in the catalog while it is replaced.
             - --skip-leave-on-interrupt=true
             - --key-file=/run/paceline/keyring.json
-            - --http-token-file=/run/paceline/token
+            - --http-tokens=/etc/paceline/tokens
           env:
             - name: PACELINE_NODE
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
@@ -141,7 +143,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/paceline}
             - {name: run, mountPath: /run/paceline, readOnly: true}
+            - {name: tokens, mountPath: /etc/paceline, readOnly: true}
       volumes:
+        # Only hashes. The agents follow changes without a restart.
+        - name: tokens
+          configMap:
+            name: paceline-tokens
         - name: secret
           secret:
             secretName: paceline

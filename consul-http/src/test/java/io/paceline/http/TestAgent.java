@@ -95,6 +95,11 @@ public final class TestAgent implements AutoCloseable {
     return api.handle(call(method, uri, body)).toCompletableFuture();
   }
 
+  /** A request of another client than this process. */
+  public CompletableFuture<HttpReply> send(HttpCall call) {
+    return api.handle(call).toCompletableFuture();
+  }
+
   public HttpReply get(String uri) {
     return send("GET", uri, "").join();
   }

@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -381,11 +382,20 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   // Results of checks.
 
   @Override
-  public CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
+  public CompletableFuture<Void> report(
+      String id,
+      String checkId,
+      CheckResult result,
+      Consumer<? super RegisteredService> precondition) {
     requireNonNull(id, "id");
     requireNonNull(checkId, "checkId");
     requireNonNull(result, "result");
-    return runUntilPublished(() -> running.report(id, checkId, result));
+    requireNonNull(precondition, "precondition");
+    return runUntilPublished(
+        () -> {
+          Optional.ofNullable(state.services().get(id)).ifPresent(precondition);
+          running.report(id, checkId, result);
+        });
   }
 
   private final class Results implements HealthChecks.Listener {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -75,7 +76,21 @@ public interface ServiceRegistry {
    * @return completes when every reader at this node sees the status; fails with {@link
    *     IllegalArgumentException} if there is no such check
    */
-  CompletableFuture<Void> report(String id, String checkId, CheckResult result);
+  default CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
+    return report(id, checkId, result, owner -> {});
+  }
+
+  /**
+   * Like {@link #report(String, String, CheckResult)}, but atomically with a test of the service.
+   *
+   * @param precondition runs on another thread and must not block; if it throws, nothing is
+   *     reported, and the future fails with that exception
+   */
+  CompletableFuture<Void> report(
+      String id,
+      String checkId,
+      CheckResult result,
+      Consumer<? super RegisteredService> precondition);
 
   /** Registers a service without checks, or replaces the one with its id. */
   default CompletableFuture<Void> register(ServiceInstance instance) {

@@ -15,6 +15,7 @@ import io.paceline.http.health.ShownChecks;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.registration.CheckDefinitions;
 import io.paceline.http.registration.Registration;
+import io.paceline.http.registration.ScopedRegistry;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -61,27 +62,30 @@ final class ChecksApi {
   CompletionStage<HttpReply> register(HttpCall call) {
     RegisteredCheck check =
         CheckDefinitions.alone(ConsulJson.readRequest(call.body(), CheckTypeJson.class), targets);
-    return registry.change(
-        draft -> {
-          if (draft.service(check.serviceId()).isEmpty()) {
-            throw new HttpProblem(
-                404, "ServiceID \"" + check.serviceId() + "\" does not exist"); // Consul's message
-          }
-          Registration.requireOwnId(draft, check);
-          draft.putCheck(check.serviceId(), check.check());
-          return HttpReply.empty();
-        });
+    return new ScopedRegistry(registry, call)
+        .change(
+            draft -> {
+              if (draft.service(check.serviceId()).isEmpty()) {
+                throw new HttpProblem(
+                    404,
+                    "ServiceID \"" + check.serviceId() + "\" does not exist"); // Consul's message
+              }
+              Registration.requireOwnId(draft, check);
+              draft.putCheck(check.serviceId(), check.check());
+              return HttpReply.empty();
+            });
   }
 
   CompletionStage<HttpReply> deregister(HttpCall call) {
     String id = call.rest();
-    return registry.change(
-        draft ->
-            Registration.removeCheck(draft, id) ? HttpReply.empty() : unknownCheck(id).reply());
+    return new ScopedRegistry(registry, call)
+        .change(
+            draft ->
+                Registration.removeCheck(draft, id) ? HttpReply.empty() : unknownCheck(id).reply());
   }
 
   private CompletionStage<HttpReply> report(HttpCall call, HealthStatus status) {
-    return report(call.rest(), CheckResult.of(status, call.parameter("note").orElse("")));
+    return report(call, CheckResult.of(status, call.parameter("note").orElse("")));
   }
 
   private record Update(String status, String output) {}
@@ -89,11 +93,11 @@ final class ChecksApi {
   /** The same with status and output in the body. */
   private CompletionStage<HttpReply> update(HttpCall call) {
     Update update = ConsulJson.readRequest(call.body(), Update.class);
-    return report(
-        call.rest(), CheckResult.of(CheckJson.parseStatus(update.status()), update.output()));
+    return report(call, CheckResult.of(CheckJson.parseStatus(update.status()), update.output()));
   }
 
-  private CompletionStage<HttpReply> report(String checkId, CheckResult result) {
+  private CompletionStage<HttpReply> report(HttpCall call, CheckResult result) {
+    String checkId = call.rest();
     RegisteredCheck check = registry.checks().get(checkId);
     if (check == null) {
       throw unknownCheck(checkId);
@@ -101,7 +105,9 @@ final class ChecksApi {
     if (!check.check().isTtl()) {
       throw new HttpProblem(500, "CheckID \"" + checkId + "\" does not have associated TTL");
     }
-    return registry.report(check.serviceId(), checkId, result).thenApply(ok -> HttpReply.empty());
+    return new ScopedRegistry(registry, call)
+        .report(check, result)
+        .thenApply(ok -> HttpReply.empty());
   }
 
   private static HttpProblem unknownCheck(String checkId) {
@@ -125,18 +131,19 @@ final class ChecksApi {
 
   private CompletionStage<HttpReply> maintenance(HttpCall call, String id) {
     boolean enable = enable(call);
-    return registry.change(
-        draft -> {
-          if (draft.service(id).isEmpty()) {
-            throw new HttpProblem(404, RegistryApi.unknownId(id));
-          }
-          if (enable) {
-            draft.beginMaintenance(id, call.parameter("reason").orElse(""));
-          } else {
-            draft.endMaintenance(id);
-          }
-          return HttpReply.empty();
-        });
+    return new ScopedRegistry(registry, call)
+        .change(
+            draft -> {
+              if (draft.service(id).isEmpty()) {
+                throw new HttpProblem(404, RegistryApi.unknownId(id));
+              }
+              if (enable) {
+                draft.beginMaintenance(id, call.parameter("reason").orElse(""));
+              } else {
+                draft.endMaintenance(id);
+              }
+              return HttpReply.empty();
+            });
   }
 
   private static boolean enable(HttpCall call) {

@@ -9,6 +9,7 @@ import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.filter.ConsulFilters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.registration.Registration;
+import io.paceline.http.registration.ScopedRegistry;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
@@ -64,11 +65,12 @@ public final class RegistryApi {
     Registration registration =
         Registration.of(ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class), targets);
     boolean replace = List.of("", "1", "true").contains(call.parameter(REPLACE).orElse("false"));
-    return registry.change(
-        draft -> {
-          registration.applyTo(draft, checkId -> replace);
-          return HttpReply.empty();
-        });
+    return new ScopedRegistry(registry, call)
+        .change(
+            draft -> {
+              registration.applyTo(draft, checkId -> replace);
+              return HttpReply.empty();
+            });
   }
 
   private CompletionStage<HttpReply> deregister(HttpCall call) {
@@ -76,8 +78,8 @@ public final class RegistryApi {
     if (id.isEmpty()) {
       throw new HttpProblem(400, "Missing service ID");
     }
-    return registry
-        .deregister(id)
+    return new ScopedRegistry(registry, call)
+        .change(draft -> draft.deregister(id))
         .thenApply(found -> found ? HttpReply.empty() : HttpReply.text(404, unknownId(id)));
   }
 

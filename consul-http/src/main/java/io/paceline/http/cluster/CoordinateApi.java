@@ -17,6 +17,7 @@ import io.paceline.http.catalog.CatalogRead;
 import io.paceline.http.catalog.ImportingReads;
 import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
+import io.paceline.http.registration.ScopedRegistry;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpProblem;
@@ -133,8 +134,7 @@ public final class CoordinateApi {
     String node = request.node();
     Map<String, String> meta = Map.of(META_KEY, ConsulJson.write(request.coord()));
     String id = NodeRecord.id(node);
-    return agent
-        .registry()
+    return new ScopedRegistry(agent.registry(), call)
         .change(
             draft -> {
               if (draft

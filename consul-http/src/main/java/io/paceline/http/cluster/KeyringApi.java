@@ -1,12 +1,14 @@
 package io.paceline.http.cluster;
 
 import com.google.gson.annotations.SerializedName;
+import io.paceline.catalog.Bytes;
 import io.paceline.concurrent.Futures;
 import io.paceline.consul.json.ConsulJson;
 import io.paceline.consul.json.Ignored;
 import io.paceline.gossip.ClusterKeyring;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.KeyringReport;
+import io.paceline.gossip.wire.KeyFingerprint;
 import io.paceline.http.access.Right;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /v1/operator/keyring}: the gossip keys of all members. GET lists, POST installs, PUT uses
- * and DELETE removes. Keys are accepted only in bodies and never appear in errors.
+ * and DELETE removes. Keys are accepted only in bodies and never appear in errors. A listing has
+ * their fingerprints, unless {@code ?reveal} asks for the keys.
  */
 public final class KeyringApi {
   private final GossipNode node;
@@ -42,6 +45,7 @@ public final class KeyringApi {
       return keyring.list().handle((report, failure) -> listing(call, known(report, failure)));
     }
     byte[] key = key(call);
+    call.caller().changes("key " + KeyFingerprint.of(Bytes.wrap(key)));
     return switch (call.method()) {
       case "POST" -> done(keyring.install(key));
       case "PUT" -> done(keyring.use(key));
@@ -108,6 +112,10 @@ public final class KeyringApi {
   private HttpReply listing(HttpCall call, KeyringReport report) {
     Map<String, String> messages = new LinkedHashMap<>();
     report.unresponsive().forEach(silent -> messages.put(silent, "did not answer"));
+    boolean reveal = List.of("", "1", "true").contains(call.parameter("reveal").orElse("false"));
+    if (reveal) {
+      call.audit("revealed the keys");
+    }
     int members = report.responded().size() + report.unresponsive().size();
     return HttpReply.json(
         call,
@@ -117,8 +125,14 @@ public final class KeyringApi {
                 datacenter,
                 "",
                 messages,
-                report.keyCounts(),
-                report.primaryKeyCounts(),
+                reveal ? report.keyCounts() : byFingerprint(report.keyCounts()),
+                reveal ? report.primaryKeyCounts() : byFingerprint(report.primaryKeyCounts()),
                 members)));
+  }
+
+  private static Map<String, Integer> byFingerprint(Map<String, Integer> byKey) {
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    byKey.forEach((key, count) -> counts.merge(KeyFingerprint.ofBase64(key), count, Integer::sum));
+    return counts;
   }
 }

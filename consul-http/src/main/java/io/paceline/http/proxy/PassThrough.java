@@ -114,6 +114,10 @@ public final class PassThrough implements AutoCloseable {
   }
 
   private CompletionStage<HttpReply> forward(HttpCall call, CompletableFuture<Bytes> body) {
+    ForwardedRights.require(call);
+    if (call.path().startsWith("/v1/session/renew/")) {
+      call.caller().changesNothing();
+    }
     CompletableFuture<HttpReply> reply = new CompletableFuture<>();
     ForwardedRequest.Builder request = builder(call);
     CompletableFuture<CompletableFuture<HttpReply>> sending =

@@ -92,8 +92,8 @@ public final class CatalogWriteApi {
                 .toList());
     String node = writableNode(call, requireNonNullElse(json.datacenter(), ""), json.node());
     return node.equals(agent.name())
-        ? change(draft -> registerLocally(draft, request))
-        : change(draft -> registerExternal(draft, node, request));
+        ? change(call, draft -> registerLocally(draft, request))
+        : change(call, draft -> registerExternal(draft, node, request));
   }
 
   /** The node's address and meta stay the member's, as a Consul agent would restore them. */
@@ -129,15 +129,15 @@ public final class CatalogWriteApi {
     String service = json.serviceId();
     String check = json.checkId();
     if (!node.equals(agent.name())) {
-      return change(draft -> deregisterExternal(draft, node, service, check));
+      return change(call, draft -> deregisterExternal(draft, node, service, check));
     }
     if (service.isEmpty() && check.isEmpty()) {
       throw new HttpProblem(
           CONFLICT, "node \"" + agent.name() + "\" is this agent itself: make it leave instead");
     }
     return service.isEmpty()
-        ? change(draft -> Registration.removeCheck(draft, check))
-        : change(draft -> draft.deregister(service));
+        ? change(call, draft -> Registration.removeCheck(draft, check))
+        : change(call, draft -> draft.deregister(service));
   }
 
   /** The name of a node that this agent may write, as the catalog spells it. */
@@ -161,9 +161,8 @@ public final class CatalogWriteApi {
     return known.orElse(name);
   }
 
-  private CompletionStage<HttpReply> change(Consumer<RegistryDraft> change) {
-    return agent
-        .registry()
+  private CompletionStage<HttpReply> change(HttpCall call, Consumer<RegistryDraft> change) {
+    return new ScopedRegistry(agent.registry(), call)
         .change(
             draft -> {
               change.accept(draft);

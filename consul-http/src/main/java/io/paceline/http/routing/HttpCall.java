@@ -61,7 +61,7 @@ public abstract class HttpCall {
    * handler returns.
    */
   public Optional<String> aclToken() {
-    return caller().aclToken(parameter("token"));
+    return caller().aclToken(query());
   }
 
   /** Whether the method is one that changes nothing. */
@@ -90,9 +90,14 @@ public abstract class HttpCall {
    */
   public HttpProblem refuse(String reason) {
     Identity client = caller().identity();
-    caller().audit().refused(client, toString(), reason);
+    auditRefusal(reason);
     return new HttpProblem(
         403, "Permission denied: " + client + " " + reason); // as Consul's begins
+  }
+
+  /** The part of {@link #refuse} that writes to the audit log. */
+  public void auditRefusal(String reason) {
+    caller().audit().refused(caller().identity(), toString(), reason);
   }
 
   /** Writes the request to the audit log. The router does that for every change. For any thread. */

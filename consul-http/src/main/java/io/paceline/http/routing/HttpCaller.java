@@ -2,10 +2,12 @@ package io.paceline.http.routing;
 
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,20 +73,28 @@ public final class HttpCaller {
     return Optional.ofNullable(headers.apply(name));
   }
 
-  /** The token of {@code Authorization: Bearer}. Call it before the handler returns. */
-  public Optional<String> bearerToken() {
-    return header("Authorization")
-        .filter(value -> value.regionMatches(true, 0, BEARER, 0, BEARER.length()))
-        .map(value -> value.substring(BEARER.length()));
+  /** The tokens of a request, in Consul's order of precedence. */
+  public static List<String> tokens(
+      Function<String, @Nullable String> headers, Map<String, List<String>> query) {
+    List<String> tokens = new ArrayList<>(0);
+    List<String> inQuery = query.getOrDefault("token", List.of());
+    add(tokens, inQuery.isEmpty() ? null : inQuery.get(0));
+    add(tokens, headers.apply("X-Consul-Token"));
+    String authorization = headers.apply("Authorization");
+    if (authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+      add(tokens, authorization.substring(BEARER.length()));
+    }
+    return tokens;
   }
 
-  /** In Consul's order of precedence. */
-  Optional<String> aclToken(Optional<String> inQuery) {
-    return Stream.of(inQuery, header("X-Consul-Token"), bearerToken())
-        .flatMap(Optional::stream)
-        .map(String::strip)
-        .filter(token -> !token.isEmpty() && !isServerToken.test(token))
-        .findFirst();
+  private static void add(List<String> tokens, @Nullable String token) {
+    if (token != null && !token.isBlank()) {
+      tokens.add(token.strip());
+    }
+  }
+
+  Optional<String> aclToken(Map<String, List<String>> query) {
+    return tokens(headers, query).stream().filter(isServerToken.negate()).findFirst();
   }
 
   /**

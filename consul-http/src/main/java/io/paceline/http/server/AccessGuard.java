@@ -3,38 +3,51 @@ package io.paceline.http.server;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.access.Identity;
+import io.paceline.http.access.Right;
 import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpCaller;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * Admits or rejects a request by its headers. If a token is configured, the request must carry it
- * and may name any host, because a DNS rebinding page cannot know the token. Otherwise the Host
- * header must name this server.
+ * Identifies the client of a request, and rejects by the headers what no route would accept. The
+ * router then compares the client's rights with those of the route.
  *
- * <p>The health endpoints need no token, because orchestrator probes have none. Neither do the
- * page's files, which must load before the page can ask for it. Neither exposes cluster data.
+ * <p>A request with a token may name any host, because a DNS rebinding page cannot know the token.
+ * One that has rights without a token must name this server.
  */
 final class AccessGuard {
   private final HostGuard host;
-  private final Optional<HttpToken> token;
+  private final HttpSecurity security;
+  private final Identity anonymous;
 
-  AccessGuard(InetSocketAddress own, Optional<HttpToken> token) {
+  AccessGuard(InetSocketAddress own, HttpSecurity security) {
     this.host = new HostGuard(own);
-    this.token = token;
+    this.security = security;
+    this.anonymous = Identity.anonymous(security.anonymous());
   }
 
-  /**
-   * The reason for rejection; absent if the request is admitted.
-   *
-   * @param request a request with a well-formed URL; its body is ignored
-   */
-  Optional<Rejection> rejection(HttpRequest request) {
+  /** A token that the server does not know may be Consul's, so it counts as none. */
+  HttpCaller caller(HttpRequest request, Map<String, List<String>> query, AuditLog audit) {
+    Identity identity = anonymous;
+    for (String secret : HttpCaller.tokens(request.headers()::get, query)) {
+      Optional<Identity> known = security.tokens().apply(secret);
+      if (known.isPresent()) {
+        identity = known.get();
+        break;
+      }
+    }
+    return new HttpCaller(request.headers()::get, HttpTokens::isOwn, identity, audit);
+  }
+
+  /** The reason for rejection; absent if the request is admitted. */
+  Optional<Rejection> rejection(HttpRequest request, Identity client) {
     List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
     boolean needsHost = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
     if (hosts.size() > 1 || (needsHost && hosts.isEmpty())) {
@@ -43,38 +56,28 @@ final class AccessGuard {
     if (isFromPage(request)) {
       return Optional.of(Rejection.FOREIGN_PAGE);
     }
-    if (token.isEmpty()) {
-      // A browser always sends Host, so an HTTP/1.0 probe without one is not DNS rebinding.
-      boolean ours = hosts.isEmpty() || host.admits(hosts.get(0));
-      return ours ? Optional.empty() : Optional.of(Rejection.FOREIGN_HOST);
+    // A browser always sends Host, so an HTTP/1.0 probe without one is not DNS rebinding.
+    if (hasRightsWithoutToken(client) && !hosts.isEmpty() && !host.admits(hosts.get(0))) {
+      return Optional.of(Rejection.FOREIGN_HOST);
     }
-    return isOpen(request.uri())
-            || token.get().isShownBy(caller(request, AuditLog.NONE), request.uri())
-        ? Optional.empty()
-        : Optional.of(Rejection.NO_TOKEN);
+    // A client that can change nothing must not use up the memory for bodies.
+    return !client.has(Right.REGISTER) && hasBody(request)
+        ? Optional.of(Rejection.BODY_WITHOUT_RIGHT)
+        : Optional.empty();
   }
 
-  HttpCaller caller(HttpRequest request, AuditLog audit) {
-    return new HttpCaller(
-        request.headers()::get,
-        guess -> token.isPresent() && token.get().matches(guess),
-        token.isPresent()
-            ? Identity.ofToken("agent", Rights.OPERATE)
-            : Identity.ofToken("loopback", Rights.OPERATE),
-        audit);
+  private static boolean hasRightsWithoutToken(Identity client) {
+    return client.tokenName().isEmpty() && !client.rights().equals(Rights.NONE);
+  }
+
+  private static boolean hasBody(HttpRequest request) {
+    return HttpUtil.getContentLength(request, 0L) > 0
+        || HttpUtil.isTransferEncodingChunked(request);
   }
 
   /** A cross-origin POST needs no CORS preflight, unlike PUT and DELETE. */
   private static boolean isFromPage(HttpRequest request) {
     return request.method().equals(HttpMethod.POST)
         && request.headers().contains(HttpHeaderNames.ORIGIN);
-  }
-
-  private static boolean isOpen(String uri) {
-    return uri.equals("/healthz")
-        || uri.equals("/readyz")
-        || uri.equals("/")
-        || uri.equals("/ui")
-        || uri.startsWith("/ui/");
   }
 }

@@ -104,7 +104,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   /** Without the query, which may hold a token. */
   private void count(ChannelHandlerContext ctx, Rejection cause, HttpCall call) {
-    faults.count(cause.kind(), ctx.channel().remoteAddress(), call.toString());
+    if (cause == Rejection.BODY_WITHOUT_RIGHT) {
+      call.auditRefusal("lacks the rights register and operate");
+    } else {
+      faults.count(cause.kind(), ctx.channel().remoteAddress(), call.toString());
+    }
   }
 
   /** Continues reading an incomplete request. */

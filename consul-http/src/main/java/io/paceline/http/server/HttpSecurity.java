@@ -1,15 +1,27 @@
 package io.paceline.http.server;
 
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Rights;
 import io.paceline.tls.PemTls;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A server's authentication and encryption.
  *
- * @param token the token that requests must send; without one, the Host header is checked
+ * @param tokens finds the token with a secret; it is asked for each request
+ * @param anonymous the rights of a request without such a token
  * @param tls the certificate and key for HTTPS
  */
-public record HttpSecurity(Optional<HttpToken> token, Optional<PemTls> tls) {
+public record HttpSecurity(
+    Function<String, Optional<Identity>> tokens, Rights anonymous, Optional<PemTls> tls) {
   /** No token and no TLS, for a server on loopback. */
-  public static final HttpSecurity NONE = new HttpSecurity(Optional.empty(), Optional.empty());
+  public static final HttpSecurity NONE =
+      new HttpSecurity(HttpTokens.NONE::identify, Rights.OPERATE, Optional.empty());
+
+  /** The same, but also accepting these tokens. */
+  public HttpSecurity withTokens(Function<String, Optional<Identity>> more) {
+    return new HttpSecurity(
+        secret -> tokens.apply(secret).or(() -> more.apply(secret)), anonymous, tls);
+  }
 }

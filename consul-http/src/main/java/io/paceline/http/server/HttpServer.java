@@ -97,7 +97,7 @@ public final class HttpServer implements AutoCloseable {
             .childHandler(
                 new Pipeline(
                     handler,
-                    new AccessGuard(address, security.token()),
+                    new AccessGuard(address, security),
                     security.tls(),
                     connections,
                     faults,

@@ -9,7 +9,7 @@ enum Rejection {
   MALFORMED_URL(400, "malformed URL"),
   FOREIGN_HOST(403, "the Host header does not name this agent"),
   FOREIGN_PAGE(403, "POST from web pages is not allowed"),
-  NO_TOKEN(403, "Permission denied"), // Consul's status and message
+  BODY_WITHOUT_RIGHT(403, "Permission denied: a change needs the right register or operate"),
   BODY_TOO_LONG(413, "the body exceeds " + HttpLimits.BODY_BYTES_MAX + " bytes"),
   LINE_TOO_LONG(414, "the request line exceeds " + HttpLimits.REQUEST_LINE_BYTES_MAX + " bytes"),
   HEADERS_TOO_LONG(

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.paceline.catalog.Bytes;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpCaller;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -77,19 +78,19 @@ final class RequestReader {
   }
 
   private Optional<Rejection> begin(HttpRequest head) {
+    HttpCaller caller;
     try {
       normalize(head);
       QueryStringDecoder uri =
           new QueryStringDecoder(
               head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX);
-      String method = head.method().name();
+      caller = guard.caller(head, uri.parameters(), audit);
       call =
-          HttpCall.of(
-              method, uri.path(), "", uri.parameters(), Bytes.EMPTY, guard.caller(head, audit));
+          HttpCall.of(head.method().name(), uri.path(), "", uri.parameters(), Bytes.EMPTY, caller);
     } catch (IllegalArgumentException e) {
       return Optional.of(Rejection.MALFORMED_URL);
     }
-    Optional<Rejection> rejection = guard.rejection(head);
+    Optional<Rejection> rejection = guard.rejection(head, caller.identity());
     if (rejection.isPresent()) {
       return rejection;
     }

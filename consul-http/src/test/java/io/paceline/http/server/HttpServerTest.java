@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.transport.Faults;
+import io.paceline.http.access.Right;
+import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpHandler;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
 import io.paceline.testing.Interop;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class HttpServerTest {
   private static final Duration SHORT = Duration.ofMillis(200);
   private static final Duration LONG = Duration.ofSeconds(60);
-  private static final String SECRET = "correct-horse-battery-staple";
+  private static final String SECRET = HttpTokens.newSecret();
   private static final InetSocketAddress LOOPBACK =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final int READ_MILLIS_MAX = 20_000;
@@ -110,11 +112,11 @@ class HttpServerTest {
   @Test
   void request_is_rejected_by_its_headers_before_its_body_is_there() throws IOException {
     server.close();
-    server = HttpServer.start(LOOPBACK, this::answer, withToken(), faults);
+    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults);
     String head = "PUT /x?token=guess HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n";
     assertThat(exchange(head + "unf")).startsWith("HTTP/1.1 403 ");
     assertThat(exchange(head.replace("9", "2000000"))).startsWith("HTTP/1.1 403 ");
-    assertThat(faults.counts()).containsExactly(entry("request rejected: Permission denied", 2L));
+    assertThat(faults.counts()).containsExactly(entry("request refused: no known token", 2L));
   }
 
   @Test
@@ -156,8 +158,10 @@ class HttpServerTest {
   @Test
   void token_is_required_and_permits_any_host_name() throws IOException {
     server.close();
-    server = HttpServer.start(LOOPBACK, this::answer, withToken(), faults);
-    assertThat(exchange(GET_AND_CLOSE)).startsWith("HTTP/1.1 403 ").endsWith("Permission denied");
+    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults);
+    assertThat(exchange(GET_AND_CLOSE))
+        .startsWith("HTTP/1.1 403 ")
+        .endsWith("lacks the right read");
     for (String wrong : List.of("", "0123456789abcdef", SECRET + "x", SECRET.substring(1))) {
       assertThat(exchange(with("X-Consul-Token: " + wrong))).startsWith("HTTP/1.1 403 ");
       assertThat(exchange(with("Authorization: Bearer " + wrong))).startsWith("HTTP/1.1 403 ");
@@ -172,22 +176,46 @@ class HttpServerTest {
     assertThat(exchange(GET_AND_CLOSE.replace("/x", "/%zz"))).startsWith("HTTP/1.1 40");
   }
 
-  private static HttpSecurity withToken() {
-    return new HttpSecurity(Optional.of(HttpToken.of(SECRET)), Optional.empty());
+  @Test
+  void rights_without_a_token_need_the_host_of_the_agent_and_allow_no_body_to_a_reader()
+      throws IOException {
+    server.close();
+    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.parse("read")), faults);
+    assertThat(exchange(with("X-Consul-Token: of-consul"))).startsWith("HTTP/1.1 200 ");
+    assertThat(exchange(GET_AND_CLOSE.replace("localhost", "evil.example")))
+        .startsWith("HTTP/1.1 403 ");
+    assertThat(exchange(with("Transfer-Encoding: chunked"))).startsWith("HTTP/1.1 403 ");
+  }
+
+  @Test
+  void only_a_token_of_consul_is_forwarded_and_it_may_have_rights_too() throws IOException {
+    server.close();
+    server = HttpServer.start(LOOPBACK, routes(), withToken(Rights.NONE), faults);
+    String ours = "X-Consul-Token: " + SECRET + "\r\nAuthorization: Bearer ";
+    assertThat(exchange(with(ours + "of-consul"))).endsWith("token a forwards of-consul");
+    assertThat(exchange(with(ours + HttpTokens.newSecret()))).endsWith("token a forwards nothing");
+    assertThat(exchange(with("X-Consul-Token: listed"))).endsWith("token b forwards listed");
+  }
+
+  private static Router routes() {
+    HttpHandler who =
+        call ->
+            CompletableFuture.completedStage(
+                HttpReply.text(
+                    200,
+                    call.caller().identity() + " forwards " + call.aclToken().orElse("nothing")));
+    return Router.builder().get("/x", Right.READ, who).get("/healthz", Right.NONE, who).build();
+  }
+
+  private static HttpSecurity withToken(Rights anonymous) {
+    String file =
+        HttpTokens.line("a", SECRET, Rights.OPERATE)
+            + HttpTokens.line("b", "listed", Rights.OPERATE);
+    return new HttpSecurity(HttpTokens.parse(file)::identify, anonymous, Optional.empty());
   }
 
   private static String with(String header) {
     return GET_AND_CLOSE.replace("\r\n\r\n", "\r\n" + header + "\r\n\r\n");
-  }
-
-  @Test
-  void rotated_token_replaces_the_old_one() {
-    var current = new AtomicReference<>(HttpToken.of(SECRET));
-    HttpToken token = HttpToken.following(current::get);
-    current.set(HttpToken.of(SECRET + "2"));
-
-    assertThat(token.matches(SECRET)).isFalse();
-    assertThat(token.matches(SECRET + "2")).isTrue();
   }
 
   @Test
@@ -200,14 +228,6 @@ class HttpServerTest {
     assertThat(exchange(GET_AND_CLOSE)).startsWith("HTTP/1.1 200 ");
     assertThatThrownBy(() -> new Socket(old.getAddress(), old.getPort()).close())
         .isInstanceOf(IOException.class);
-  }
-
-  @Test
-  void guessable_token_is_rejected_and_no_token_is_printed() {
-    assertThatThrownBy(() -> HttpToken.of("short"))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a token needs at least 16 characters, has 5");
-    assertThat(withToken().toString()).doesNotContain(SECRET);
   }
 
   @Test

@@ -17,7 +17,6 @@ import io.paceline.http.server.RequestReader.Received;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +30,7 @@ class RequestReaderTest {
 
   private RequestReader reader() {
     var own = new InetSocketAddress(InetAddress.getLoopbackAddress(), 8500);
-    return new RequestReader(new AccessGuard(own, Optional.empty()), AuditLog.NONE, bodies);
+    return new RequestReader(new AccessGuard(own, HttpSecurity.NONE), AuditLog.NONE, bodies);
   }
 
   private static HttpRequest head(String host) {

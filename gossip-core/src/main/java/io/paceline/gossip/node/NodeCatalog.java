@@ -13,6 +13,7 @@ import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.selection.RoundTrips;
 import io.paceline.catalog.selection.ServiceChooser;
@@ -157,8 +158,12 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
-    return registry.report(id, checkId, result);
+  public CompletableFuture<Void> report(
+      String id,
+      String checkId,
+      CheckResult result,
+      Consumer<? super RegisteredService> precondition) {
+    return registry.report(id, checkId, result, precondition);
   }
 
   /** Restores the stored services; readers see them when the future completes. */

@@ -15,7 +15,12 @@ public final class KeyFingerprint {
 
   /** The first 12 digits of the SHA-256 of the key's base64 text. */
   public static String of(Bytes key) {
-    return sha256(Base64.getEncoder().encodeToString(key.toByteArray())).substring(0, DIGITS);
+    return ofBase64(Base64.getEncoder().encodeToString(key.toByteArray()));
+  }
+
+  /** The same for a key as a peer has reported it; the text need not be valid. */
+  public static String ofBase64(String key) {
+    return sha256(key).substring(0, DIGITS);
   }
 
   /** Differs between two keyrings with different keys, or the same ones in another order. */

@@ -18,6 +18,7 @@ import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.HttpApi;
+import io.paceline.http.access.Right;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.proxy.SessionNode;
@@ -28,9 +29,11 @@ import io.paceline.sidecar.api.DiagnosticsApi;
 import io.paceline.sidecar.api.MetricsApi;
 import io.paceline.sidecar.api.MonitorApi;
 import io.paceline.sidecar.api.OverviewApi;
+import io.paceline.sidecar.api.OwnerTokenApi;
 import io.paceline.sidecar.api.PageApi;
 import io.paceline.sidecar.options.AgentOptions;
 import io.paceline.sidecar.secrets.FollowedSecrets;
+import io.paceline.sidecar.secrets.OwnerToken;
 import io.paceline.wiring.Parts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -69,6 +72,7 @@ public final class Agent implements AutoCloseable {
   private final Paceline paceline;
   private final FollowedSecrets secrets;
   private final Optional<DefinedServices> defined;
+  private final HttpApi api;
   private final HttpServer http;
 
   private Agent(AgentOptions options) throws IOException {
@@ -82,8 +86,12 @@ public final class Agent implements AutoCloseable {
       defined =
           serviceDirectory(options)
               .map(files -> parts.add(DefinedServices.start(files, paceline.registry(), data)));
-      HttpApi api = api(options, checked);
-      http = parts.add(HttpServer.start(checked.httpBind, api, checked.httpSecurity, httpFaults));
+      OwnerToken owner = parts.add(new OwnerToken(data));
+      CompletableFuture<HttpServer> listening = new CompletableFuture<>();
+      api = api(options, checked, new OwnerTokenApi(owner, listening));
+      HttpSecurity security = checked.httpSecurity.withTokens(owner::identify);
+      http = parts.add(HttpServer.start(checked.httpBind, api, security, httpFaults));
+      listening.complete(http);
       followAddresses(options);
       ProcessSignal.HUP.handle(() -> Futures.logFailure(reload()));
       paceline.start();
@@ -144,7 +152,7 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  private HttpApi api(AgentOptions options, Checked checked) {
+  private HttpApi api(AgentOptions options, Checked checked, OwnerTokenApi owner) {
     GossipNode node = paceline.node();
     HttpApi.Builder api =
         HttpApi.builder(paceline.catalog(), paceline.registry(), node.name())
@@ -155,6 +163,7 @@ public final class Agent implements AutoCloseable {
             .gossip(node)
             .routes(new AgentProcessApi(AgentVersion.text(), this::reload, this::leave)::addTo)
             .routes(new MetricsApi(node, paceline.catalog(), this::otherMetrics)::addTo)
+            .routes(owner::addTo)
             .routes(new MonitorApi()::addTo)
             .routes(
                 new OverviewApi(paceline.catalog(), node.catalog(), options.dns.domain())::addTo)
@@ -279,6 +288,10 @@ public final class Agent implements AutoCloseable {
   private static String cause(Throwable failure) {
     Throwable cause = Futures.unwrap(failure);
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+
+  Map<String, Right> routeRights() {
+    return api.rights();
   }
 
   public String name() {

@@ -1,6 +1,11 @@
 package io.paceline.sidecar.cli;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
+import com.google.gson.annotations.SerializedName;
 import io.paceline.consul.config.ConsulAddress;
+import io.paceline.sidecar.api.OwnerTokenApi;
+import io.paceline.sidecar.secrets.OwnerToken;
 import io.paceline.validation.DisplayText;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -8,19 +13,23 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The CLI's HTTP client. It uses {@code HttpURLConnection}, which loads much faster than {@code
- * java.net.http}; a command makes only one request.
+ * java.net.http}; a command makes only a few requests.
  */
 final class AgentClient {
   private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
@@ -42,6 +51,35 @@ final class AgentClient {
     this.agent = agent;
     this.token = token;
     this.trusted = trusted;
+  }
+
+  /** A client with the agent's {@link OwnerToken} if this user can read it, or else this client. */
+  AgentClient asOwner() throws CommandFailure {
+    Optional<Path> file;
+    try {
+      HttpURLConnection connection = open("GET", OwnerTokenApi.PATH, ANSWER_MAX);
+      file = ownerTokenFile(answer(connection));
+    } catch (CommandFailure e) {
+      return this; // the command's own request will show whether it needs a token
+    } catch (IOException e) {
+      throw unreachable(e);
+    }
+    InetSocketAddress server = new InetSocketAddress(agent.host(), agent.port());
+    return file.flatMap(path -> OwnerToken.read(path, server))
+        .map(secret -> new AgentClient(agent, secret, trusted))
+        .orElse(this);
+  }
+
+  private record Location(@SerializedName("File") @Nullable String file) {}
+
+  private static Optional<Path> ownerTokenFile(String json) {
+    try {
+      return Optional.ofNullable(new Gson().fromJson(json, Location.class))
+          .map(Location::file)
+          .map(Path::of);
+    } catch (JsonParseException | InvalidPathException e) {
+      return Optional.empty();
+    }
   }
 
   /** The body of a successful response. */

@@ -26,7 +26,8 @@ final class AgentConnection {
   @Option(
       names = "--http-token-file",
       paramLabel = "FILE",
-      description = "the agent's HTTP token (default: $PACELINE_HTTP_TOKEN_FILE)",
+      description =
+          "a token's secret; the agent's own user needs none (default: $PACELINE_HTTP_TOKEN_FILE)",
       defaultValue = "${env:PACELINE_HTTP_TOKEN_FILE}")
   private @Nullable Path tokenFile;
 
@@ -50,7 +51,8 @@ final class AgentConnection {
         throw new CommandFailure(ExitCode.BAD_KEY, "--http-ca-file: " + e.getMessage());
       }
     }
-    return new AgentClient(parsed, token(), trusted);
+    AgentClient client = new AgentClient(parsed, token(), trusted);
+    return tokenFile == null ? client.asOwner() : client;
   }
 
   /** An agent has one port for HTTP, whether it speaks TLS or not. */

@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -45,10 +46,15 @@ final class KeysCommand implements Callable<Integer> {
       description = "has the format of --key-file, mode 0600 (default: standard input)")
   private @Nullable Path file;
 
+  @Option(
+      names = "--reveal",
+      description = "list the keys themselves instead of their fingerprints")
+  private boolean reveal;
+
   @Override
   public Integer call() throws CommandFailure {
     if (action.equals("list")) {
-      agent.print(agent.client().get("/v1/operator/keyring"), KeysCommand::table);
+      agent.print(agent.client().get("/v1/operator/keyring?reveal=" + reveal), KeysCommand::table);
       return ExitCode.OK.status();
     }
     String method = METHODS.get(action);
@@ -100,15 +106,11 @@ final class KeysCommand implements Callable<Integer> {
       for (Map.Entry<String, JsonElement> key : pool.getAsJsonObject("Keys").entrySet()) {
         JsonElement encrypting = primary.get(key.getKey());
         table.row(
-            id(key.getKey()),
+            key.getKey(),
             key.getValue().getAsString() + " of " + all,
             encrypting == null ? "0" : encrypting.getAsString());
       }
     }
     return table.toString();
-  }
-
-  private static String id(String base64) {
-    return KeyFingerprint.of(Bytes.wrap(Base64.getDecoder().decode(base64)));
   }
 }

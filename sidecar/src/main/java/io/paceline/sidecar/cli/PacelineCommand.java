@@ -62,6 +62,7 @@ public final class PacelineCommand implements Runnable {
             new AgentCommand(),
             new ValidateCommand(),
             new KeygenCommand(),
+            new TokengenCommand(),
             new JoinCommand(),
             new MembersCommand(),
             new ServicesCommand(),

@@ -53,7 +53,7 @@ public final class AgentOptions {
           "--http",
           "--consul",
           "--key-file",
-          "--http-token-file",
+          "--http-tokens",
           "--config",
           "--data-dir",
           "--service-dir",
@@ -129,9 +129,9 @@ public final class AgentOptions {
     return gossip.build();
   }
 
-  /** The token and the certificate of the HTTP server on this address. */
+  /** The tokens and the certificate of the HTTP server on this address. */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
-    return new HttpSecurity(security.httpToken(ip), http.tls());
+    return security.http(ip, http.tls());
   }
 
   private String helpText(Help help) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The HTTP server. Its token is in {@link SecurityOptions}. */
+/** The HTTP server. Its tokens are in {@link SecurityOptions}. */
 public final class HttpOptions {
   public static final int PORT = 8500;
   public static final String DEFAULT_ADDRESS = "127.0.0.1:" + PORT;

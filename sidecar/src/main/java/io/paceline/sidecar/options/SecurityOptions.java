@@ -2,23 +2,27 @@ package io.paceline.sidecar.options;
 
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.host.Cidr;
+import io.paceline.http.access.Rights;
 import io.paceline.http.checks.CheckTargets;
-import io.paceline.http.server.HttpToken;
+import io.paceline.http.server.HttpSecurity;
+import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.options.OptionValues.Block;
 import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
 import io.paceline.sidecar.secrets.FollowedSecrets;
 import io.paceline.sidecar.secrets.KeyFile;
 import io.paceline.sidecar.secrets.KeyFileException;
 import io.paceline.sidecar.secrets.SecretFile;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Keys, the HTTP token and address lists. Nothing listens beyond loopback without protection. */
+/** Keys, HTTP tokens and address lists. Nothing listens beyond loopback without protection. */
 public final class SecurityOptions {
   @Option(
       names = "--key-file",
@@ -27,10 +31,17 @@ public final class SecurityOptions {
   private @Nullable Path keyFile;
 
   @Option(
-      names = "--http-token-file",
+      names = "--http-tokens",
       paramLabel = "FILE",
-      description = "token that HTTP clients must send, mode 0600; required beyond loopback")
-  private @Nullable Path tokenFile;
+      description = "tokens of HTTP clients from 'paceline tokengen'; required beyond loopback")
+  private @Nullable Path tokensFile;
+
+  @Option(
+      names = "--http-anonymous",
+      paramLabel = "RIGHTS",
+      description =
+          "rights of a request without a token (default: operate, or none with --http-tokens)")
+  private @Nullable String anonymous;
 
   @Option(
       names = "--verify-incoming",
@@ -103,24 +114,40 @@ public final class SecurityOptions {
     }
   }
 
-  /** The token of an HTTP server on this address. */
-  Optional<HttpToken> httpToken(InetAddress ip) throws IOException {
-    Path file = tokenFile;
+  /** The tokens and rights of an HTTP server on this address. */
+  HttpSecurity http(InetAddress ip, Optional<PemTls> tls) throws IOException {
+    Rights withoutToken = anonymousRights(ip);
+    Path file = tokensFile;
     if (file == null) {
-      if (ip.isLoopbackAddress()) {
-        return Optional.empty();
-      }
-      throw new UnsafeBindException(
-          "will not serve HTTP on "
-              + ip.getHostAddress()
-              + " without a token: any client could register services and stop the agent;"
-              + " give --http-token-file, or a loopback address");
+      return new HttpSecurity(HttpTokens.NONE::identify, withoutToken, tls);
     }
-    return Optional.of(
-        HttpToken.following(
-            secrets.follow(
-                "token file " + file,
-                () -> SecretFile.read("token file", file).strip(),
-                HttpToken::of)));
+    Supplier<HttpTokens> tokens =
+        secrets.follow(
+            "tokens file " + file,
+            () -> SecretFile.readHashes("tokens file", file),
+            HttpTokens::parse);
+    return new HttpSecurity(secret -> tokens.get().identify(secret), withoutToken, tls);
+  }
+
+  private Rights anonymousRights(InetAddress ip) throws IOException {
+    if (anonymous != null) {
+      try {
+        return Rights.parse(anonymous);
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException("--http-anonymous: " + e.getMessage(), e);
+      }
+    }
+    if (tokensFile != null) {
+      return Rights.NONE;
+    }
+    if (ip.isLoopbackAddress()) {
+      return Rights.OPERATE;
+    }
+    throw new UnsafeBindException(
+        "will not serve HTTP on "
+            + ip.getHostAddress()
+            + " without tokens: any client could register services and stop the agent;"
+            + " create one with 'paceline tokengen' and give --http-tokens FILE,"
+            + " or give --http-anonymous read, or a loopback address");
   }
 }

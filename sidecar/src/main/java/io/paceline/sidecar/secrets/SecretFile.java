@@ -14,6 +14,7 @@ import java.util.Set;
 /** Reads a file that contains a secret. Rejects the file if other users may read it. */
 public final class SecretFile {
   private static final int BYTES_MAX = 64 << 10;
+  private static final int HASHES_BYTES_MAX = 1 << 20;
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
 
@@ -25,10 +26,27 @@ public final class SecretFile {
    * @param what describes the file in error messages
    */
   public static String read(String what, Path file) throws KeyFileException {
+    return read(what, file, BYTES_MAX, SecretFile::requireOwnerOnly);
+  }
+
+  /** Returns a file of hashes, which other users may read but not write. */
+  public static String readHashes(String what, Path file) throws KeyFileException {
+    return read(what, file, HASHES_BYTES_MAX, SecretFile::requireProtected);
+  }
+
+  private interface ModeRule {
+    void require(String what, Path file, Set<PosixFilePermission> mode) throws KeyFileException;
+  }
+
+  private static String read(String what, Path file, int bytesMax, ModeRule rule)
+      throws KeyFileException {
     try {
-      requireOwnerOnly(what, file);
-      if (Files.size(file) > BYTES_MAX) {
-        throw unusable(what, file, "it has more than " + BYTES_MAX + " bytes");
+      PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+      if (view != null) { // null on a file system without POSIX permissions
+        rule.require(what, file, view.readAttributes().permissions());
+      }
+      if (Files.size(file) > bytesMax) {
+        throw unusable(what, file, "it has more than " + bytesMax + " bytes");
       }
       return Files.readString(file, StandardCharsets.UTF_8);
     } catch (KeyFileException e) {
@@ -44,13 +62,15 @@ public final class SecretFile {
     return new KeyFileException("could not use " + what + " " + file + ": " + reason);
   }
 
-  /** Does nothing on a file system without POSIX permissions. */
-  private static void requireOwnerOnly(String what, Path file) throws IOException {
-    PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-    if (view == null) {
-      return;
+  private static void requireProtected(String what, Path file, Set<PosixFilePermission> permissions)
+      throws KeyFileException {
+    if (permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
+      throw unusable(what, file, "every user may write it: chmod o-w " + file);
     }
-    Set<PosixFilePermission> permissions = view.readAttributes().permissions();
+  }
+
+  private static void requireOwnerOnly(String what, Path file, Set<PosixFilePermission> permissions)
+      throws KeyFileException {
     if (!OWNER_ONLY.containsAll(permissions)) {
       String mode = PosixFilePermissions.toString(permissions);
       throw unusable(what, file, "other users may read it (" + mode + "): chmod 600 " + file);

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
+import io.paceline.http.access.Rights;
+import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
@@ -146,12 +148,15 @@ class PassThroughInteropTest {
   @Test
   void default_token_replaces_the_token_of_the_agents_http_port(@TempDir Path directory)
       throws Exception {
-    String secret = "token-of-the-http-port";
-    Path file = Files.writeString(Files.createTempFile(directory, "http", ""), secret);
+    String secret = HttpTokens.newSecret();
+    Path file =
+        Files.writeString(
+            Files.createTempFile(directory, "http", ""),
+            HttpTokens.line("app", secret, Rights.parse("read,register:app")));
     try (Agent guarded =
         Agents.start(
             "guarded",
-            "--consul %s --consul-default-token-file %s --http-token-file %s"
+            "--consul %s --consul-default-token-file %s --http-tokens %s"
                 .formatted(consul.http(), rootFile, file))) {
       HttpRequest.Builder write =
           request(guarded, "PUT", "kv/k", "").header("X-Consul-Token", secret);

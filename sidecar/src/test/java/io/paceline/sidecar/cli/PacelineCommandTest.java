@@ -3,6 +3,9 @@ package io.paceline.sidecar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Rights;
+import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.secrets.KeyFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -33,6 +36,7 @@ class PacelineCommandTest {
       strings = {
         "agent",
         "keygen",
+        "tokengen",
         "join",
         "maint",
         "members",
@@ -68,6 +72,20 @@ class PacelineCommandTest {
     assertThat(run("keygen", "--file", file.toString())).isEqualTo(4);
     assertThat(err.toString()).contains(file + ": it exists already");
     assertThat(Files.readString(file)).isEqualTo(before);
+  }
+
+  @Test
+  void tokengen_prints_a_secret_and_adds_only_its_hash(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("tokens"), "# no line feed");
+    assertThat(run("tokengen", "--file", file.toString(), "web", "read,register:web")).isZero();
+    String secret = out.toString().strip();
+    String written = Files.readString(file);
+    assertThat(written).doesNotContain(secret);
+    assertThat(HttpTokens.parse(written).identify(secret))
+        .contains(Identity.ofToken("web", Rights.parse("read,register:web")));
+    assertThat(run("tokengen", "--file", file.toString(), "web", "read")).isEqualTo(4);
+    assertThat(run("tokengen", "--file", file.toString(), "db", "write")).isEqualTo(2);
+    assertThat(file).hasContent(written);
   }
 
   @Test

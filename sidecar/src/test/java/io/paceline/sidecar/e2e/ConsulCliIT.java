@@ -2,6 +2,8 @@ package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.http.access.Rights;
+import io.paceline.http.server.HttpTokens;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import io.paceline.testing.Secrets;
@@ -30,10 +32,13 @@ class ConsulCliIT {
 
   @Test
   void consuls_command_line_lists_registers_watches_maintains_and_leaves() throws IOException {
-    Path token = Secrets.write(directory.resolve("token"), "correct-horse-battery-staple");
+    String secret = HttpTokens.newSecret();
+    Path token = Secrets.write(directory.resolve("token"), secret);
+    Path tokens =
+        Secrets.write(directory.resolve("tokens"), HttpTokens.line("cli", secret, Rights.OPERATE));
     Path definition = Files.writeString(directory.resolve("web.json"), DEFINITION);
     try (RunningAgent agent =
-        RunningAgent.start(directory, "a", "--http-token-file", token.toString())) {
+        RunningAgent.start(directory, "a", "--http-tokens", tokens.toString())) {
       assertThat(run(agent, Path.of("/dev/null"), "catalog", "nodes").err())
           .contains("Permission denied");
       assertThat(ok(agent, token, "members")).contains("a ", "alive");

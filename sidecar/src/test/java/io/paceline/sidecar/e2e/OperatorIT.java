@@ -155,6 +155,11 @@ class OperatorIT {
     String list = succeed(InProcessCommand.run(b, "keys", "list"));
     assertThat(list).containsPattern("KEY +MEMBERS +ENCRYPTING\n[0-9a-f]{12} +2 of 2 +2\n");
     assertThat(list).doesNotContain(NEXT);
+    assertThat(succeed(InProcessCommand.run(b, "keys", "list", "--json"))).doesNotContain(NEXT);
+    assertThat(succeed(InProcessCommand.run(b, "keys", "list", "--reveal"))).contains(NEXT);
+    assertThat(b.log())
+        .containsPattern("token \\(owner\\) at 127.0.0.1:\\d+: GET .*revealed the keys");
+    assertThat(get(b, "/v1/operator/keyring").statusCode()).isEqualTo(403);
     assertThat(InProcessCommand.run(a, "keys", "remove", next).err())
         .contains("rejected the request (500)")
         .doesNotContain(NEXT);
@@ -169,8 +174,8 @@ class OperatorIT {
         HttpRequest.newBuilder(URI.create("http://" + a.http() + "/v1/operator/keyring"))
             .header("Origin", "http://example.org")
             .POST(HttpRequest.BodyPublishers.ofString("{\"Key\":\"" + NEXT + "\"}"));
-    assertThat(HTTP.send(post.build(), BodyHandlers.ofString()).statusCode()).isEqualTo(403);
-    assertThat(get(a, "/v1/operator/keyring").body()).doesNotContain(NEXT);
+    assertThat(HTTP.send(post.build(), BodyHandlers.ofString()).body()).contains("web pages");
+    assertThat(succeed(InProcessCommand.run(a, "keys", "list", "--reveal"))).doesNotContain(NEXT);
   }
 
   @Test
@@ -240,11 +245,19 @@ class OperatorIT {
 
   @Test
   @Interop
-  void consuls_own_tool_works() {
+  void consuls_own_tool_works() throws Exception {
     String consul = RealProgram.CONSUL.path().toString();
     assertThat(tool(consul, "event", "-name=by-consul", "x")).contains("Event ID");
     assertThat(tool(consul, "rtt", "a", "b")).contains("Estimated a <-> b rtt:");
-    assertThat(tool(consul, "keyring", "-list")).contains("dc1 (LAN):").contains("[2/2]");
+    String file = field(get(a, "/v1/paceline/owner-token").body(), "File");
+    String token = field(Files.readString(Path.of(file)), "token");
+    assertThat(tool(consul, "keyring", "-list", "-token=" + token))
+        .contains("dc1 (LAN):")
+        .contains("[2/2]");
+  }
+
+  private static String field(String json, String name) {
+    return JsonParser.parseString(json).getAsJsonObject().get(name).getAsString();
   }
 
   private static String tool(String... words) {

@@ -2,6 +2,8 @@ package io.paceline.sidecar.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.http.access.Rights;
+import io.paceline.http.server.HttpTokens;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Secrets;
 import java.io.IOException;
@@ -19,7 +21,7 @@ import org.openqa.selenium.Keys;
 @Tag("stable-network")
 @Interop
 class PageIT {
-  private static final String TOKEN = "correct-horse-battery-staple";
+  private static final String TOKEN = HttpTokens.newSecret();
 
   @TempDir static Path directory;
 
@@ -201,9 +203,11 @@ class PageIT {
 
   @Test
   void asks_for_the_token_of_an_agent_that_has_one() throws IOException {
-    Path file = Secrets.write(directory.resolve("token"), TOKEN);
+    Path file =
+        Secrets.write(
+            directory.resolve("tokens"), HttpTokens.line("page", TOKEN, Rights.parse("read")));
     try (RunningAgent guarded =
-        RunningAgent.start(directory, "guarded", "--http-token-file", file.toString())) {
+        RunningAgent.start(directory, "guarded", "--http-tokens", file.toString())) {
       browser.open("http://" + guarded.http());
       browser.awaitText("dialog[open]", text -> text.contains("requires a token"));
       browser.type("a wrong but long token", Keys.ENTER);

@@ -67,16 +67,16 @@ class HttpOptionsTest {
 
   @Test
   @Interop
-  void secret_that_others_may_read_is_rejected() throws Exception {
+  void secret_that_others_may_read_or_replace_is_rejected() throws Exception {
     Path key = file("key", "PRIVATE KEY", new byte[100], "rw-r--r--");
     assertThatThrownBy(() -> tls(key, key))
         .isInstanceOf(KeyFileException.class)
         .hasMessageContaining("chmod 600");
-    Path token = file("token", "X", new byte[100], "rw-rw----");
-    assertThatThrownBy(() -> token(token))
+    Path tokens = file("tokens", "X", new byte[100], "rw-rw-rw-");
+    assertThatThrownBy(() -> token(tokens))
         .isInstanceOf(KeyFileException.class)
-        .hasMessageContaining("token file")
-        .hasMessageContaining("chmod 600");
+        .hasMessageContaining("tokens file")
+        .hasMessageContaining("chmod o-w");
   }
 
   @Test
@@ -93,8 +93,7 @@ class HttpOptionsTest {
   }
 
   @Test
-  void file_that_holds_no_key_or_too_short_a_token_is_rejected_without_being_shown()
-      throws Exception {
+  void file_that_holds_no_key_or_no_hash_is_rejected_without_being_shown() throws Exception {
     Path noise = Secrets.write(directory.resolve("noise"), "a5ecret");
     assertThatThrownBy(() -> tls(noise, noise))
         .isInstanceOf(KeyFileException.class)
@@ -102,7 +101,7 @@ class HttpOptionsTest {
         .hasMessageNotContaining("a5ecret");
     assertThatThrownBy(() -> token(noise))
         .isInstanceOf(KeyFileException.class)
-        .hasMessageContaining("at least 16 characters")
+        .hasMessageContaining("line 1: expected NAME sha256:HASH RIGHTS")
         .hasMessageNotContaining("a5ecret");
   }
 
@@ -111,7 +110,7 @@ class HttpOptionsTest {
   }
 
   private static HttpSecurity token(Path file) throws IOException {
-    return security("--http-token-file", file.toString());
+    return security("--http-tokens", file.toString());
   }
 
   private static HttpSecurity security(String... words) throws IOException {

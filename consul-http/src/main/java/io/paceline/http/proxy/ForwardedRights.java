@@ -1,0 +1,50 @@
+package io.paceline.http.proxy;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import io.paceline.catalog.Bytes;
+import io.paceline.http.access.Right;
+import io.paceline.http.routing.HttpCall;
+import java.io.IOException;
+import java.io.StringReader;
+
+/**
+ * The rights that a write needs at the agent before it is passed through. Consul's ACLs then decide
+ * as well, but they may see only the default token, which all clients share.
+ */
+final class ForwardedRights {
+  private ForwardedRights() {}
+
+  /** Throws the 403 if the client lacks a right. */
+  static void require(HttpCall call) {
+    if (call.isRead()) {
+      return;
+    }
+    String path = call.path();
+    call.require(path.startsWith("/v1/query") ? Right.OPERATE : Right.REGISTER);
+    // An ID may belong to any service when the write arrives at Consul.
+    if (!call.caller().identity().rights().coversAllServices()
+        && (path.startsWith("/v1/catalog/")
+            || (path.equals("/v1/txn") && !hasOnlyKeys(call.body())))) {
+      throw call.refuse("lacks the right register:*");
+    }
+  }
+
+  /** Reads tokens and not a tree, which would keep only the last of two fields with one name. */
+  private static boolean hasOnlyKeys(Bytes transaction) {
+    try (JsonReader json = new JsonReader(new StringReader(transaction.utf8()))) {
+      json.setStrictness(Strictness.STRICT);
+      for (json.beginArray(); json.hasNext(); json.endObject()) {
+        for (json.beginObject(); json.hasNext(); json.skipValue()) {
+          if (!json.nextName().equalsIgnoreCase("KV") && json.peek() != JsonToken.NULL) {
+            return false;
+          }
+        }
+      }
+      return true;
+    } catch (IOException | IllegalStateException e) {
+      return false; // Consul may read it differently
+    }
+  }
+}

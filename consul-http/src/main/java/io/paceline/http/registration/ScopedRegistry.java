@@ -1,0 +1,203 @@
+package io.paceline.http.registration;
+
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.CheckResult;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegisteredCheck;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.snapshot.NodeRecord;
+import io.paceline.http.access.Rights;
+import io.paceline.http.routing.HttpCall;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The registry as the client of one request may change it: only the services that its rights cover,
+ * and a node only if they cover all. Handlers change the registry in no other way.
+ *
+ * <p>Each record is checked inside the change that writes it, so an ID cannot get another owner in
+ * between. A refusal fails the whole change with 403.
+ */
+public final class ScopedRegistry {
+  private final ServiceRegistry registry;
+  private final HttpCall call;
+  private final Rights rights;
+
+  public ScopedRegistry(ServiceRegistry registry, HttpCall call) {
+    this.registry = registry;
+    this.call = call;
+    this.rights = call.caller().identity().rights();
+  }
+
+  /** See {@link ServiceRegistry#change}. The audit log gets the records that it writes. */
+  public <T> CompletableFuture<T> change(Function<RegistryDraft, T> change) {
+    return registry.change(
+        draft -> {
+          ScopedDraft scoped = new ScopedDraft(draft);
+          T result = change.apply(scoped);
+          call.caller().changes(String.join(", ", scoped.written));
+          return result;
+        });
+  }
+
+  /** See {@link ServiceRegistry#report}. The audit log gets it only if the status changes. */
+  public CompletableFuture<Void> report(RegisteredCheck check, CheckResult result) {
+    String checkId = check.check().id();
+    return registry.report(
+        check.serviceId(),
+        checkId,
+        result,
+        owner -> {
+          requireCovered(owner.key(), owner.instance());
+          Optional<CheckReport> last = owner.instance().check(checkId);
+          if (last.filter(report -> report.status() == result.status()).isPresent()) {
+            call.caller().changesNothing();
+          } else {
+            call.caller().changes(result.status().text());
+          }
+        });
+  }
+
+  private static boolean isNode(String id, ServiceInstance record) {
+    return id.equals(RegisteredService.NODE) || NodeRecord.is(record);
+  }
+
+  private boolean covers(String id, ServiceInstance record) {
+    return isNode(id, record) ? rights.coversAllServices() : rights.covers(record.service());
+  }
+
+  private void requireCovered(String id, ServiceInstance record) {
+    if (!covers(id, record)) {
+      throw call.refuse(
+          "lacks the right register:" + (isNode(id, record) ? "*" : record.service()));
+    }
+  }
+
+  private final class ScopedDraft implements RegistryDraft {
+    private final RegistryDraft draft;
+    private final Set<String> written = new LinkedHashSet<>();
+
+    ScopedDraft(RegistryDraft draft) {
+      this.draft = draft;
+    }
+
+    @Override
+    public List<RegisteredService> services() {
+      return draft.services();
+    }
+
+    @Override
+    public Optional<RegisteredService> service(String id) {
+      return draft.service(id);
+    }
+
+    @Override
+    public void register(ServiceInstance instance, List<HealthCheck> checks) {
+      write(instance.id(), () -> draft.register(instance, checks));
+    }
+
+    /** Registering a service of an external node updates the node's other records, to no effect. */
+    @Override
+    public void update(String id, UnaryOperator<ServiceInstance> change) {
+      Optional<ServiceInstance> old = draft.service(id).map(RegisteredService::instance);
+      if (old.isEmpty() || !change.apply(old.get()).equals(old.get())) {
+        write(id, () -> draft.update(id, change));
+      }
+    }
+
+    @Override
+    public boolean deregister(String id) {
+      admit(id);
+      return draft.deregister(id);
+    }
+
+    @Override
+    public void putCheck(String serviceId, HealthCheck check) {
+      write(serviceId, () -> draft.putCheck(serviceId, check));
+    }
+
+    @Override
+    public boolean removeCheck(String serviceId, String checkId) {
+      admit(serviceId);
+      return draft.removeCheck(serviceId, checkId);
+    }
+
+    @Override
+    public void beginMaintenance(String serviceId, String reason) {
+      write(serviceId, () -> draft.beginMaintenance(serviceId, reason));
+    }
+
+    @Override
+    public void endMaintenance(String serviceId) {
+      write(serviceId, () -> draft.endMaintenance(serviceId));
+    }
+
+    /** The record must be covered before and after the step, which may rename its service. */
+    private void write(String id, Runnable step) {
+      Optional<RegisteredService> before = admit(id);
+      step.run();
+      RegisteredService after = admit(id).orElseThrow();
+      if (!rights.coversAllServices()) {
+        requireOwnIds(before.map(RegisteredService::instance), after.instance());
+      }
+    }
+
+    private Optional<RegisteredService> admit(String id) {
+      Optional<RegisteredService> record = draft.service(id);
+      if (record.isPresent()) {
+        ServiceInstance instance = record.get().instance();
+        requireCovered(id, instance);
+        written.add(isNode(id, instance) ? "the node" : id + " of service " + instance.service());
+      }
+      return record;
+    }
+
+    /**
+     * Consul's catalog keys the services and the checks of a node by their IDs in lower case.
+     * There, a new ID would replace a record that has the same one.
+     */
+    private void requireOwnIds(Optional<ServiceInstance> before, ServiceInstance after) {
+      Set<String> added = checkIds(after);
+      before.ifPresent(old -> added.removeAll(checkIds(old)));
+      if (before.isPresent() && added.isEmpty()) {
+        return;
+      }
+      String liveness = lowerCase(after.node().orElse("")) + ":liveness";
+      if (added.contains("serfhealth") || added.contains(liveness)) {
+        requireCovered(RegisteredService.NODE, after);
+      }
+      Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
+          .filter(other -> other.instance().externalNode().equals(after.externalNode()))
+          .filter(
+              other ->
+                  other.key().equalsIgnoreCase(after.id())
+                      || !Collections.disjoint(added, checkIds(other.instance())))
+          .forEach(other -> requireCovered(other.key(), other.instance()));
+    }
+  }
+
+  /** In lower case, and without the copies of an external node's checks in its services. */
+  private static Set<String> checkIds(ServiceInstance record) {
+    return record.checks().stream()
+        .filter(check -> !check.isNodeCheck() || NodeRecord.is(record))
+        .map(check -> lowerCase(check.id()))
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static String lowerCase(String id) {
+    return id.toLowerCase(Locale.ROOT);
+  }
+}

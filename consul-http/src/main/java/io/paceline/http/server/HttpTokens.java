@@ -1,0 +1,134 @@
+package io.paceline.http.server;
+
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Rights;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The named tokens of a server, known by their hashes. Their file has a line for each, and comments
+ * that begin with {@code #}:
+ *
+ * <pre>web sha256:9f86d081884c7d65... read,register:web</pre>
+ *
+ * <p>Immutable.
+ */
+public final class HttpTokens {
+  /*
+   * A secret has 256 random bits, so a plain hash cannot be reversed, and the time of a lookup
+   * reveals at most a part of a hash.
+   */
+
+  public static final HttpTokens NONE = new HttpTokens(Map.of());
+
+  /** Tells the agent's tokens from Consul's, also after they were revoked. */
+  private static final String PREFIX = "paceline_";
+
+  private static final int SECRET_BYTES = 32;
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+  private static final Pattern HASH = Pattern.compile("sha256:[0-9a-f]{64}");
+
+  private final Map<String, Identity> byHash;
+
+  private HttpTokens(Map<String, Identity> byHash) {
+    this.byHash = byHash;
+  }
+
+  /** A single token. */
+  public static HttpTokens of(String secret, Identity identity) {
+    return new HttpTokens(Map.of(hash(secret), identity));
+  }
+
+  /**
+   * Reads the content of a file. An empty one has no tokens.
+   *
+   * @throws IllegalArgumentException naming the line, but not its content, which may be a secret
+   */
+  public static HttpTokens parse(String text) {
+    Map<String, Identity> byHash = new HashMap<>();
+    Set<String> names = new HashSet<>();
+    List<String> lines = text.lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i).replaceFirst("#.*", "").strip();
+      try {
+        if (!line.isEmpty()) {
+          add(line.split("\\s+", -1), byHash, names);
+        }
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
+      }
+    }
+    return new HttpTokens(byHash);
+  }
+
+  private static void add(String[] fields, Map<String, Identity> byHash, Set<String> names) {
+    if (fields.length != 3 || !HASH.matcher(fields[1]).matches()) {
+      throw new IllegalArgumentException(
+          "expected NAME sha256:HASH RIGHTS, as 'paceline tokengen' writes it");
+    }
+    Identity identity = Identity.ofToken(validName(fields[0]), Rights.parse(fields[2]));
+    if (!names.add(fields[0]) || byHash.put(fields[1], identity) != null) {
+      throw new IllegalArgumentException("an earlier line has the same name or hash");
+    }
+  }
+
+  private static String validName(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "a token's name must be 1 to 64 letters, digits, dots, dashes or underscores");
+    }
+    return name;
+  }
+
+  /** A new random secret. */
+  public static String newSecret() {
+    byte[] random = new byte[SECRET_BYTES];
+    new SecureRandom().nextBytes(random);
+    return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+  }
+
+  /**
+   * A token's line in the file, with its line feed.
+   *
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public static String line(String name, String secret, Rights rights) {
+    return validName(name) + " " + hash(secret) + " " + rights + "\n";
+  }
+
+  /** Whether a token of this name is listed. */
+  public boolean hasName(String name) {
+    return byHash.values().stream().anyMatch(token -> token.tokenName().equals(Optional.of(name)));
+  }
+
+  /** The token with this secret. */
+  public Optional<Identity> identify(String secret) {
+    return byHash.isEmpty() ? Optional.empty() : Optional.ofNullable(byHash.get(hash(secret)));
+  }
+
+  /** Whether a secret was made by {@link #newSecret}, and so means nothing to Consul. */
+  static boolean isOwn(String secret) {
+    return secret.startsWith(PREFIX);
+  }
+
+  private static String hash(String secret) {
+    try {
+      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+      return "sha256:"
+          + HexFormat.of().formatHex(sha256.digest(secret.getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+}

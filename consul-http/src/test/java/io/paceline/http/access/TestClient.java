@@ -1,0 +1,34 @@
+package io.paceline.http.access;
+
+import io.paceline.http.TestAgent;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpCaller;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A client with a token, and its lines of the audit log. */
+public final class TestClient implements AuditLog {
+  public final List<String> audited = new CopyOnWriteArrayList<>();
+  private final Identity identity;
+
+  public TestClient(String rights) {
+    identity = Identity.ofToken("t", Rights.parse(rights));
+  }
+
+  /** See {@link TestAgent#call}. */
+  public HttpCall call(String method, String uri, String body) {
+    HttpCall call = TestAgent.call(method, uri, body);
+    HttpCaller caller = new HttpCaller(name -> null, token -> false, identity, this);
+    return HttpCall.of(method, call.path(), "", call.query(), call.body(), caller);
+  }
+
+  @Override
+  public void allowed(Identity client, String request) {
+    audited.add(request);
+  }
+
+  @Override
+  public void refused(Identity client, String request, String reason) {
+    audited.add(reason + ": " + request);
+  }
+}

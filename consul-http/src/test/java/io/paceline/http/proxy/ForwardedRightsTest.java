@@ -1,0 +1,57 @@
+package io.paceline.http.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.http.access.TestClient;
+import io.paceline.http.routing.HttpReply;
+import io.paceline.http.routing.Router;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ForwardedRightsTest {
+  /** No server listens, so a request that is passed through ends in a 500. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          read              | GET    | kv/a               | {}                                       | 500
+          read              | PUT    | kv/a               | {}                                       | 403
+          read              | DELETE | kv/a               | {}                                       | 403
+          read              | PUT    | session/destroy/a  | {}                                       | 403
+          read,register:web | PUT    | kv/a               | {}                                       | 500
+          read,register:web | PUT    | txn                | [{'kv': {'Verb': 'set'}, 'Node': null}]  | 500
+          read,register:web | PUT    | txn                | [{'KV': {}}, {'service': {}}]            | 403
+          read,register:web | PUT    | txn                | [{'Check': {}, 'Check': null}]           | 403
+          read,register:web | PUT    | txn                | [null, {'Node': {}}]                     | 403
+          read,register:web | PUT    | catalog/register   | {'Service': {'Service': 'web'}}          | 403
+          read,register:web | PUT    | catalog/deregister | {}                                       | 403
+          read,register:*   | PUT    | txn                | [{'Service': {}}]                        | 500
+          read,register:*   | PUT    | catalog/register   | {}                                       | 500
+          read,register:*   | POST   | query              | {}                                       | 403
+          operate           | POST   | query              | {}                                       | 500
+          """)
+  void a_write_is_passed_through_only_if_it_cannot_reach_an_uncovered_service(
+      String rights, String method, String path, String body, int status) {
+    try (ConsulServers servers = ConsulServers.of(ConsulConfig.of("127.0.0.1:1"));
+        PassThrough passThrough =
+            new PassThrough(servers, ConsulToken.NONE, true, Optional.empty())) {
+      Router.Builder routes = Router.builder();
+      passThrough.addTo(routes);
+      HttpReply reply =
+          routes
+              .build()
+              .handle(new TestClient(rights).call(method, "/v1/" + path, body))
+              .toCompletableFuture()
+              .join();
+      assertThat(reply.status()).isEqualTo(status);
+      assertThat(reply.body().utf8())
+          .startsWith(status == 403 ? "Permission denied" : "could not forward");
+    }
+  }
+}

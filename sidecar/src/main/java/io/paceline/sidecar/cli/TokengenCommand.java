@@ -1,0 +1,75 @@
+package io.paceline.sidecar.cli;
+
+import io.paceline.files.FileProblem;
+import io.paceline.http.access.Rights;
+import io.paceline.http.server.HttpTokens;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** A new token: its secret goes to standard output, its hash into the agent's file. */
+@Command(
+    name = "tokengen",
+    description = "Generate a token for the HTTP API, and print its secret once.",
+    mixinStandardHelpOptions = true)
+final class TokengenCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      required = true,
+      description = "the file of --http-tokens; it is created, or gets one more line")
+  private Path file = Path.of("");
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "identifies the token in the log")
+  private String name = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "RIGHTS",
+      description = "read, register:SERVICE, register:PREFIX* or operate; several with commas")
+  private String rights = "";
+
+  @Override
+  public Integer call() throws CommandFailure {
+    String secret = HttpTokens.newSecret();
+    String line = HttpTokens.line(name, secret, Rights.parse(rights));
+    try {
+      append(line);
+    } catch (IOException e) {
+      throw failure(FileProblem.describe(file, e));
+    } catch (IllegalArgumentException e) {
+      throw failure(String.valueOf(e.getMessage()));
+    }
+    spec.commandLine().getOut().println(secret);
+    spec.commandLine().getOut().flush();
+    return ExitCode.OK.status();
+  }
+
+  /** Appending keeps the file's owner and mode, so that the agent's user can still read it. */
+  private void append(String line) throws IOException, CommandFailure {
+    String old = Files.exists(file) ? Files.readString(file) : "";
+    if (HttpTokens.parse(old).hasName(name)) {
+      throw failure("it has a token named " + name + ": use another name, or remove that line");
+    }
+    Files.writeString(
+        file,
+        old.isEmpty() || old.endsWith("\n") ? line : "\n" + line,
+        StandardCharsets.UTF_8,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+  }
+
+  private CommandFailure failure(String reason) {
+    return new CommandFailure(ExitCode.BAD_KEY, "could not add a token to " + file + ": " + reason);
+  }
+}

@@ -1,0 +1,125 @@
+package io.paceline.sidecar.secrets;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
+import io.paceline.files.AtomicFile;
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Rights;
+import io.paceline.http.server.HttpTokens;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The token of the agent's own user, who proves that by reading a file with mode 0600 (ADR 85). The
+ * token has every right and ends with the process. It is created when a command first asks for the
+ * file. Thread-safe.
+ */
+public final class OwnerToken implements AutoCloseable {
+  private static final String FILE_NAME = "owner-token";
+
+  /** No token of a file can have this name. */
+  private static final Identity OWNER = Identity.ofToken("(owner)", Rights.OPERATE);
+
+  /** The file's JSON: the token, and where its agent listens. */
+  private record Content(@Nullable String token, @Nullable String address, int port) {}
+
+  private final Optional<Path> dataDirectory;
+  private volatile HttpTokens accepted = HttpTokens.NONE;
+
+  // Guarded by this.
+  private String secret = "";
+  private @Nullable Path directory;
+  private boolean closed;
+
+  /** Without a data directory, the file is in a temporary one. */
+  public OwnerToken(Optional<Path> dataDirectory) {
+    this.dataDirectory = dataDirectory;
+  }
+
+  /** The owner, if this is the secret. */
+  public Optional<Identity> identify(String guess) {
+    return accepted.identify(guess);
+  }
+
+  /** Writes the file unless it is up to date, and returns its absolute path. It blocks. */
+  public synchronized Path publish(InetSocketAddress http) throws IOException {
+    if (closed) {
+      throw new IOException("the agent is stopping");
+    }
+    if (secret.isEmpty()) {
+      secret = HttpTokens.newSecret();
+      accepted = HttpTokens.of(secret, OWNER);
+    }
+    Content content = new Content(secret, http.getAddress().getHostAddress(), http.getPort());
+    byte[] json = new Gson().toJson(content).getBytes(StandardCharsets.UTF_8);
+    if (directory != null && Arrays.equals(fileIn(directory).read(json.length + 1), json)) {
+      return fileIn(directory).path();
+    }
+    // Never the same temporary directory: after a cleanup, another user could have created it.
+    remove();
+    directory =
+        dataDirectory.isPresent() ? dataDirectory.get() : Files.createTempDirectory("paceline-");
+    fileIn(directory).write(json);
+    return fileIn(directory).path();
+  }
+
+  private static AtomicFile fileIn(Path directory) {
+    return new AtomicFile(directory.resolve(FILE_NAME).toAbsolutePath());
+  }
+
+  /**
+   * The token in a file that a server has named; absent if this user cannot read it. It is also
+   * absent if the file is that of another agent: a server could name any file to get its content.
+   */
+  public static Optional<String> read(Path file, InetSocketAddress server) {
+    if (!file.endsWith(FILE_NAME) || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+      return Optional.empty();
+    }
+    try {
+      Content content = new Gson().fromJson(SecretFile.read("token file", file), Content.class);
+      return content != null && listensAt(content, server)
+          ? Optional.ofNullable(content.token())
+          : Optional.empty();
+    } catch (IOException | JsonParseException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean listensAt(Content agent, InetSocketAddress server) throws IOException {
+    if (agent.address() == null || agent.port() != server.getPort() || server.isUnresolved()) {
+      return false;
+    }
+    InetAddress bound = InetAddress.getByName(agent.address());
+    InetAddress called = server.getAddress();
+    return bound.equals(called)
+        || (bound.isAnyLocalAddress()
+            && (called.isLoopbackAddress() || NetworkInterface.getByInetAddress(called) != null));
+  }
+
+  /** Removes the file. */
+  @Override
+  public synchronized void close() throws IOException {
+    closed = true;
+    remove();
+  }
+
+  private void remove() throws IOException {
+    Path old = directory;
+    directory = null;
+    if (old != null) {
+      Files.deleteIfExists(old.resolve(FILE_NAME));
+      if (dataDirectory.isEmpty()) {
+        Files.deleteIfExists(old);
+      }
+    }
+  }
+}

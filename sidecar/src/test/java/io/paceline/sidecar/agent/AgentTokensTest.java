@@ -1,0 +1,142 @@
+package io.paceline.sidecar.agent;
+
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.http.access.Right;
+import io.paceline.http.access.Rights;
+import io.paceline.http.registration.ScopedRegistry;
+import io.paceline.http.server.HttpTokens;
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.sidecar.cli.PacelineCommand;
+import io.paceline.testing.Secrets;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AgentTokensTest {
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+  /** The first pattern that matches a route says which right it must have. */
+  private static final List<Map.Entry<String, Right>> POLICY =
+      List.of(
+          Map.entry("GET /(|ui/?|healthz|readyz|v1/paceline/owner-token)", Right.NONE),
+          Map.entry("\\* /v1/operator/keyring", Right.KEYS),
+          Map.entry("GET /(debug/.*|v1/agent/monitor)", Right.OPERATE),
+          Map.entry("GET .*", Right.READ),
+          Map.entry("PUT /v1/(agent/(service/|check/|maintenance)|catalog/).*", Right.REGISTER),
+          // These answer 501, or are passed through: see ForwardedRightsTest.
+          Map.entry(
+              "\\* /v1/(kv/|session/|txn|query/?|acl/|agent/(token|connect)/|operator/|snapshot"
+                  + "|coordinate/datacenters|connect/|config/?|discovery-chain/|peering(/|s)"
+                  + "|catalog/gateway-services/|exported-services)",
+              Right.READ),
+          Map.entry(".*", Right.OPERATE));
+
+  @TempDir Path directory;
+
+  @Test
+  void every_route_declares_the_right_of_its_kind_and_is_refused_without_it() throws Exception {
+    Path tokens = tokens(line("read") + line("register:*"));
+    try (Agent agent = Agents.start("a", "--diagnostics --http-tokens " + tokens)) {
+      assertThat(agent.routeRights()).hasSizeGreaterThan(60);
+      for (Map.Entry<String, Right> route : agent.routeRights().entrySet()) {
+        Right right = route.getValue();
+        assertThat(right).as(route.getKey()).isEqualTo(expected(route.getKey()));
+        List<String> lacking =
+            switch (right) {
+              case NONE -> List.of();
+              case READ -> List.of("unknown", "register:*");
+              case REGISTER -> List.of("unknown", "read");
+              case OPERATE, KEYS -> List.of("unknown", "read", "register:*");
+            };
+        for (String token : lacking) {
+          String request = route.getKey().replace("*", "GET");
+          assertThat(status(agent, request, token)).as("%s by %s", request, token).isEqualTo(403);
+        }
+      }
+    }
+  }
+
+  private static Right expected(String route) {
+    return POLICY.stream()
+        .filter(rule -> Pattern.matches(rule.getKey(), route))
+        .findFirst()
+        .orElseThrow()
+        .getValue();
+  }
+
+  @Test
+  void handlers_change_the_registry_only_within_the_scope_of_their_client() {
+    noClasses()
+        .that()
+        .doNotBelongToAnyOf(ScopedRegistry.class)
+        .should()
+        .callMethodWhere(
+            target(nameMatching("change|report|register|update|drain|deregister"))
+                .and(target(owner(assignableTo(ServiceRegistry.class)))))
+        .check(
+            new ClassFileImporter()
+                .withImportOption(new DoNotIncludeTests())
+                .importPackages("io.paceline.http", "io.paceline.sidecar.api"));
+  }
+
+  @Test
+  void a_token_ends_with_its_line_and_the_own_user_needs_none() throws Exception {
+    Path tokens = tokens(line("read") + line("operate"));
+    try (Agent agent = Agents.start("a", "--http-tokens " + tokens)) {
+      assertThat(status(agent, "GET /metrics", "read")).isEqualTo(200);
+      Files.writeString(tokens, line("operate"));
+      assertThat(status(agent, "PUT /v1/agent/reload", "operate")).isEqualTo(200);
+      assertThat(status(agent, "GET /metrics", "read")).isEqualTo(403);
+
+      String address = "127.0.0.1:" + agent.httpAddress().getPort();
+      assertThat(PacelineCommand.run(List.of("maint", "--http-addr", address))).isZero();
+    }
+  }
+
+  @Test
+  void rights_without_a_token_are_a_setting() throws Exception {
+    try (Agent agent = Agents.start("a", "--http-anonymous read")) {
+      assertThat(status(agent, "GET /metrics", "")).isEqualTo(200);
+      assertThat(status(agent, "PUT /v1/agent/leave", "")).isEqualTo(403);
+    }
+  }
+
+  private Path tokens(String lines) throws IOException {
+    return Secrets.write(directory.resolve("tokens"), lines);
+  }
+
+  /** A token whose secret is the text of its rights. */
+  private static String line(String rights) {
+    return HttpTokens.line(rights.replaceAll("\\W", ""), rights, Rights.parse(rights));
+  }
+
+  private static int status(Agent agent, String request, String token) throws Exception {
+    String[] methodAndPath = request.split(" ", 2);
+    URI uri = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + methodAndPath[1]);
+    return HTTP.send(
+            HttpRequest.newBuilder(uri)
+                .method(methodAndPath[0], HttpRequest.BodyPublishers.noBody())
+                .header("X-Consul-Token", token)
+                .build(),
+            HttpResponse.BodyHandlers.discarding())
+        .statusCode();
+  }
+}

@@ -1,0 +1,52 @@
+package io.paceline.sidecar.secrets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OwnerTokenTest {
+  private static final InetSocketAddress AGENT =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 8500);
+
+  @TempDir Path directory;
+
+  @Test
+  void is_sent_only_to_the_agent_that_wrote_it() throws IOException {
+    try (OwnerToken owner = new OwnerToken(Optional.of(directory))) {
+      Path file = owner.publish(AGENT);
+      assertThat(OwnerToken.read(file, AGENT).flatMap(owner::identify)).isPresent();
+      assertThat(
+              OwnerToken.read(file, new InetSocketAddress(InetAddress.getLoopbackAddress(), 8501)))
+          .isEmpty();
+      assertThat(OwnerToken.read(file, new InetSocketAddress("127.0.0.2", 8500))).isEmpty();
+      assertThat(OwnerToken.read(Files.copy(file, directory.resolve("other")), AGENT)).isEmpty();
+
+      owner.publish(new InetSocketAddress(8500));
+      assertThat(OwnerToken.read(file, AGENT)).isPresent();
+      assertThat(OwnerToken.read(file, new InetSocketAddress("203.0.113.1", 8500))).isEmpty();
+    }
+  }
+
+  @Test
+  void temporary_file_is_written_again_after_a_cleanup_and_ends_with_the_agent()
+      throws IOException {
+    Path file;
+    try (OwnerToken owner = new OwnerToken(Optional.empty())) {
+      Path cleaned = owner.publish(AGENT);
+      Files.delete(cleaned);
+      Files.delete(cleaned.getParent());
+      Files.createDirectory(cleaned.getParent()); // as another user could
+      file = owner.publish(AGENT);
+      assertThat(file).isNotEqualTo(cleaned);
+      assertThat(OwnerToken.read(file, AGENT)).isPresent();
+    }
+    assertThat(file.getParent()).doesNotExist();
+  }
+}
