@@ -61,11 +61,15 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: run, mountPath: /run/paceline, readOnly: true}
+            # For the token that lets 'paceline keys' run in this container, and in no other.
+            - {name: tmp, mountPath: /tmp}
       containers:
         - name: application
           image: example:latest
       volumes:
         - name: secret
           secret: {secretName: paceline}
+        - name: tmp
+          emptyDir: {sizeLimit: 16Mi}
         - name: run
           emptyDir: {medium: Memory, sizeLimit: 1Mi}

@@ -109,7 +109,15 @@ final class AgentDaemon implements MemberDaemon {
 
   /** Installs (POST), uses (PUT) or removes (DELETE) a gossip key on all alive members. */
   void keyring(String method, String key) throws IOException {
-    http.send(method, "/v1/operator/keyring", Map.of("Key", key)).ok();
+    String file = field(http.get("/v1/paceline/owner-token").ok(), "File");
+    String token = field(http.machine().read(file), "token");
+    new LocalHttp(http.machine(), Map.of("X-Consul-Token", token))
+        .send(method, "/v1/operator/keyring", Map.of("Key", key))
+        .ok();
+  }
+
+  private static String field(String json, String name) {
+    return JsonParser.parseString(json).getAsJsonObject().get(name).getAsString();
   }
 
   long aliveMembers() throws IOException {

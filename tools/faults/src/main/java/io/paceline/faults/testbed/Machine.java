@@ -120,6 +120,11 @@ public final class Machine {
     host.check("sh", "-c", script);
   }
 
+  /** The content of a file on this host's own disk. */
+  String read(String file) throws IOException {
+    return host.run("cat", file);
+  }
+
   /** Starts the daemon without waiting for it. */
   void launch(Daemon program) throws IOException {
     daemon = program;
