@@ -591,7 +591,7 @@
                 io/paceline/gossip/*,io/paceline/gossip/cluster/*,io/paceline/gossip/host/*,io/paceline/gossip/wan/*,
                 io/paceline/dns/*,io/paceline/dns/config/*,
                 io/paceline/consul/*,io/paceline/consul/config/*,io/paceline/consul/gossip/*,io/paceline/consul/status/*,
-                io/paceline/http/*,io/paceline/http/checks/*,io/paceline/http/proxy/*,io/paceline/http/routing/*,
+                io/paceline/http/*,io/paceline/http/access/*,io/paceline/http/checks/*,io/paceline/http/proxy/*,io/paceline/http/routing/*,
                 io/paceline/consul/ecwid/*,io/paceline/resolver/**,io/paceline/grpc/**,io/paceline/spring/**
               </includes>
               <violationSeverity>error</violationSeverity>
@@ -669,6 +669,7 @@
                   <include>io.paceline.consul.gossip</include>
                   <include>io.paceline.consul.status</include>
                   <include>io.paceline.http</include>
+                  <include>io.paceline.http.access</include>
                   <include>io.paceline.http.checks</include>
                   <include>io.paceline.http.proxy</include>
                   <include>io.paceline.http.routing</include>
