@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -71,6 +72,11 @@ public interface ServiceCatalog {
   /** As {@link #load}, without asking the linked datacenters. */
   default CompletableFuture<Void> loadLocal(String service) {
     return load(service);
+  }
+
+  /** The lookups that Consul's servers answer; absent unless this catalog shows Consul's. */
+  default Optional<ForwardedLookups> forwardedLookups() {
+    return Optional.empty();
   }
 
   /** Keeps what {@link #loadLocal} loads from expiring, until the subscription is closed. */

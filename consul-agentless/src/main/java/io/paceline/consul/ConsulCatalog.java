@@ -1,6 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceCatalog.ServiceListener;
@@ -9,7 +10,9 @@ import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.read.Followers;
 import io.paceline.consul.read.OwnInstances;
+import io.paceline.consul.read.ServerLookups;
 import io.paceline.consul.read.SnapshotPublisher;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -35,12 +38,14 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   private final ServerGroup servers;
   private final SnapshotPublisher publisher = new SnapshotPublisher();
   private final Followers followers;
+  private final ServerLookups lookups;
 
   private volatile @Nullable CatalogMirror mirror;
 
   private ConsulCatalog(ServerGroup servers, ConsulCatalogConfig config) {
     this.servers = servers;
     this.followers = Followers.start(servers, config, publisher);
+    this.lookups = new ServerLookups(servers, config.consistency());
   }
 
   /** Starts following services. The caller closes the servers, after the catalog. */
@@ -80,6 +85,11 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   @Override
+  public Optional<ForwardedLookups> forwardedLookups() {
+    return Optional.of(lookups);
+  }
+
+  @Override
   public Subscription retain(String service) {
     return followers.retain(service);
   }
@@ -102,6 +112,7 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public void close() {
     followers.close();
+    lookups.close();
     publisher.watches().close();
   }
 }

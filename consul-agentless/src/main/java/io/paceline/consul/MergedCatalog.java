@@ -3,6 +3,7 @@ package io.paceline.consul;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
@@ -186,6 +187,11 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     }
     return CompletableFuture.allOf(theirs, gossip.loadLocal(service), namesLoaded)
         .thenCompose(loaded -> merged());
+  }
+
+  @Override
+  public Optional<ForwardedLookups> forwardedLookups() {
+    return consul.forwardedLookups();
   }
 
   @Override

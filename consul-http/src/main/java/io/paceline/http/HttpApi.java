@@ -26,6 +26,7 @@ import io.paceline.http.events.EventApi;
 import io.paceline.http.health.HealthApi;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.local.PoolDatacenters;
+import io.paceline.http.proxy.FederatedReads;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.registration.CatalogWriteApi;
 import io.paceline.http.routing.HttpCall;
@@ -42,6 +43,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Consul's HTTP API for a catalog and a registry. It answers calls in this process and opens no
@@ -188,8 +190,12 @@ public final class HttpApi implements HttpHandler {
       Router.Builder routes = Router.builder().afterWrite(catalog::caughtUp);
       new RegistryApi(registry, node, datacenter, checkTargets).addTo(routes);
       new AgentServiceApi(agent, blocking).addTo(routes);
-      new CatalogApi(agent, blocking).addTo(routes);
-      new HealthApi(agent, blocking).addTo(routes);
+      UnaryOperator<HttpHandler> federated =
+          passThrough.isPresent()
+              ? new FederatedReads(agent, passThrough.get())
+              : UnaryOperator.identity();
+      routes.wrapped(federated, new CatalogApi(agent, blocking)::addTo);
+      routes.wrapped(federated, new HealthApi(agent, blocking)::addTo);
       new PacelineApi(agent, blocking).addTo(routes);
 
       new PrometheusTargetsApi(agent).addTo(routes);

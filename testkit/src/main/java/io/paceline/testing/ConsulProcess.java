@@ -103,6 +103,14 @@ public final class ConsulProcess implements AutoCloseable {
     return start(node, words, ProcessHost.freePorts()).ready();
   }
 
+  /** Starts a development server of another datacenter, and federates it with this one. */
+  public ConsulProcess startFederated(String datacenter) throws IOException {
+    return startDev(
+        "-datacenter=" + datacenter,
+        "-retry-join-wan=127.0.0.1:" + ports.get(3),
+        "-retry-interval-wan=1s");
+  }
+
   private static List<String> join(List<Integer> ports) {
     return List.of("-retry-join=127.0.0.1:" + ports.get(2), "-retry-interval=1s");
   }
@@ -143,6 +151,11 @@ public final class ConsulProcess implements AutoCloseable {
   /** Sends a PUT and returns the response body. */
   public String put(String path, String body) throws IOException {
     return new String(send(HttpRequest.newBuilder(uri(path)).PUT(ofString(body))), UTF_8);
+  }
+
+  /** As {@link #put}, with the method POST. */
+  public String post(String path, String body) throws IOException {
+    return new String(send(HttpRequest.newBuilder(uri(path)).POST(ofString(body))), UTF_8);
   }
 
   /** Saves a snapshot of the servers' state. */

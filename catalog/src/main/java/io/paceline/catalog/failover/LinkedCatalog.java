@@ -1,6 +1,7 @@
 package io.paceline.catalog.failover;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteCatalogs;
@@ -94,6 +95,11 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public CompletableFuture<Void> loadLocal(String service) {
     return local.loadLocal(service);
+  }
+
+  @Override
+  public Optional<ForwardedLookups> forwardedLookups() {
+    return local.forwardedLookups();
   }
 
   @Override

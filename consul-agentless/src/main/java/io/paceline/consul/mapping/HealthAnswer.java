@@ -42,19 +42,22 @@ public final class HealthAnswer {
       if (count == INSTANCES_MAX) {
         throw new IOException("more than " + INSTANCES_MAX + " instances");
       }
-      HealthEntryJson json = ConsulJson.readResponse(in, HealthEntryJson.class);
-      try {
-        entries.add(entry(json));
-      } catch (IllegalArgumentException e) {
-        // Consul validates little. One invalid instance must not hide the others.
-        log.debug("ignoring an instance in Consul's catalog: {}", e.getMessage());
-      }
+      addIfValid(ConsulJson.readResponse(in, HealthEntryJson.class), entries);
     }
     in.endArray();
     if (in.peek() != JsonToken.END_DOCUMENT) {
       throw new IOException("data after the list of instances");
     }
     return entries;
+  }
+
+  /** Consul validates little. One invalid instance must not hide the others. */
+  public static void addIfValid(HealthEntryJson json, List<ServiceEntry> entries) {
+    try {
+      entries.add(entry(json));
+    } catch (IllegalArgumentException e) {
+      log.debug("ignoring an instance in Consul's catalog: {}", e.getMessage());
+    }
   }
 
   private static ServiceEntry entry(HealthEntryJson json) {

@@ -1,6 +1,7 @@
 package io.paceline.http.catalog;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
@@ -13,6 +14,7 @@ import io.paceline.http.access.Right;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.LatestInput;
 import io.paceline.http.filter.ConsulFilters;
+import io.paceline.http.local.Datacenters;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
@@ -47,7 +49,7 @@ public final class CatalogApi {
     routes.get(
         "/v1/catalog/datacenters",
         Right.READ,
-        call -> CompletableFuture.completedStage(datacenters(call)));
+        call -> federated().thenApply(federated -> datacenters(call, federated)));
     routes.get(
         "/v1/catalog/service/",
         Right.READ,
@@ -85,10 +87,23 @@ public final class CatalogApi {
         imports.ofAll(call -> blocking.answer(call, read, CatalogSnapshot::version)));
   }
 
+  private CompletableFuture<List<String>> federated() {
+    return agent
+        .services()
+        .forwardedLookups()
+        .map(ForwardedLookups::datacenters)
+        .orElse(CompletableFuture.completedFuture(List.of()))
+        .exceptionally(
+            failure -> {
+              throw new HttpProblem(500, "Consul's servers have not listed their datacenters");
+            });
+  }
+
   /**
-   * The agent's own first, then those in its pool by name, then the linked ones in failover order.
+   * The agent's own first, then those in its pool by name, then the linked ones in failover order,
+   * and last those that only Consul's servers know.
    */
-  HttpReply datacenters(HttpCall call) {
+  private HttpReply datacenters(HttpCall call, List<String> federated) {
     if (agent.catalog().sourceFreshness().isUnknown()) {
       CatalogRead.requireCurrent(agent.catalog().sourceFreshness());
     }
@@ -102,6 +117,7 @@ public final class CatalogApi {
         .filter(name -> !others.contains(name))
         .forEach(ordered::add);
     ordered.add(0, agent.datacenter());
+    federated.stream().filter(name -> !Datacenters.isKnown(name, agent)).forEach(ordered::add);
     return HttpReply.json(call, ordered);
   }
 

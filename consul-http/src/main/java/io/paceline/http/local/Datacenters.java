@@ -47,6 +47,13 @@ public final class Datacenters {
         && !isInPool(name, agent, catalog);
   }
 
+  /** Whether the agent knows a datacenter itself: it is its own, in its pool, or linked. */
+  public static boolean isKnown(String name, LocalAgent agent) {
+    return isLocal(name, agent)
+        || agent.catalog().remote(name).isPresent()
+        || isInPool(name, agent, agent.catalog());
+  }
+
   /** Whether a read leaves the choice of the datacenter to the agent. */
   public static boolean isOpen(HttpCall call) {
     return call.parameter("dc").orElse("").isEmpty();

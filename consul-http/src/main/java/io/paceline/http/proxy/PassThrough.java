@@ -109,7 +109,7 @@ public final class PassThrough implements AutoCloseable {
             call.caller()));
   }
 
-  private CompletionStage<HttpReply> forward(HttpCall call) {
+  CompletionStage<HttpReply> forward(HttpCall call) {
     return forward(call, CompletableFuture.completedFuture(call.body()));
   }
 

@@ -10,7 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,7 +137,17 @@ public final class Router implements HttpHandler {
 
     private Supplier<CompletionStage<Void>> visible = () -> CompletableFuture.completedStage(null);
 
+    private UnaryOperator<HttpHandler> wrapper = UnaryOperator.identity();
+
     private Builder() {}
+
+    /** Adds routes, each with a wrapper around its handler. */
+    public Builder wrapped(UnaryOperator<HttpHandler> around, Consumer<Builder> adder) {
+      wrapper = around;
+      adder.accept(this);
+      wrapper = UnaryOperator.identity();
+      return this;
+    }
 
     /** Sets what the {@link #write} routes that are added from now on wait for. */
     public Builder afterWrite(Supplier<CompletionStage<Void>> value) {
@@ -169,7 +181,8 @@ public final class Router implements HttpHandler {
     }
 
     private Builder add(String method, String path, Right right, HttpHandler handler) {
-      if (routes.putIfAbsent(path, new Route(method, requireNonNull(right, "right"), handler))
+      if (routes.putIfAbsent(
+              path, new Route(method, requireNonNull(right, "right"), wrapper.apply(handler)))
           != null) {
         throw new IllegalArgumentException("two routes for " + path);
       }

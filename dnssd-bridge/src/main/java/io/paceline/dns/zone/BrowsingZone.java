@@ -92,7 +92,7 @@ final class BrowsingZone implements Zone {
       case NODE -> hosts.node(name, lookup);
       case ADDRESS -> hosts.address(name, lookup);
       case DATACENTER -> NameRecords.NONE;
-      case SERVICE, SERVICE_IMPLIED -> null;
+      case SERVICE, SERVICE_IMPLIED, QUERY -> null;
     };
   }
 

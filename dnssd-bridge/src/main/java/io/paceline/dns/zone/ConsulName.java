@@ -18,6 +18,8 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
     SERVICE,
     /** {@code _NAME._TAG} with nothing behind it: has SRV records only. */
     SERVICE_IMPLIED,
+    /** {@code NAME.query} or {@code _NAME._tcp.query}: a prepared query. */
+    QUERY,
     /** {@code NODE.node}. */
     NODE,
     /** {@code HEX.addr}. */
@@ -31,8 +33,8 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
   /**
    * Parses the labels before the domain.
    *
-   * @return null for an invalid name and for unsupported kinds: {@code query}, {@code connect},
-   *     {@code ingress}, {@code virtual}, and every namespace, partition and peer
+   * @return null for an invalid name and for unsupported kinds: {@code connect}, {@code ingress},
+   *     {@code virtual}, and every namespace, partition and peer
    */
   static @Nullable ConsulName parse(List<String> labels) {
     for (int i = labels.size() - 1; i >= 0; i--) {
@@ -49,7 +51,10 @@ record ConsulName(Kind kind, List<String> labels, String datacenter) {
         case "addr" -> {
           return of(Kind.ADDRESS, before, behind);
         }
-        case "query", "connect", "ingress", "virtual" -> {
+        case "query" -> {
+          return of(Kind.QUERY, before, behind);
+        }
+        case "connect", "ingress", "virtual" -> {
           return null;
         }
         default -> {

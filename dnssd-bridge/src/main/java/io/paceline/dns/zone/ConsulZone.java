@@ -15,7 +15,9 @@ import io.paceline.dns.config.ResponseConfig;
 import io.paceline.dns.config.TtlConfig;
 import io.paceline.dns.records.CacheDependency;
 import io.paceline.validation.Names;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
@@ -56,8 +58,7 @@ final class ConsulZone implements Zone {
     if (name == null) {
       return null;
     }
-    if (!hosts.isDatacenter(name.datacenter(), lookup.index())
-        && hosts.linked(name, lookup) == null) {
+    if (hosts.isForeign(name, lookup) && !lookup.forwarded().isFederated(name.datacenter())) {
       lookup.dependOnSources();
       lookup.read().add(lookup.catalog().remotesFreshness());
       if (name.kind() == ConsulName.Kind.SERVICE
@@ -69,6 +70,7 @@ final class ConsulZone implements Zone {
     return switch (name.kind()) {
       case SERVICE -> service(name, lookup);
       case SERVICE_IMPLIED -> impliedService(name, lookup);
+      case QUERY -> preparedQuery(name, lookup);
       case NODE -> hosts.node(name, lookup);
       case ADDRESS -> hosts.address(name, lookup);
       case DATACENTER -> NameRecords.NONE;
@@ -102,6 +104,36 @@ final class ConsulZone implements Zone {
     return above ? NameRecords.NONE : null;
   }
 
+  private @Nullable NameRecords preparedQuery(ConsulName name, Lookup lookup) {
+    if (!lookup.forwarded().isAvailable()) {
+      return null;
+    }
+    List<String> labels = name.labels();
+    if (labels.isEmpty() || (labels.size() == 1 && Names.equal(labels.get(0), ANY_TRANSPORT))) {
+      return NameRecords.NONE;
+    }
+    String query = name.isUnderscored() ? labels.get(0).substring(1) : String.join(".", labels);
+    String datacenter = hosts.isLocal(name.datacenter()) ? "" : name.datacenter();
+    return lookup
+        .forwarded()
+        .preparedQuery(datacenter, query)
+        .map(result -> forwardedRecords(lookup, result.entries(), result.ttl()))
+        .orElse(null);
+  }
+
+  /** Not cached, because no snapshot shows when they change. */
+  private @Nullable ServiceRecords forwardedRecords(
+      Lookup lookup, List<ServiceEntry> entries, Optional<Duration> ownTtl) {
+    SelectionContext context = lookup.context().toBuilder().roundTrips(RoundTrips.UNKNOWN).build();
+    SelectedInstances selected = SelectedInstances.of(entries, policy, context);
+    if (selected.isEmpty()) {
+      return null;
+    }
+    Duration ttl = ownTtl.orElse(ttls.service(entries.get(0).instance().service()));
+    long seconds = Math.max(0, Math.min(ttl.toSeconds(), Integer.MAX_VALUE));
+    return new ServiceRecords(lookup, selected, LOCAL_PRIORITY, hosts, settings, seconds, null);
+  }
+
   /** RFC 2782: {@code _tcp} takes all instances, {@code _udp} those by UDP, others are tags. */
   private @Nullable NameRecords underscored(ConsulName name, Lookup lookup) {
     String service = name.labels().get(0).substring(1);
@@ -131,6 +163,10 @@ final class ConsulZone implements Zone {
 
   private @Nullable ServiceRecords select(
       ConsulName name, Lookup lookup, String service, Predicate<ServiceEntry> wanted) {
+    if (hosts.isForeign(name, lookup) && lookup.forwarded().isFederated(name.datacenter())) {
+      List<ServiceEntry> all = lookup.forwarded().service(name.datacenter(), service);
+      return forwardedRecords(lookup, all.stream().filter(wanted).toList(), Optional.empty());
+    }
     CatalogSnapshot catalog = lookup.catalog();
     RemoteDatacenter remote = hosts.linked(name, lookup);
     List<ServiceEntry> entries = List.of();

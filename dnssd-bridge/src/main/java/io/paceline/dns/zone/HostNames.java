@@ -44,7 +44,16 @@ final class HostNames {
 
   /** Whether a name may carry this datacenter; a name without one means our own. */
   boolean isDatacenter(String name, CatalogIndex index) {
-    return name.isEmpty() || Names.equal(name, datacenter) || index.hasDatacenter(name);
+    return isLocal(name) || index.hasDatacenter(name);
+  }
+
+  boolean isLocal(String name) {
+    return name.isEmpty() || Names.equal(name, datacenter);
+  }
+
+  /** Whether the datacenter in a name is neither in the pool nor linked. */
+  boolean isForeign(ConsulName name, Zone.Lookup lookup) {
+    return !isDatacenter(name.datacenter(), lookup.index()) && linked(name, lookup) == null;
   }
 
   /** The linked datacenter in a name; null if there is none. A datacenter in the pool wins. */
@@ -115,9 +124,15 @@ final class HostNames {
     if (remote != null) {
       return remoteNode(wanted, remote, lookup);
     }
+    if (isForeign(name, lookup)) {
+      return uncached(lookup.forwarded().node(name.datacenter(), wanted), lookup);
+    }
     Optional<NodeEntry> node =
         lookup.catalog().node(wanted).filter(n -> isIn(n, name.datacenter()));
     Freshness freshness = lookup.catalog().nodeFreshness(wanted);
+    if (freshness.isUnknown() && isLocal(name.datacenter()) && lookup.forwarded().isAvailable()) {
+      return unlistedNode(wanted, node, lookup);
+    }
     if (node.isEmpty() || freshness.isUnknown()) {
       lookup.dependOnLists();
     }
@@ -127,6 +142,25 @@ final class HostNames {
       return new NodeRecords(lookup.name(), node.get(), ttl, nodeMetaTxt, dependency);
     }
     return lookup.withoutRecords(lookup.index().hasNodeBelow(wanted));
+  }
+
+  /**
+   * One request costs Consul far less than its list of nodes.
+   *
+   * @param member the member of this name, which counts only if Consul has no such node
+   */
+  private @Nullable NameRecords unlistedNode(
+      String name, Optional<NodeEntry> member, Zone.Lookup lookup) {
+    Optional<NodeEntry> inConsul = lookup.forwarded().node("", name);
+    if (inConsul.isEmpty()) {
+      lookup.read().add(lookup.catalog().sourceFreshness());
+    }
+    return uncached(inConsul.or(() -> member), lookup);
+  }
+
+  private @Nullable NameRecords uncached(Optional<NodeEntry> node, Zone.Lookup lookup) {
+    return node.map(found -> new NodeRecords(lookup.name(), found, ttl, nodeMetaTxt, null))
+        .orElse(null);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.paceline.dns.records.CacheDependency;
 import io.paceline.dns.records.IpAddress;
 import io.paceline.dns.records.TxtRecords;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
@@ -15,7 +16,11 @@ import org.xbill.DNS.Type;
  * @param dependency the catalog data that the node is from
  */
 public record NodeRecords(
-    Name owner, NodeEntry node, long ttl, boolean metaBesideAddress, CacheDependency dependency)
+    Name owner,
+    NodeEntry node,
+    long ttl,
+    boolean metaBesideAddress,
+    @Nullable CacheDependency dependency)
     implements NameRecords {
   @Override
   public RecordSet of(int type) {

@@ -1,9 +1,14 @@
 package io.paceline.dns.zone;
 
+import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.ServiceCatalog;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceLoads {
   private final ServiceCatalog catalog;
   private final Set<String> awaited = new HashSet<>();
+  private final Map<List<String>, CompletableFuture<?>> forwarded = new HashMap<>();
   private @Nullable CompletableFuture<Void> pending;
 
   public ServiceLoads(ServiceCatalog catalog) {
@@ -32,6 +38,22 @@ public final class ServiceLoads {
   /** As {@link #start}, in the local datacenter only. */
   void startLocal(String service, boolean needed) {
     await("local " + service, catalog.loadLocal(service), needed);
+  }
+
+  boolean canForward() {
+    return catalog.forwardedLookups().isPresent();
+  }
+
+  /** Starts a lookup unless this query has. Equal keys must stand for equal lookups. */
+  <T> CompletableFuture<T> forward(
+      List<String> key, Function<ForwardedLookups, CompletableFuture<T>> ask) {
+    @SuppressWarnings("unchecked") // as the caller promises
+    var result =
+        (CompletableFuture<T>)
+            forwarded.computeIfAbsent(
+                key, first -> ask.apply(catalog.forwardedLookups().orElseThrow()));
+    await(key.toString(), result.handle((value, failure) -> null), true);
+    return result;
   }
 
   private void await(String what, CompletableFuture<Void> loaded, boolean needed) {

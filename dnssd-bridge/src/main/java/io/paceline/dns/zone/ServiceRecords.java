@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
@@ -30,7 +31,7 @@ public final class ServiceRecords implements NameRecords {
   private final HostNames hosts;
   private final ResponseConfig settings;
   private final long ttl;
-  private final CacheDependency dependency;
+  private final @Nullable CacheDependency dependency;
 
   ServiceRecords(
       Zone.Lookup lookup,
@@ -39,7 +40,7 @@ public final class ServiceRecords implements NameRecords {
       HostNames hosts,
       ResponseConfig settings,
       long ttl,
-      CacheDependency dependency) {
+      @Nullable CacheDependency dependency) {
     this.lookup = lookup;
     this.entries = selected.entries();
     this.weights = selected.weights();
@@ -92,7 +93,7 @@ public final class ServiceRecords implements NameRecords {
   }
 
   @Override
-  public CacheDependency dependency() {
+  public @Nullable CacheDependency dependency() {
     return dependency;
   }
 

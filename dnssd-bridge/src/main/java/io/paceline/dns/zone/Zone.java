@@ -51,6 +51,10 @@ interface Zone {
       return view;
     }
 
+    ForwardedNames forwarded() {
+      return new ForwardedNames(this);
+    }
+
     /** Makes the result depend on the lists of all nodes and services. */
     void dependOnLists() {
       loads.startLocal(ServiceCatalog.LISTS, catalog.freshness().isUnknown());

@@ -69,15 +69,19 @@ class AgentConsulInteropTest {
   }
 
   private static String dig(Agent agent, String service) throws Exception {
+    return dig(agent, "+short", service + ".service.consul", "SRV");
+  }
+
+  private static String dig(Agent agent, String format, String name, String type) throws Exception {
     Process process =
         new ProcessBuilder(
                 RealProgram.DIG.path().toString(),
                 "@127.0.0.1",
                 "-p",
                 Integer.toString(agent.dnsAddress().getPort()),
-                "+short",
-                service + ".service.consul",
-                "SRV")
+                format,
+                name,
+                type)
             .start();
     String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
     process.waitFor();
@@ -261,6 +265,43 @@ class AgentConsulInteropTest {
       awaitTrue(() -> get(agent, "/v1/catalog/nodes").contains("bastion"));
       assertThat(get(agent, "/v1/health/state/critical"))
           .contains("\"Node\":\"bastion\",\"CheckID\":\"disk\"", "disk full");
+    }
+  }
+
+  @Test
+  void prepared_query_and_unfollowed_node_resolve_without_following_everything() throws Exception {
+    try (Agent agent = Agents.start("asking", "--consul " + consul.http())) {
+      consul.post(
+          "/v1/query",
+          "{\"Name\":\"any\",\"Service\":{\"Service\":\"legacy\"},\"DNS\":{\"TTL\":\"7s\"}}");
+      awaitTrue(() -> dig(agent, "+short", "ext.node.consul", "A").equals("10.9.9.9\n"));
+      assertThat(dig(agent, "+answer", "any.query.consul", "A"))
+          .containsPattern("7\\s+IN\\s+A\\s+10.9.9.9");
+      assertThat(dig(agent, "+short", "_any._tcp.query.consul", "SRV")).contains(" 70 ext.node.");
+      for (String absent : List.of("no.query.consul", "no.node.consul", "web.service.no.consul")) {
+        awaitTrue(() -> dig(agent, "+comments", absent, "A").contains("NXDOMAIN"));
+      }
+      assertThat(metrics(agent)).contains("paceline_consul_following_all{node=\"asking\"} 0.0");
+    }
+  }
+
+  @Test
+  void datacenter_that_the_servers_are_federated_with_is_answered_and_never_denied()
+      throws Exception {
+    try (ConsulProcess far = consul.startFederated("dc2");
+        Agent agent = Agents.start("near", "--consul " + consul.http())) {
+      far.put(
+          "/v1/catalog/register",
+          "{\"Node\":\"f\",\"Address\":\"10.2.0.1\",\"Service\":{\"Service\":\"far\",\"Port\":72}}");
+      awaitTrue(() -> get(agent, "/v1/catalog/datacenters").equals("[\"dc1\",\"dc2\"]"));
+      awaitTrue(() -> curl(agent, "far?dc=dc2").contains("10.2.0.1"));
+      awaitTrue(
+          () -> dig(agent, "+short", "far.service.dc2.consul", "SRV").contains("72 f.node.dc2."));
+      awaitTrue(() -> dig(agent, "+short", "f.node.dc2.consul", "A").equals("10.2.0.1\n"));
+      assertThat(dig(agent, "far")).as("no failover").isEmpty();
+
+      far.kill();
+      assertThat(dig(agent, "+comments", "other.service.dc2.consul", "A")).contains("SERVFAIL");
     }
   }
 

@@ -1,0 +1,34 @@
+package io.paceline.http.proxy;
+
+import io.paceline.catalog.ForwardedLookups;
+import io.paceline.http.blocking.RequestPool;
+import io.paceline.http.local.Datacenters;
+import io.paceline.http.local.LocalAgent;
+import io.paceline.http.routing.HttpHandler;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Wraps the handler of a read, so that Consul's servers answer for a datacenter that only they are
+ * federated with. Thread-safe.
+ */
+public record FederatedReads(LocalAgent agent, PassThrough servers)
+    implements UnaryOperator<HttpHandler> {
+  @Override
+  public HttpHandler apply(HttpHandler read) {
+    return call -> {
+      Optional<ForwardedLookups> lookups = agent.services().forwardedLookups();
+      String datacenter = call.parameter("dc").orElse("");
+      if (lookups.isEmpty() || Datacenters.isKnown(datacenter, agent)) {
+        return read.handle(call);
+      }
+      return lookups
+          .get()
+          .datacenters()
+          .handle((known, failure) -> failure == null && known.contains(datacenter))
+          .thenComposeAsync(
+              federated -> federated ? servers.forward(call) : read.handle(call),
+              RequestPool.EXECUTOR);
+    };
+  }
+}
