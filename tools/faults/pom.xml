@@ -36,12 +36,6 @@
       <artifactId>testkit</artifactId>
     </dependency>
     <dependency>
-      <!-- The parent's scope, test, would hide it from testkit's classes. -->
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
     </dependency>

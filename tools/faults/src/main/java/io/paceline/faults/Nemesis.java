@@ -9,14 +9,10 @@ import io.paceline.faults.testbed.GossipPool;
 import io.paceline.faults.testbed.Testbed;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 
 /**
  * Injects faults on three threads: one for each datacenter, and one for Consul and the link between
@@ -42,32 +38,28 @@ final class Nemesis {
   }
 
   void start(SplittableRandom random) {
-    start(testbed.paris(), Set.of(Scope.DATACENTER), REST, random.nextLong());
-    start(testbed.berlin(), Set.of(Scope.DATACENTER, Scope.BERLIN), REST, random.nextLong());
-    start(testbed.paris(), Set.of(Scope.SHARED), SHARED_REST, random.nextLong());
+    long order = random.nextLong();
+    Deck paris = new Deck(selected(Scope.DATACENTER), order, /* fromBottom= */ false);
+    Deck berlin = new Deck(selected(Scope.DATACENTER, Scope.BERLIN), order, /* fromBottom= */ true);
+    Deck shared = new Deck(selected(Scope.SHARED), order, /* fromBottom= */ false);
+    play(paris, testbed.paris(), REST, random.split());
+    play(berlin, testbed.berlin(), REST, random.split());
+    play(shared, testbed.paris(), SHARED_REST, random.split());
   }
 
-  private void start(GossipPool pool, Set<Scope> scopes, Duration rest, long seed) {
-    List<Fault> faults =
-        selected.stream().filter(fault -> scopes.contains(fault.scope)).sorted().toList();
-    Random random = new Random(seed);
-    Deque<Fault> deck = new ArrayDeque<>();
-    if (!faults.isEmpty()) {
-      threads.repeat("the nemesis", rest, () -> inject(draw(deck, faults, random), pool, random));
+  private Set<Fault> selected(Scope... scopes) {
+    return selected.stream()
+        .filter(fault -> List.of(scopes).contains(fault.scope))
+        .collect(Collectors.toSet());
+  }
+
+  private void play(Deck deck, GossipPool pool, Duration rest, SplittableRandom random) {
+    if (!deck.isEmpty()) {
+      threads.repeat("the nemesis", rest, () -> inject(deck.draw(), pool, random));
     }
   }
 
-  /** No fault is repeated before each has had its turn. */
-  private static Fault draw(Deque<Fault> deck, List<Fault> faults, Random random) {
-    if (deck.isEmpty()) {
-      List<Fault> shuffled = new ArrayList<>(faults);
-      Collections.shuffle(shuffled, random);
-      deck.addAll(shuffled);
-    }
-    return deck.remove();
-  }
-
-  private void inject(Fault fault, GossipPool pool, Random random) throws IOException {
+  private void inject(Fault fault, GossipPool pool, SplittableRandom random) throws IOException {
     fault.script.run(new Scene(testbed, pool, random, threads, target -> announce(fault, target)));
   }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 @Interop
 class FaultInjectionIT {
   /** A short run has time for only a part of the faults, so the seed is chosen for its variety. */
-  private static final String SEED = "1";
+  private static final String SEED = "20";
 
   @Test
   void every_guarantee_holds_under_random_faults() {

@@ -3,6 +3,7 @@ package io.paceline.faults.check;
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Phase;
 import io.paceline.faults.history.Fact.Watching;
+import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Observer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,8 +41,8 @@ final class AnswerTally {
     checked.merge(answer.observer(), 1L, Long::sum);
   }
 
-  void reject(Answered answer, String expected) {
-    violations.add(new Violation(answer, expected));
+  void reject(Answered answer, String expected, Instance... concerned) {
+    violations.add(new Violation(answer, expected, List.of(concerned)));
   }
 
   Findings findings() {

@@ -53,10 +53,16 @@ final class NoDeadInstance implements Guarantee {
       tally.count(answer);
     }
     for (Endpoint endpoint : answer.reply().endpoints()) {
-      bans.getOrDefault(endpoint, List.of(new Span(0, NEVER, "it never existed"))).stream()
+      List<Span> spans = bans.get(endpoint);
+      if (spans == null) {
+        tally.reject(answer, endpoint + " never existed");
+        continue;
+      }
+      spans.stream()
           .filter(ban -> ban.covers(answer))
           .findFirst()
-          .ifPresent(ban -> tally.reject(answer, endpoint + " must be absent: " + ban.reason()));
+          .ifPresent(
+              ban -> tally.reject(answer, endpoint + " is dead: " + ban.reason(), ban.instance()));
     }
   }
 
@@ -110,7 +116,7 @@ final class NoDeadInstance implements Guarantee {
       String reason =
           "%s at %s, and the bound expired at %s"
               .formatted(cause, Timeline.time(deadMillis), Timeline.time(deadlineMillis));
-      return new Span(deadlineMillis, untilMillis, reason);
+      return new Span(deadlineMillis, untilMillis, instance, reason);
     }
 
     private boolean delays(Outage outage, Notice notice) {

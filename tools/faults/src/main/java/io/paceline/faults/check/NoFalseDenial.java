@@ -46,7 +46,7 @@ final class NoFalseDenial implements Guarantee {
       if (promise.covers(answer)) {
         tally.count(answer);
         if (answer.reply().kind() == Reply.Kind.DENIED) {
-          tally.reject(answer, promise.reason());
+          tally.reject(answer, promise.reason(), promise.instance());
         }
         return;
       }
@@ -63,7 +63,7 @@ final class NoFalseDenial implements Guarantee {
             healthy.fromMillis() <= settledMillis
                 ? settledMillis
                 : truth.deadline(healthy.fromMillis(), Bounds.VISIBLE_MILLIS, key.host());
-        promises.add(new Span(visibleMillis, healthy.untilMillis(), healthy.reason()));
+        promises.add(new Span(visibleMillis, healthy.untilMillis(), instance, healthy.reason()));
       }
     }
     return promises;
@@ -91,6 +91,6 @@ final class NoFalseDenial implements Guarantee {
 
   private static Span span(Instance instance, long fromMillis, long untilMillis) {
     String reason = " has been healthy and reachable since " + Timeline.time(fromMillis);
-    return new Span(fromMillis, untilMillis, instance + reason);
+    return new Span(fromMillis, untilMillis, instance, instance + reason);
   }
 }

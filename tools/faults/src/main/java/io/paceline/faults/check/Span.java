@@ -1,9 +1,13 @@
 package io.paceline.faults.check;
 
 import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Instance;
 
-/** A time in which something was promised, and the reason. Empty if it ends before it starts. */
-record Span(long fromMillis, long untilMillis, String reason) {
+/**
+ * A time in which something was promised about an instance, and the reason. Empty if it ends before
+ * it starts.
+ */
+record Span(long fromMillis, long untilMillis, Instance instance, String reason) {
   /** A member may have computed its answer at any moment of the query. */
   boolean covers(Answered answer) {
     return fromMillis <= answer.atMillis() && answer.untilMillis() < untilMillis;

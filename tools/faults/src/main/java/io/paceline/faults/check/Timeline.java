@@ -33,7 +33,7 @@ public final class Timeline {
   }
 
   /**
-   * The faults around a series of violations, the changes of the service, and each answer of the
+   * The faults around a series of violations, the changes of its instances, and each answer of the
    * first observer that differs from its previous one. Violations are marked with an arrow.
    */
   static String of(List<Violation> series, GroundTruth truth) {
@@ -42,7 +42,8 @@ public final class Timeline {
     Set<Fact> marked = series.stream().map(Violation::evidence).collect(Collectors.toSet());
     StringBuilder text = new StringBuilder();
     Reply previous = null;
-    for (Fact fact : truth.facts(Fact.class).filter(other -> explains(other, first)).toList()) {
+    for (Fact fact :
+        truth.facts(Fact.class).filter(other -> explains(other, series.get(0))).toList()) {
       long endMillis = fact instanceof Outage outage ? outage.untilMillis() : fact.atMillis();
       if (endMillis < first.atMillis() - BEFORE_MILLIS || fact.atMillis() > untilMillis) {
         continue;
@@ -58,15 +59,14 @@ public final class Timeline {
     return text.toString();
   }
 
-  private static boolean explains(Fact fact, Fact evidence) {
+  private static boolean explains(Fact fact, Violation violation) {
+    Fact evidence = violation.evidence();
     if (fact instanceof Answered answer) {
       return evidence instanceof Answered wrong
           && answer.observer().equals(wrong.observer())
           && answer.service().equals(wrong.service());
     } else if (fact instanceof Changed change) {
-      return fact.equals(evidence)
-          || (evidence instanceof Answered wrong
-              && change.instance().service().equals(wrong.service()));
+      return fact.equals(evidence) || violation.instances().contains(change.instance());
     } else if (fact instanceof Measured measured) {
       return evidence instanceof Measured wrong && measured.host().equals(wrong.host());
     }

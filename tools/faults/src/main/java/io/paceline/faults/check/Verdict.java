@@ -79,8 +79,9 @@ public final class Verdict {
     return series.stream()
         .map(Violation::evidence)
         .flatMap(fact -> fact instanceof Answered one ? Stream.of(one.observer()) : Stream.empty())
-        .map(observer -> ", " + observer)
+        .map(observer -> ", " + observer.host())
         .distinct()
+        .sorted()
         .collect(Collectors.joining());
   }
 

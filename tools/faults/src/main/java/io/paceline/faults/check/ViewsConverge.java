@@ -57,7 +57,7 @@ public final class ViewsConverge implements Guarantee {
         Reply expected = expected(truth, watching.observer(), service);
         if (answer.reply().kind() != expected.kind()
             || !answer.reply().endpoints().equals(expected.endpoints())) {
-          violations.add(new Violation(answer, "expected " + expected));
+          violations.add(new Violation(answer, "expected " + expected, truth.instances(service)));
         }
       }
     }

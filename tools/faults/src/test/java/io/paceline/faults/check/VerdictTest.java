@@ -89,13 +89,12 @@ class VerdictTest {
     assertThat(Verdict.of(history.facts()).timelines())
         .containsExactly(
             """
-            VIOLATION of "no false denial" (3 times, DNS at peer)
+            VIOLATION of "no false denial" (3 times, peer)
               first at 60.00 s  DNS at peer, web: DENIED ()
               web at owner:80 has been healthy and reachable since 0.00 s
                      0.00 s  owner has the address 10.0.0.1
                      0.00 s  web at owner:80 is HEALTHY: a change
                      1.00 s  the system is SETTLED
-                     2.00 s  web at owner:79 is DEAD: a change
                     10.00 s  nemesis: restart at peer
                     30.00 s  DNS at peer, web: CURRENT [10.0.0.1:80] ()
               ->    60.00 s  DNS at peer, web: DENIED ()
