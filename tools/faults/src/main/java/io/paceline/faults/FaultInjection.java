@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -58,6 +59,9 @@ public final class FaultInjection implements Callable<Integer> {
       description = "some of ${COMPLETION-CANDIDATES} (default: those without a known violation)")
   private Set<Fault> faults = Fault.byDefault();
 
+  @Option(names = "--all-faults", description = "also those with a known violation")
+  private boolean allFaults;
+
   @Option(names = "--jar", description = "the build to test (default: ${DEFAULT-VALUE})")
   private Path jar = Path.of("sidecar/target/paceline.jar");
 
@@ -86,6 +90,9 @@ public final class FaultInjection implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (allFaults) {
+      faults = EnumSet.allOf(Fault.class);
+    }
     Path directory =
         Files.createTempDirectory(Files.createDirectories(output), "seed-" + seed + "-")
             .toRealPath();
@@ -147,8 +154,9 @@ public final class FaultInjection implements Callable<Integer> {
   }
 
   private void settle() throws IOException, InterruptedException {
+    long endMillis = recorder.nowMillis() + SETTLE_MILLIS_MAX;
     do {
-      if (recorder.nowMillis() > SETTLE_MILLIS_MAX) {
+      if (recorder.nowMillis() > endMillis) {
         throw new IOException(
             "the views differ before any fault: " + new ViewsConverge().checkSettled(truth()));
       }

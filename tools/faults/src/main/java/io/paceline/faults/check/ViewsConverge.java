@@ -29,7 +29,10 @@ public final class ViewsConverge implements Guarantee {
 
   @Override
   public Findings check(GroundTruth truth) {
-    return between(truth.startOf(Phase.Kind.HEALED), deadline(truth), truth);
+    long healedMillis = truth.startOf(Phase.Kind.HEALED);
+    return healedMillis == GroundTruth.NEVER
+        ? new Findings(0, List.of(), List.of("the run ended before the heal"))
+        : between(healedMillis, deadline(truth), truth);
   }
 
   /** Whether the views are complete for the first time, before any fault. */

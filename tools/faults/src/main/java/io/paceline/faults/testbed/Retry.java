@@ -6,8 +6,10 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Repeats a step until it succeeds, as an operator would. */
 final class Retry {
-  /** Generous, because no guarantee depends on it. */
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  /**
+   * Generous, because no guarantee depends on it: a JVM took 2 minutes to start at a load of 50.
+   */
+  private static final Duration LIMIT = Duration.ofMinutes(5);
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
