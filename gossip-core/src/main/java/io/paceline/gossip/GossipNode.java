@@ -91,9 +91,10 @@ public final class GossipNode implements AutoCloseable {
     this.store = store;
     this.lastPeers = store.lastPeers(); // before the first state replaces them
     this.events = new NodeEvents(store, this::onNameLost);
+    List<String> lastDatacenters = store.lastDatacenters();
     Optional<StoredKeys> keys = store.keys(config.keys());
     this.driver = NettyDriver.bind(config.driver(keys.map(StoredKeys::ring)), events);
-    this.wan = new NodeWan(config.wan(), driver, events);
+    this.wan = new NodeWan(config.wan(), driver, events, store, lastDatacenters);
     this.catalog =
         new NodeCatalog(
             config.name(),

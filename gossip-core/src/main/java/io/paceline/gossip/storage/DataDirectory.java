@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
  * epoch          the catalog epoch of the previous run
  * registrations  the services that the node registered, their checks and last results
  * peers          addresses of peers, including failed ones, for rejoining the cluster
+ * datacenters    the pool's identity, and the linked datacenters with their gateways
  * keyring        Serf's keyring file, with the changes that operators made
  * key-file-hash  hash of the configured keys that the node was started with
  * </pre>
@@ -52,6 +53,7 @@ final class DataDirectory implements AutoCloseable {
 
   private static final int SMALL_BYTES_MAX = 64 << 10;
   private static final int PEERS_BYTES_MAX = 1 << 20;
+  private static final int DATACENTERS_BYTES_MAX = 4 << 20;
   private static final int REGISTRATIONS_BYTES_MAX =
       (int) Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
 
@@ -60,6 +62,7 @@ final class DataDirectory implements AutoCloseable {
   private final AtomicFile epoch;
   private final AtomicFile registrations;
   private final AtomicFile peers;
+  private final AtomicFile datacenters;
   private final AtomicFile keyring;
   private final AtomicFile keyFileHash;
 
@@ -69,6 +72,7 @@ final class DataDirectory implements AutoCloseable {
     this.epoch = new AtomicFile(directory.resolve("epoch"));
     this.registrations = new AtomicFile(directory.resolve("registrations"));
     this.peers = new AtomicFile(directory.resolve("peers"));
+    this.datacenters = new AtomicFile(directory.resolve("datacenters"));
     this.keyring = new AtomicFile(directory.resolve("keyring"));
     this.keyFileHash = new AtomicFile(directory.resolve("key-file-hash"));
   }
@@ -154,6 +158,14 @@ final class DataDirectory implements AutoCloseable {
 
   void writePeers(List<RememberedPeer> remembered) throws IOException {
     peers.write(CheckedLines.format(remembered.stream().map(RememberedPeer::format).toList()));
+  }
+
+  List<String> datacenters() throws IOException {
+    return readLines(datacenters, DATACENTERS_BYTES_MAX, line -> line);
+  }
+
+  void writeDatacenters(List<String> lines) throws IOException {
+    datacenters.write(CheckedLines.format(lines));
   }
 
   /** Whether keys were ever stored here, even if their files are damaged. */

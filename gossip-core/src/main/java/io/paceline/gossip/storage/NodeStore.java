@@ -34,8 +34,10 @@ public final class NodeStore implements AutoCloseable {
   private final LoggingScheduler writer;
   private final LatestWriter peersWriter;
   private final LatestWriter epochWriter;
+  private final LatestWriter datacentersWriter;
 
   private volatile long epoch;
+  private volatile List<String> datacenters = List.of();
   private volatile List<Member> members = List.of();
   private volatile int membersWritten;
   private volatile boolean left;
@@ -51,6 +53,8 @@ public final class NodeStore implements AutoCloseable {
     writer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // close() flushes instead
     this.peersWriter = new LatestWriter(writer, "peers", this::peersDelayMillis, this::writePeers);
     this.epochWriter = new LatestWriter(writer, "the epoch", () -> 0, this::writeEpoch);
+    this.datacentersWriter =
+        new LatestWriter(writer, "the datacenters", () -> 0, this::writeDatacenters);
   }
 
   public static NodeStore open(String nodeName, Optional<Path> directory) throws IOException {
@@ -65,6 +69,11 @@ public final class NodeStore implements AutoCloseable {
 
   public Map<String, StoredService> lastRegistrations() throws IOException {
     return directory == null ? Map.of() : directory.registrations(nodeName);
+  }
+
+  /** What the previous run knew of its pool's identity and of linked datacenters. */
+  public List<String> lastDatacenters() throws IOException {
+    return directory == null ? List.of() : directory.datacenters();
   }
 
   /** The peers of the previous run, including failed ones, most recently seen first. */
@@ -141,6 +150,19 @@ public final class NodeStore implements AutoCloseable {
         "could not write to the data directory; nothing was changed: " + e.getMessage(), e);
   }
 
+  public void keepDatacenters(List<String> lines) {
+    datacenters = lines;
+    if (directory != null) {
+      datacentersWriter.touch();
+    }
+  }
+
+  private void writeDatacenters() throws IOException {
+    if (directory != null) {
+      directory.writeDatacenters(datacenters);
+    }
+  }
+
   public void keepPeers(List<Member> latest) {
     members = latest;
     if (directory != null) {
@@ -176,6 +198,7 @@ public final class NodeStore implements AutoCloseable {
     writerThread.join(Duration.ofSeconds(5));
     epochWriter.flush();
     peersWriter.flush();
+    datacentersWriter.flush();
     if (directory != null) {
       directory.close();
     }

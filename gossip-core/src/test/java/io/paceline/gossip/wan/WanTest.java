@@ -256,7 +256,9 @@ final class WanTest {
         .register(ServiceInstance.builder("web").meta(Map.of("large", "x".repeat(20_000))).build())
         .join();
     await(() -> status(gateway).isGateway());
-    String hello = "57000f" + "01a465617374a1650101c390900090"; // of gateway "e" in "east"
+    String hello =
+        "57001a"
+            + "01a16501c3a465617374919201a4656173740000010190c20090"; // of gateway "e" in "east"
     String subscribe = "570012" + "05a477657374a3776562a46561737407c300"; // to "web" of "west"
 
     try (Socket peer =

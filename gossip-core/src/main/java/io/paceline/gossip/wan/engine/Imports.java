@@ -58,6 +58,12 @@ final class Imports {
     }
   }
 
+  /** Ends all subscriptions, so that they start again under a new name of the local datacenter. */
+  void reset() {
+    catalogs.values().forEach(ImportedCatalog::close);
+    catalogs.clear();
+  }
+
   void invalidate() {
     changed = true;
   }
@@ -87,19 +93,19 @@ final class Imports {
     changed = false;
   }
 
-  private RemoteDatacenter show(Routes.Destination destination) {
+  private RemoteDatacenter show(Destination destination) {
     Route route = destination.route;
     return new Shown(
         route.datacenter(),
         catalog(route.datacenter()).refresh(freshnessOf(destination)),
         state.policy.allows(route.datacenter()),
         Duration.ofNanos(route.roundTripNanos()),
-        route.members(),
-        route.gateways().stream().map(Gateway::name).toList(),
+        route.pool().members(),
+        route.pool().gateways().stream().map(Gateway::name).toList(),
         routes.via(route));
   }
 
-  private Freshness freshnessOf(Routes.Destination destination) {
+  private Freshness freshnessOf(Destination destination) {
     Route route = destination.route;
     if (destination.link != null && !route.isStale()) {
       return Freshness.CURRENT;

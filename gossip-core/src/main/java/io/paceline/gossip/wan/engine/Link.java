@@ -6,6 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wan.WanStatus;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
+import io.paceline.gossip.wan.engine.WanMessage.Identity;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
 import java.time.Duration;
@@ -42,6 +43,9 @@ final class Link {
 
   /** Whether the peer has been sent {@link WanMessage.EndOfRoutes}. */
   boolean hasAllRoutes;
+
+  /** The id of the pool that the peer was last sent. */
+  long sentPoolId;
 
   private final WanState state;
   private final long[] samples = new long[SAMPLES];
@@ -107,6 +111,10 @@ final class Link {
     boolean measuring = dialled && !inPool && sampleCount < SAMPLES;
     if (isOpen() && (measuring || state.since(beatNanos) >= interval)) {
       beat(false, state.nowNanos);
+    }
+    if (isOpen() && inPool && sentPoolId != state.poolId) {
+      sentPoolId = state.poolId;
+      send(new Identity(sentPoolId));
     }
   }
 

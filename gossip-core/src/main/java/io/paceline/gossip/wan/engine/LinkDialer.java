@@ -5,11 +5,11 @@ import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.hash.StableHash;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,16 +25,11 @@ final class LinkDialer {
   /** For a join address in the local pool; its name may resolve differently later. */
   private static final long OWN_POOL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Longer than the usual stale time, so that a long cut heals without a live join address. */
-  private static final long LEARNED_NANOS = TimeUnit.DAYS.toNanos(1);
-
   private static final String JOIN_HINT =
       " (a join address needs the WAN port, not the gossip port, of a member that logs"
           + " \"listening for other datacenters\")";
 
   record Target(HostAndPort address, boolean inPool) {}
-
-  private record Learned(List<Gateway> gateways, long atNanos) {}
 
   private static final class Attempt {
     @Nullable Link link;
@@ -45,20 +40,14 @@ final class LinkDialer {
   }
 
   private final WanState state;
+  private final Routes routes;
   private final Function<Target, Link> connect;
   private final Map<Target, Attempt> attempts = new LinkedHashMap<>();
-  private final Map<String, Learned> learned = new TreeMap<>();
 
-  LinkDialer(WanState state, Function<Target, Link> connect) {
+  LinkDialer(WanState state, Routes routes, Function<Target, Link> connect) {
     this.state = state;
+    this.routes = routes;
     this.connect = connect;
-  }
-
-  void learn(String datacenter, List<Gateway> gateways) {
-    boolean fits = learned.size() < WanLimits.DATACENTERS || learned.containsKey(datacenter);
-    if (fits && state.serving && !state.config.joinOnly()) {
-      learned.put(datacenter, new Learned(gateways, state.nowNanos));
-    }
   }
 
   /** Dials what is missing and due. */
@@ -105,17 +94,36 @@ final class LinkDialer {
   }
 
   private List<Target> missingAtGateway() {
-    learned.values().removeIf(each -> state.since(each.atNanos()) > LEARNED_NANOS);
-    Stream<HostAndPort> joins = state.pool.joins().stream().filter(join -> !isJoined(join));
-    Stream<HostAndPort> gateways =
-        learned.values().stream()
-            .flatMap(each -> each.gateways().stream())
-            .filter(gateway -> !isLinked(gateway.id()))
-            .map(Gateway::address);
-    return Stream.concat(
-            unlinkedInPool(),
-            Stream.concat(joins, gateways).map(address -> new Target(address, false)))
-        .toList();
+    return Stream.concat(unlinkedInPool(), remote(routes.destinations().values())).toList();
+  }
+
+  /** The join addresses and the known gateways without a link, and those that they refer to. */
+  private Stream<Target> remote(Collection<Destination> destinations) {
+    Stream<Target> joins =
+        state.pool.joins().stream()
+            .filter(join -> !isJoined(join))
+            .map(join -> new Target(join, false));
+    if (state.config.joinOnly()) {
+      return joins;
+    }
+    Stream<Target> known =
+        destinations.stream().flatMap(each -> unlinked(each.route.pool().gateways()));
+    return Stream.concat(joins, known)
+        .flatMap(target -> Stream.concat(Stream.of(target), referredBy(target)));
+  }
+
+  private Stream<Target> referredBy(Target target) {
+    Attempt attempt = attempts.get(target);
+    Hello response = attempt == null ? null : attempt.response;
+    return response == null || response.serving() || isOwn(response)
+        ? Stream.empty()
+        : unlinked(response.gateways());
+  }
+
+  private Stream<Target> unlinked(List<Gateway> gateways) {
+    return gateways.stream()
+        .filter(gateway -> !isLinked(gateway.id()))
+        .map(gateway -> new Target(gateway.address(), false));
   }
 
   private Stream<Target> unlinkedInPool() {
@@ -175,9 +183,6 @@ final class LinkDialer {
         attempt.backoffNanos = own ? OWN_POOL_NANOS : attempt.backoffNanos;
       }
     }
-    if (!own) {
-      learn(hello.datacenter(), hello.gateways());
-    }
   }
 
   /**
@@ -210,14 +215,9 @@ final class LinkDialer {
       return attempt.response == null || !reaches(attempt.response.datacenter());
     }
     return target.inPool()
-        || learned.entrySet().stream()
-            .filter(
-                each ->
-                    each.getValue().gateways().stream()
-                        .anyMatch(g -> g.address().equals(target.address())))
-            .anyMatch(
-                each ->
-                    state.gatewayLinks.stream()
-                        .noneMatch(link -> link.received.containsKey(each.getKey())));
+        || routes.destinations().values().stream()
+            .filter(Destination::isReachable)
+            .flatMap(each -> each.route.pool().gateways().stream())
+            .noneMatch(gateway -> gateway.address().equals(target.address()));
   }
 }

@@ -4,13 +4,11 @@ import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
-import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Opens and closes links: the exchange of {@link Hello}, name conflicts, duplicates, timeouts. */
@@ -20,16 +18,16 @@ final class Links {
   private final WanState state;
   private final Routes routes;
   private final Topics topics;
-  private final Runnable onGatewayLinksChanged;
+  private final Runnable onTopologyChanged;
   private final LinkDialer dialer;
   private final Map<WanStream, Link> links = new LinkedHashMap<>();
 
-  Links(WanState state, Routes routes, Topics topics, Runnable onGatewayLinksChanged) {
+  Links(WanState state, Routes routes, Topics topics, Runnable onTopologyChanged) {
     this.state = state;
     this.routes = routes;
     this.topics = topics;
-    this.onGatewayLinksChanged = onGatewayLinksChanged;
-    this.dialer = new LinkDialer(state, this::connect);
+    this.onTopologyChanged = onTopologyChanged;
+    this.dialer = new LinkDialer(state, routes, this::connect);
   }
 
   @Nullable Link of(WanStream stream) {
@@ -39,17 +37,12 @@ final class Links {
   // Opening.
 
   void dial() {
-    learnGateways();
     dialer.dial();
   }
 
   /** Whether a join address may lead to a datacenter. */
   boolean expectsLink() {
     return dialer.expectsLink();
-  }
-
-  private void learnGateways() {
-    routes.reachable().forEach(route -> dialer.learn(route.datacenter(), route.gateways()));
   }
 
   private Link connect(LinkDialer.Target target) {
@@ -67,34 +60,37 @@ final class Links {
   }
 
   private void greet(Link link) {
-    LanPool pool = state.pool;
-    List<Hop> origins = link.inPool ? List.of() : routes.reachable().map(Route::origin).toList();
+    link.sentPoolId = state.poolId;
     link.send(
-        new Hello(
-            pool.datacenter(),
-            pool.localName(),
-            pool.localId(),
-            link.nonce,
-            state.serving,
-            pool.gateways(),
-            origins,
-            state.policy));
+        new Hello(state.pool.localName(), link.nonce, state.serving, routes.local(), state.policy));
   }
 
   void onHello(Link link, Hello hello) {
     String name = "gateway." + hello.datacenter() + ".paceline";
-    Stream<Hop> claims =
-        Stream.concat(Stream.of(new Hop(hello.id(), hello.datacenter())), hello.origins().stream());
+
     if (!link.inPool && state.config.verifyNames() && !link.stream.isCertifiedAs(name)) {
       refuse(link, hello, "the certificate of " + hello.name() + " lacks the DNS name " + name);
-    } else if (!link.inPool && state.serving && claims.anyMatch(this::isConflict)) {
+    } else if (!link.inPool && state.serving && isConflict(hello.self().origin())) {
       refuseConflict(link, hello);
+    } else if (!link.inPool && hello.serving() && routes.isRival(hello.self())) {
+      refuse(link, hello, Routes.conflict(hello.datacenter()));
     } else {
       open(link, hello);
     }
   }
 
+  /** A member of the pool knows it by this id. All come to agree on the lowest. */
+  void onPoolId(long poolId) {
+    if (poolId < state.poolId) {
+      state.poolId = poolId;
+      onTopologyChanged.run();
+    }
+  }
+
   private void open(Link link, Hello hello) {
+    if (link.inPool && hello.datacenter().equals(state.pool.datacenter())) {
+      onPoolId(hello.self().pool().id());
+    }
     if (link.dialled) {
       dialer.onHello(link, hello);
     } else {
@@ -143,8 +139,9 @@ final class Links {
       }
       if (!state.serving) {
         state.policy = hello.policy().overriddenBy(state.config);
+        routes.remind(link);
       }
-      onGatewayLinksChanged.run();
+      onTopologyChanged.run();
     }
   }
 
@@ -160,9 +157,7 @@ final class Links {
     refuse(
         link,
         peer,
-        "two separate pools have the datacenter name \""
-            + state.pool.datacenter()
-            + "\"; rename one of them, or join them into one pool"
+        Routes.conflict(state.pool.datacenter())
             + (state.alone ? " (" + state.pool.localName() + " has not found its peers yet)" : ""));
   }
 
@@ -220,9 +215,9 @@ final class Links {
       dialer.onClosed(link, failure);
     }
     if (state.gatewayLinks.remove(link) || link.dialled) {
-      learnGateways(); // a route that ends before the next tick must be dialled, too
+
       routes.reconsider(link);
-      onGatewayLinksChanged.run();
+      onTopologyChanged.run();
     }
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
 import java.util.ArrayList;
@@ -21,20 +22,6 @@ import org.jspecify.annotations.Nullable;
  * each gateway announces its best routes, and ignores those that already pass through it.
  */
 final class Routes {
-  /** A remote datacenter, reachable or not. */
-  static final class Destination {
-    /** The last chosen route, with the local member as its first hop. */
-    Route route;
-
-    /** Null while it is unreachable. */
-    @Nullable Link link;
-
-    long lostNanos;
-
-    private Destination(Route route) {
-      this.route = route;
-    }
-  }
 
   private final WanState state;
   private final Exports exports;
@@ -52,8 +39,21 @@ final class Routes {
     return Collections.unmodifiableMap(destinations);
   }
 
-  Stream<Route> reachable() {
-    return destinations.values().stream().filter(each -> each.link != null).map(each -> each.route);
+  /** The route to the local datacenter. */
+  Route local() {
+    LanPool pool = state.pool;
+    return new Route(
+        pool.datacenter(),
+        List.of(localHop()),
+        0,
+        exports.ageNanos(),
+        new PoolInfo(state.poolId, pool.members(), pool.gateways(), state.alone));
+  }
+
+  /** Whether a route is of a pool that cannot have its name, because another one has it. */
+  boolean isRival(Route route) {
+    Destination known = destinations.get(route.datacenter());
+    return known != null && known.rejects(route.pool());
   }
 
   /** Where to subscribe. A member always uses its gateway, which may have a stale copy. */
@@ -65,13 +65,43 @@ final class Routes {
     return destination == null ? null : destination.link;
   }
 
+  // Remembering.
+
+  /** Adds the datacenters of an earlier run. */
+  void restore(List<Route> routes) {
+    routes.stream()
+        .filter(route -> !route.datacenter().equals(state.pool.datacenter()))
+        .forEach(this::add);
+  }
+
+  /** The datacenters for the next run, without the figures that change often. */
+  List<Route> remembered() {
+    return destinations.values().stream().map(Routes::remembered).toList();
+  }
+
+  private static Route remembered(Destination destination) {
+    PoolInfo pool = destination.route.pool();
+    return new Route(
+        destination.name(),
+        List.of(),
+        0,
+        WanLimits.AGE_NANOS,
+        pool.with(Math.min(pool.members(), 2), pool.gateways()));
+  }
+
+  /** A member tells its new gateway what it knows: that may have been restarted. */
+  void remind(Link gateway) {
+    destinations.values().forEach(each -> gateway.send(each.withdrawn()));
+  }
+
   // Choosing.
 
   void onRoute(Link link, Route route) {
     String name = route.datacenter();
-    boolean usable = isUsable(route);
-    // The pool shares what it knows of unreachable datacenters, too.
-    if (!destinations.containsKey(name) && !((usable || link.inPool) && add(route))) {
+    boolean accepted = !state.serving || !isRival(route) || settleRivalry(link, route);
+    boolean usable = accepted && isUsable(route);
+    boolean worthKnowing = usable || route.isWithdrawn() || link.inPool;
+    if (!destinations.containsKey(name) && !(worthKnowing && add(route))) {
       return;
     }
     if (usable) {
@@ -80,20 +110,47 @@ final class Routes {
       link.received.remove(name);
     }
     choose(name, state.nowNanos - route.ageNanos());
+    if (accepted && route.isWithdrawn() && destination(name).onWithdrawn(route)) {
+      onChanged.run();
+    }
+  }
+
+  /**
+   * Returns whether a rival's route wins. It does only if the two gateways of this pool have
+   * accepted different pools at the same moment: they agree on the older one.
+   */
+  private boolean settleRivalry(Link link, Route route) {
+    if (route.isWithdrawn()) {
+      return false;
+    }
+    state.problem(
+        "ignoring a route from " + link.peer().name() + ": " + conflict(route.datacenter()));
+    Destination known = destination(route.datacenter());
+    boolean wins =
+        link.inPool && known.isReachable() && route.pool().id() < known.route.pool().id();
+    if (wins) {
+      state.gatewayLinks.forEach(each -> each.received.remove(route.datacenter()));
+    }
+    return wins;
+  }
+
+  static String conflict(String datacenter) {
+    return "two separate pools have the datacenter name \""
+        + datacenter
+        + "\"; rename one of them, or join them into one pool";
   }
 
   private boolean isUsable(Route route) {
+    Destination known = destinations.get(route.datacenter());
     return !route.isWithdrawn()
         && !route.passes(state.pool.localId())
         && (!state.serving || route.path().size() < WanLimits.HOPS)
         && !state.policy.expires(route.ageNanos())
-        && !lacksItsPool(route);
+        && (known == null || !known.isOnlyPart(route.pool()));
   }
 
-  /** A gateway that was restarted without seeds would remove the services of all its peers. */
-  private boolean lacksItsPool(Route route) {
-    Destination known = destinations.get(route.datacenter());
-    return route.alone() && known != null && !known.route.alone() && known.route.members() > 1;
+  private Destination destination(String name) {
+    return requireNonNull(destinations.get(name));
   }
 
   private boolean add(Route route) {
@@ -101,9 +158,7 @@ final class Routes {
       state.limitReached("ignoring further datacenters: the limit is " + WanLimits.DATACENTERS);
       return false;
     }
-    Destination destination = new Destination(route);
-    destination.lostNanos = state.nowNanos - route.ageNanos();
-    destinations.put(route.datacenter(), destination);
+    destinations.put(route.datacenter(), new Destination(state, route));
     onChanged.run();
     return true;
   }
@@ -114,7 +169,7 @@ final class Routes {
   }
 
   private void choose(String name, long contactNanos) {
-    Destination destination = requireNonNull(destinations.get(name));
+    Destination destination = destination(name);
     Link before = destination.link;
     Link best = best(name, before);
     Route route = best == null ? destination.route : extended(best, name);
@@ -141,11 +196,12 @@ final class Routes {
   private @Nullable Link best(String name, @Nullable Link current) {
     List<Link> links =
         state.gatewayLinks.stream().filter(link -> link.received.containsKey(name)).toList();
-    int members = links.stream().mapToInt(link -> received(link, name).members()).max().orElse(0);
+    int members =
+        links.stream().mapToInt(link -> received(link, name).pool().members()).max().orElse(0);
     return links.stream()
         .min(
             Comparator.<Link, Boolean>comparing(link -> received(link, name).isStale())
-                .thenComparing(link -> received(link, name).members() <= members / 2)
+                .thenComparing(link -> received(link, name).pool().members() <= members / 2)
                 .thenComparingInt(link -> via(received(link, name)).size())
                 .thenComparingInt(link -> received(link, name).path().size())
                 .thenComparing(link -> !link.equals(current))
@@ -179,10 +235,8 @@ final class Routes {
         name,
         path,
         route.roundTripNanos() + link.distanceNanos(),
-        route.members(),
-        route.gateways(),
         route.ageNanos(),
-        route.alone());
+        route.pool().with(route.pool().members(), destination(name).gatewaysAfter(route)));
   }
 
   private Hop localHop() {
@@ -239,35 +293,24 @@ final class Routes {
   private List<Route> routesFor(Link link) {
     List<Route> routes = new ArrayList<>();
     if (!link.inPool) {
-      LanPool pool = state.pool;
-      routes.add(
-          new Route(
-              pool.datacenter(),
-              List.of(localHop()),
-              0,
-              pool.members(),
-              pool.gateways(),
-              exports.ageNanos(),
-              state.alone));
+      routes.add(local());
     }
-    for (Destination each : destinations.values()) {
-      routes.add(
-          each.link == null ? each.route.withdrawn(state.since(each.lostNanos)) : each.route);
-    }
+    destinations.values().forEach(each -> routes.add(each.announced()));
     return routes;
   }
 
   private static boolean isUrgent(Link link, Route last, Route route) {
     if (last.isWithdrawn() != route.isWithdrawn()
         || last.isStale() != route.isStale()
-        || last.alone() != route.alone()
+        || last.pool().alone() != route.pool().alone()
+        || last.pool().id() != route.pool().id()
         || differMuch(last.roundTripNanos(), route.roundTripNanos())) {
       return true;
     }
     return link.peer().serving()
         && (!last.path().equals(route.path())
-            || !last.gateways().equals(route.gateways())
-            || differMuch(last.members(), route.members()));
+            || !last.pool().gateways().equals(route.pool().gateways())
+            || differMuch(last.pool().members(), route.pool().members()));
   }
 
   private static boolean differMuch(long one, long other) {

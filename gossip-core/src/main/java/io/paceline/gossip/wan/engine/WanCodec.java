@@ -6,6 +6,8 @@ import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.Identity;
+import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
@@ -36,9 +38,7 @@ final class WanCodec {
   private static final int UNSUBSCRIBE = 6;
   private static final int UPDATE = 7;
   private static final int END_OF_ROUTES = 8;
-
-  /** Gateways in a list; more than this release elects. */
-  private static final int GATEWAYS_MAX = 4;
+  private static final int IDENTITY = 9;
 
   private interface Element<T> {
     T read(MsgpackReader in) throws WireFormatException;
@@ -64,6 +64,8 @@ final class WanCodec {
       writeTopic(out.rawByte(UNSUBSCRIBE), request.topic());
     } else if (message instanceof EndOfRoutes) {
       out.rawByte(END_OF_ROUTES);
+    } else if (message instanceof Identity identity) {
+      out.rawByte(IDENTITY).int64(identity.poolId());
     } else {
       writeUpdate(out.rawByte(UPDATE), (Update) message);
     }
@@ -71,10 +73,8 @@ final class WanCodec {
   }
 
   private static void writeHello(MsgpackWriter out, Hello hello) {
-    out.string(hello.datacenter()).string(hello.name());
-    out.int64(hello.id()).int64(hello.nonce()).bool(hello.serving());
-    writeGateways(out, hello.gateways());
-    writeHops(out, hello.origins());
+    out.string(hello.name()).int64(hello.nonce()).bool(hello.serving());
+    writeRoute(out, hello.self());
     writeNanos(out, hello.policy().staleNanos());
     out.arrayHeader(hello.policy().order().size());
     hello.policy().order().forEach(out::string);
@@ -83,9 +83,13 @@ final class WanCodec {
   private static void writeRoute(MsgpackWriter out, Route route) {
     writeHops(out.string(route.datacenter()), route.path());
     writeNanos(out, route.roundTripNanos());
-    writeGateways(out.uint64(route.members()), route.gateways());
     writeNanos(out, route.ageNanos());
-    out.bool(route.alone());
+    writePool(out, route.pool());
+  }
+
+  private static void writePool(MsgpackWriter out, PoolInfo pool) {
+    writeGateways(out.int64(pool.id()).uint64(pool.members()), pool.gateways());
+    out.bool(pool.alone());
   }
 
   private static void writeUpdate(MsgpackWriter out, Update update) {
@@ -128,36 +132,39 @@ final class WanCodec {
       case UPDATE ->
           new Update(topic(in), in.int64(), in.bool(), in.bool(), nanos(in), entries(in));
       case END_OF_ROUTES -> new EndOfRoutes();
+      case IDENTITY -> new Identity(in.int64());
       default -> null;
     };
   }
 
   private static Hello hello(MsgpackReader in) throws WireFormatException {
-    return new Hello(
-        folded(in),
-        name(in),
-        in.int64(),
-        in.int64(),
-        in.bool(),
-        list(in, GATEWAYS_MAX, WanCodec::gateway),
-        list(in, WanLimits.DATACENTERS, WanCodec::hop),
-        new FailoverPolicy(nanos(in), list(in, WanLimits.DATACENTERS, WanCodec::folded)));
+    Hello hello =
+        new Hello(
+            name(in),
+            in.int64(),
+            in.bool(),
+            route(in),
+            new FailoverPolicy(nanos(in), list(in, WanLimits.DATACENTERS, WanCodec::folded)));
+    require(hello.self().path().size() == 1, "a hello needs a route of one hop");
+    return hello;
   }
 
   private static Route route(MsgpackReader in) throws WireFormatException {
     Route route =
         new Route(
-            folded(in),
-            list(in, WanLimits.HOPS, WanCodec::hop),
-            nanos(in),
-            (int) in.uint(Integer.MAX_VALUE),
-            list(in, GATEWAYS_MAX, WanCodec::gateway),
-            nanos(in),
-            in.bool());
+            folded(in), list(in, WanLimits.HOPS, WanCodec::hop), nanos(in), nanos(in), pool(in));
     require(
         route.isWithdrawn() || route.origin().datacenter().equals(route.datacenter()),
         "a route must end in its datacenter");
     return route;
+  }
+
+  private static PoolInfo pool(MsgpackReader in) throws WireFormatException {
+    return new PoolInfo(
+        in.int64(),
+        (int) in.uint(Integer.MAX_VALUE),
+        list(in, WanLimits.LISTED_GATEWAYS, WanCodec::gateway),
+        in.bool());
   }
 
   private static Gateway gateway(MsgpackReader in) throws WireFormatException {

@@ -12,6 +12,7 @@ import io.paceline.gossip.wan.engine.WanMessage.EndOfRoutes;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
+import io.paceline.gossip.wan.engine.WanMessage.Identity;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
@@ -69,6 +70,7 @@ public final class WanEngine {
   private final Links links;
   private final DeadlineQueue timers = new DeadlineQueue();
 
+  private List<String> stored = List.of();
   private long startedNanos;
   private long servingSinceNanos;
   private boolean hasCatalog;
@@ -77,7 +79,12 @@ public final class WanEngine {
 
   /** An engine whose first deadline is due now. */
   public WanEngine(
-      long nowNanos, WanConfig config, LanPool pool, RandomGenerator random, WanOutbox out) {
+      long nowNanos,
+      WanConfig config,
+      LanPool pool,
+      WanMemory memory,
+      RandomGenerator random,
+      WanOutbox out) {
     state = new WanState(config, pool, random, out);
     state.nowNanos = nowNanos;
     startedNanos = nowNanos;
@@ -86,6 +93,8 @@ public final class WanEngine {
     topics = new Topics(state, routes, exports);
     imports = new Imports(state, routes, topics);
     links = new Links(state, routes, topics, this::onTopologyChanged);
+    state.poolId = memory.poolId;
+    routes.restore(memory.routes);
     timers.at(nowNanos, this::onTick);
     if (pool.members() == 1) {
       state.alone = true;
@@ -207,10 +216,12 @@ public final class WanEngine {
       }
     } else if (message instanceof Heartbeat heartbeat) {
       onHeartbeat(link, heartbeat);
-    } else if (message instanceof Route route && link.peer().serving()) {
+    } else if (message instanceof Route route && (link.peer().serving() || route.isWithdrawn())) {
       onRoute(link, route);
     } else if (message instanceof EndOfRoutes && link.inPool && link.peer().serving()) {
       onDatacentersKnown();
+    } else if (message instanceof Identity identity && link.inPool) {
+      links.onPoolId(identity.poolId());
     } else if (message instanceof Subscribe request && state.serving) {
       topics.onSubscribe(link, request);
     } else if (message instanceof Unsubscribe request) {
@@ -233,8 +244,8 @@ public final class WanEngine {
     if (!route.datacenter().equals(state.pool.datacenter())) {
       Route last = link.received.get(route.datacenter());
       routes.onRoute(link, route);
-      if (last != null && route.datacenter().equals(link.peer().datacenter())) {
-        links.closeReplaced(last.gateways(), route.gateways());
+      if (last != null && !route.isStale() && route.datacenter().equals(link.peer().datacenter())) {
+        links.closeReplaced(last.pool().gateways(), route.pool().gateways());
       }
     } else if (!route.isWithdrawn() && links.isConflict(route.origin())) {
       links.refuseConflict(link, link.peer());
@@ -269,6 +280,9 @@ public final class WanEngine {
     if (pool.localId() != before.localId()) { // another address or datacenter
       links.closeAll();
       routes.remove(pool.datacenter());
+    }
+    if (!pool.datacenter().equals(before.datacenter())) {
+      imports.reset();
     }
     state.pool = pool;
     if (state.alone && before.members() == 1 && pool.members() > 1) {
@@ -319,6 +333,17 @@ public final class WanEngine {
     state.gatewayLinks.forEach(link -> routes.announce(link, false));
     state.memberLinks.forEach(link -> routes.announce(link, false));
     links.dial();
+    store();
+  }
+
+  /** Other members get the datacenters from their gateway. */
+  private void store() {
+    List<Route> known = state.config.isCandidate() ? routes.remembered() : List.of();
+    List<String> lines = new WanMemory(state.poolId, known).lines();
+    if (!lines.equals(stored)) {
+      stored = lines;
+      state.out.store(lines);
+    }
   }
 
   private void onTick(long nowNanos) {

@@ -10,22 +10,28 @@ sealed interface WanMessage {
   /**
    * The first message of each side.
    *
-   * @param id the sender's {@link Gateway#id}
    * @param nonce of two links between the same gateways, the one dialled with the lower nonce stays
    * @param serving whether the sender serves as a gateway
-   * @param gateways those of the sender's datacenter
-   * @param origins the last hop of each of the sender's routes, to detect a name conflict
+   * @param self the route to the sender's datacenter, with the sender as its only hop
    */
-  record Hello(
-      String datacenter,
-      String name,
-      long id,
-      long nonce,
-      boolean serving,
-      List<Gateway> gateways,
-      List<Hop> origins,
-      FailoverPolicy policy)
-      implements WanMessage {}
+  record Hello(String name, long nonce, boolean serving, Route self, FailoverPolicy policy)
+      implements WanMessage {
+    String datacenter() {
+      return self.datacenter();
+    }
+
+    /** The sender's {@link Gateway#id}. */
+    long id() {
+      return self.origin().id();
+    }
+
+    List<Gateway> gateways() {
+      return self.pool().gateways();
+    }
+  }
+
+  /** The sender's {@link PoolInfo#id} has changed since its hello. Within a pool only. */
+  record Identity(long poolId) implements WanMessage {}
 
   /** The reason why the sender closes the link. */
   record Refusal(String reason) implements WanMessage {}
@@ -44,16 +50,8 @@ sealed interface WanMessage {
    * @param path from the sender to a gateway of that datacenter; empty withdraws the route
    * @param ageNanos how long the origin's catalog has not been current; in a withdrawal, the time
    *     since the last contact
-   * @param alone whether the origin has just started, and may not have found its pool yet
    */
-  record Route(
-      String datacenter,
-      List<Hop> path,
-      long roundTripNanos,
-      int members,
-      List<Gateway> gateways,
-      long ageNanos,
-      boolean alone)
+  record Route(String datacenter, List<Hop> path, long roundTripNanos, long ageNanos, PoolInfo pool)
       implements WanMessage {
     boolean isWithdrawn() {
       return path.isEmpty();
@@ -64,7 +62,7 @@ sealed interface WanMessage {
     }
 
     Route withdrawn(long sinceNanos) {
-      return new Route(datacenter, List.of(), roundTripNanos, members, gateways, sinceNanos, alone);
+      return new Route(datacenter, List.of(), roundTripNanos, sinceNanos, pool);
     }
 
     boolean passes(long gateway) {
@@ -113,11 +111,34 @@ sealed interface WanMessage {
       implements WanMessage {}
 
   /**
+   * What a gateway says about its pool.
+   *
+   * @param id the lowest id that a member of the pool has proposed; see {@link WanMemory}
+   * @param alone whether the gateway has just started, and may not have found its pool yet
+   */
+  record PoolInfo(long id, int members, List<Gateway> gateways, boolean alone) {
+    /** A pool that has lost its id with all its members is recognized by a gateway. */
+    boolean isSamePool(PoolInfo other) {
+      return id == other.id
+          || gateways.stream().anyMatch(own -> other.gateways.stream().anyMatch(own::isSameAgent));
+    }
+
+    PoolInfo with(int memberCount, List<Gateway> listed) {
+      return new PoolInfo(id, memberCount, listed, alone);
+    }
+  }
+
+  /**
    * A gateway as other datacenters dial it.
    *
    * @param id a hash of its name and gossip address, because names repeat across pools
    */
-  record Gateway(long id, String name, HostAndPort address) {}
+  record Gateway(long id, String name, HostAndPort address) {
+    /** Unlike the id, this does not depend on the name of the datacenter. */
+    boolean isSameAgent(Gateway other) {
+      return name.equals(other.name) && address.equals(other.address);
+    }
+  }
 
   /** A gateway on a route. */
   record Hop(long id, String datacenter) {}

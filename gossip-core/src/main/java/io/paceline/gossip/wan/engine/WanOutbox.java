@@ -1,6 +1,7 @@
 package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.HostAndPort;
+import java.util.List;
 
 /** The output of a {@link WanEngine}. Calls must never re-enter the engine. */
 public interface WanOutbox {
@@ -10,6 +11,9 @@ public interface WanOutbox {
    * @param inPool whether the pool's key protects it, instead of TLS
    */
   WanStream connect(HostAndPort address, boolean inPool);
+
+  /** Keeps these lines for {@link WanMemory#restore} after a restart, in place of earlier ones. */
+  void store(List<String> lines);
 
   /** Logs a change of role or reachability. */
   void info(String text);

@@ -31,6 +31,9 @@ final class WanState {
   LanPool pool;
   FailoverPolicy policy;
 
+  /** See {@link WanMessage.PoolInfo#id}. */
+  long poolId;
+
   /** Whether the local member is elected and ready. */
   boolean serving;
 

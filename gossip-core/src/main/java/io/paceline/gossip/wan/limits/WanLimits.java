@@ -7,6 +7,9 @@ public final class WanLimits {
   /** Two datacenters have the square of this in links. With three, they would exceed 1 kB/s. */
   public static final int GATEWAYS = 2;
 
+  /** Gateways in a list of a message; more than a pool elects. */
+  public static final int LISTED_GATEWAYS = 4;
+
   /** The resolution of timeouts and of the stale time. */
   public static final long TICK_NANOS = SECOND / 2;
 

@@ -14,6 +14,7 @@ import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.node.NodeEvents;
+import io.paceline.gossip.storage.NodeStore;
 import io.paceline.gossip.transport.EngineOwner;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.transport.NodeState;
@@ -47,6 +48,8 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
 
   private final NettyDriver node;
   private final NodeEvents events;
+  private final NodeStore store;
+  private final List<String> stored;
   private final ImportedNames names;
   private final Set<CoalescedTask> watches = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean feedDue = new AtomicBoolean();
@@ -68,11 +71,17 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   /** Kept, so that a status reads only the members that have changed since the last one. */
   private volatile @Nullable LanPool idlePool;
 
-  public NodeWan(WanConfig config, NettyDriver node, NodeEvents events) {
+  /**
+   * @param stored the store's {@link NodeStore#lastDatacenters}
+   */
+  public NodeWan(
+      WanConfig config, NettyDriver node, NodeEvents events, NodeStore store, List<String> stored) {
     this.config = config;
 
     this.node = node;
     this.events = events;
+    this.store = store;
+    this.stored = stored;
     this.freshness = config.isCandidate() ? WanEngine.PENDING : Freshness.CURRENT;
     this.names =
         new ImportedNames(this::hasInstances, this::isPending, System::nanoTime, this::feedSoon);
@@ -161,7 +170,7 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
     feedDue.set(false);
     NodeState state = events.state();
     if (members == null) {
-      running.start(config, pool(state));
+      running.start(config, pool(state), stored, store::keepDatacenters);
     } else if (members != state.members()) {
       running.input((engine, now) -> engine.onMembers(now, state.localMember(), state.members()));
     }

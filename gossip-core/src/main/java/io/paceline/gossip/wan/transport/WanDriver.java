@@ -14,12 +14,14 @@ import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.WanStatus;
 import io.paceline.gossip.wan.engine.LanPool;
 import io.paceline.gossip.wan.engine.WanEngine;
+import io.paceline.gossip.wan.engine.WanMemory;
 import io.paceline.gossip.wan.engine.WanOutbox;
 import io.paceline.gossip.wan.engine.WanStream;
 import io.paceline.tls.PemTls;
 import io.paceline.validation.DisplayText;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -85,10 +87,16 @@ public final class WanDriver implements Executor, AutoCloseable {
     old.close().awaitUninterruptibly();
   }
 
-  /** Starts the engine and accepts connections. */
-  public void start(WanConfig config, LanPool pool) {
+  /**
+   * Starts the engine and accepts connections.
+   *
+   * @param stored what {@code store} last got before a restart
+   */
+  public void start(
+      WanConfig config, LanPool pool, List<String> stored, Consumer<List<String>> store) {
     RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
-    engine = new WanEngine(System.nanoTime(), config, pool, random, new Output());
+    WanMemory memory = WanMemory.restore(stored, System.currentTimeMillis(), random);
+    engine = new WanEngine(System.nanoTime(), config, pool, memory, random, new Output(store));
     timer.arm();
     Channel bound = server;
     if (bound != null) {
@@ -153,6 +161,17 @@ public final class WanDriver implements Executor, AutoCloseable {
   }
 
   private final class Output implements WanOutbox {
+    private final Consumer<List<String>> store;
+
+    Output(Consumer<List<String>> store) {
+      this.store = store;
+    }
+
+    @Override
+    public void store(List<String> lines) {
+      store.accept(lines);
+    }
+
     @Override
     public WanStream connect(HostAndPort address, boolean inPool) {
       return transport.connect(address, inPool);

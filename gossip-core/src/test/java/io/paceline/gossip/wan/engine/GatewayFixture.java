@@ -8,6 +8,7 @@ import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.engine.WanMessage.Heartbeat;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.PoolInfo;
 import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
@@ -36,7 +37,13 @@ final class GatewayFixture implements WanOutbox {
     WanConfig config = WanConfig.builder().candidate(true).exports(List.of("*")).build();
     Member local = member("local", "east", config);
     engine =
-        new WanEngine(0, config, new LanPool(local, List.of(local)), new SplittableRandom(1), this);
+        new WanEngine(
+            0,
+            config,
+            new LanPool(local, List.of(local)),
+            new WanMemory(1, List.of()),
+            new SplittableRandom(1),
+            this);
     engine.onCatalog(0, new SnapshotBuilder().snapshot());
     engine.onImports(0, Map.of("web", true));
     advance(Duration.ofSeconds(2));
@@ -48,6 +55,11 @@ final class GatewayFixture implements WanOutbox {
     return Member.builder(name, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
         .tags(tags)
         .build();
+  }
+
+  static Route route(String datacenter, List<Hop> path) {
+    long poolId = Integer.toUnsignedLong(datacenter.hashCode());
+    return new Route(datacenter, path, 0, 0, new PoolInfo(poolId, 1, List.of(), false));
   }
 
   void advance(Duration time) {
@@ -63,8 +75,7 @@ final class GatewayFixture implements WanOutbox {
 
   Peer linkTo(String datacenter) {
     Peer peer = open(datacenter, true);
-    peer.deliver(
-        new Route(datacenter, List.of(new Hop(ids, datacenter)), 0, 1, List.of(), 0, false));
+    peer.deliver(route(datacenter, List.of(new Hop(ids, datacenter))));
     return peer;
   }
 
@@ -79,7 +90,11 @@ final class GatewayFixture implements WanOutbox {
     Peer peer = accept(!gateway);
     peer.deliver(
         new Hello(
-            datacenter, "peer", ++ids, 0, gateway, List.of(), List.of(), FailoverPolicy.DEFAULT));
+            "peer",
+            0,
+            gateway,
+            route(datacenter, List.of(new Hop(++ids, datacenter))),
+            FailoverPolicy.DEFAULT));
     peer.deliver(new Heartbeat(false, 0, 0));
     return peer;
   }
@@ -122,6 +137,9 @@ final class GatewayFixture implements WanOutbox {
   public WanStream connect(HostAndPort address, boolean inPool) {
     return new Peer();
   }
+
+  @Override
+  public void store(List<String> lines) {}
 
   @Override
   public void info(String text) {}

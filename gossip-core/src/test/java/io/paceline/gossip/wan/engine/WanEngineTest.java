@@ -207,8 +207,7 @@ final class WanEngineTest {
   void a_route_is_ignored_if_a_further_hop_would_exceed_the_limit() {
     for (int hops : new int[] {WanLimits.HOPS - 1, WanLimits.HOPS}) {
       String name = "hops" + hops;
-      west.deliver(
-          new Route(name, Collections.nCopies(hops, new Hop(7, name)), 0, 1, List.of(), 0, false));
+      west.deliver(GatewayFixture.route(name, Collections.nCopies(hops, new Hop(7, name))));
     }
 
     assertThat(gateway.engine.datacenters())

@@ -11,8 +11,10 @@ import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.WanStatus;
 import io.paceline.gossip.wan.engine.LanPool;
 import io.paceline.gossip.wan.engine.WanEngine;
+import io.paceline.gossip.wan.engine.WanMemory;
 import io.paceline.gossip.wan.engine.WanOutbox;
 import io.paceline.gossip.wan.engine.WanStream;
+import io.paceline.simulator.SeededRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +34,9 @@ final class WanMember implements WanOutbox {
 
   /** Takes effect at the next start. */
   WanConfig config = WanConfig.builder().build();
+
+  /** Its data directory; a test clears it for a member without one. */
+  List<String> stored = List.of();
 
   boolean hostAnswers = true;
   long bytesSent;
@@ -62,13 +67,11 @@ final class WanMember implements WanOutbox {
   /** The first call starts the engine. */
   void onMembers(Member local, List<Member> all) {
     if (engine == null) {
+      SeededRandom random = federation.random.split();
+      WanMemory memory = WanMemory.restore(stored, federation.simulation.now().toMillis(), random);
       engine =
           new WanEngine(
-              clockNanos.getAsLong(),
-              config,
-              new LanPool(local, all),
-              federation.random.split(),
-              this);
+              clockNanos.getAsLong(), config, new LanPool(local, all), memory, random, this);
       Map<String, Boolean> imports = new LinkedHashMap<>();
       config.imports().forEach(service -> imports.put(service, true));
       input((started, now) -> started.onImports(now, imports));
@@ -148,6 +151,11 @@ final class WanMember implements WanOutbox {
   @Override
   public WanStream connect(HostAndPort address, boolean inPool) {
     return federation.network.connect(this, address, inPool);
+  }
+
+  @Override
+  public void store(List<String> lines) {
+    stored = lines;
   }
 
   @Override

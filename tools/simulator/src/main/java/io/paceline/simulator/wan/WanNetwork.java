@@ -36,6 +36,7 @@ final class WanNetwork {
   private final Simulation simulation;
   private final Map<String, WanMember> byHost = new HashMap<>(); // looked up only
   private final List<BiPredicate<WanMember, WanMember>> cuts = new ArrayList<>();
+  private Predicate<WanMember> cannotDial = member -> false;
   private final Set<End> open = new LinkedHashSet<>();
 
   WanNetwork(Simulation simulation) {
@@ -54,6 +55,11 @@ final class WanNetwork {
                 && ((one.test(a) && other.test(b)) || (one.test(b) && other.test(a)));
     cuts.add(cut);
     return () -> cuts.remove(cut);
+  }
+
+  /** These members can accept streams from other datacenters, but not open any. */
+  void blockDialling(Predicate<WanMember> members) {
+    cannotDial = members;
   }
 
   void heal() {
@@ -81,6 +87,9 @@ final class WanNetwork {
     End far = new End(to, from);
     near.other = far;
     far.other = near;
+    if (!from.site.has(to) && cannotDial.test(from)) {
+      return near;
+    }
     open.add(near);
     near.transmit(
         HANDSHAKE_TRIPS + 1,

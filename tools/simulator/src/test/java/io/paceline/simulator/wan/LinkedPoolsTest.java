@@ -329,6 +329,86 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void a_second_pool_cannot_take_the_name_of_one_that_is_cut_off() {
+    pool(WEST, config -> config);
+    register(web("a"));
+    pool(EAST, config -> joining(WEST).apply(config).staleTime(Duration.ofMinutes(1)));
+    Site twin = new Site("west", 1);
+    pool(twin, joining(EAST));
+    run(35);
+
+    federation.network.cut(WEST::has, member -> true);
+    run(20);
+    assertThat(imported()).containsExactly("a");
+    restart(EAST, true);
+    assertThat(view(WEST).freshness().isCurrent()).as("after a restart").isFalse();
+
+    federation.network.heal();
+    run(40);
+    assertThat(imported()).containsExactly("a");
+    federation.network.cut(WEST::has, member -> true);
+    run(80);
+    assertThat(view(WEST).freshness().isUnknown()).as("after the stale time").isTrue();
+  }
+
+  @Test
+  void a_pool_that_is_rebuilt_from_nothing_gets_its_name_after_the_stale_time() {
+    pool(EAST, config -> config.staleTime(Duration.ofSeconds(30)));
+    pool(WEST, joining(EAST));
+    federation.members(WEST).forEach(member -> federation.crash(member, false));
+    pool(new Site("west", 41), joining(EAST));
+    assertThat(view(WEST).freshness().isStale()).isTrue();
+
+    run(30);
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void a_pool_keeps_its_name_when_all_members_restart_without_their_data() {
+    link();
+    restart(WEST, false);
+
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void new_gateways_link_again_when_the_old_ones_were_the_join_addresses() {
+    link();
+    members(WEST, true).forEach(gateway -> federation.crash(gateway, false));
+    register(web("b"));
+    run(40);
+
+    assertThat(imported()).containsExactly("a", "b");
+  }
+
+  @Test
+  void a_restarted_pool_dials_the_gateways_that_it_has_stored() {
+    link();
+    federation.crash(members(WEST, true).get(0), false); // the join address
+    run(20);
+    federation.network.blockDialling(WEST::has);
+    restart(EAST, true);
+
+    assertThat(imported()).containsExactly("a");
+  }
+
+  @Test
+  void members_tell_restarted_gateways_of_the_datacenters() {
+    link();
+    federation.crash(members(WEST, true).get(0), false); // the join address
+    run(20);
+    federation.network.blockDialling(WEST::has);
+    List<WanMember> gateways = members(EAST, true);
+    gateways.forEach(gateway -> federation.crash(gateway, true));
+    gateways.forEach(gateway -> gateway.stored = List.of());
+    gateways.forEach(federation::start);
+    register(web("b"));
+    run(15);
+
+    assertThat(imported()).containsExactly("a", "b");
+  }
+
+  @Test
   void a_join_address_in_the_own_pool_is_no_conflict() {
     pool(
         WEST,
@@ -345,6 +425,14 @@ final class LinkedPoolsTest {
     register(web("a"));
     pool(EAST, joining(WEST));
     assertThat(imported()).containsExactly("a");
+  }
+
+  private void restart(Site site, boolean withData) {
+    List<WanMember> pool = federation.members(site);
+    pool.forEach(member -> federation.crash(member, true));
+    pool.forEach(member -> member.stored = withData ? member.stored : List.of());
+    pool.forEach(federation::start);
+    run(15);
   }
 
   /** From now on, after every change. */
