@@ -122,6 +122,7 @@ final class NodeStarter {
               .exports(properties.exports())
               .imports(properties.imports())
               .failoverOrder(properties.failover())
+              .unlink(properties.unlink())
               .join(properties.join())
               .joinOnly(properties.joinOnly())
               .verifyNames(properties.verifyNames());

@@ -100,6 +100,7 @@ record PacelineProperties(
    * Links to other datacenters. The local one is named by {@code paceline.tags.dc}. An application
    * with a join address, a bind address or a certificate can be elected as a gateway.
    *
+   * @param unlink datacenters that this one refuses and forgets
    * @param exports services that other datacenters may import: NAME, PREFIX*, * or tag:TAG
    * @param imports services to import before their first lookup, or *
    * @param failover the only datacenters to fail over to, in order; by default as at the gateway,
@@ -116,6 +117,7 @@ record PacelineProperties(
    * @param verifyNames whether certificates need the DNS name gateway.DATACENTER.paceline
    */
   record Wan(
+      @DefaultValue List<String> unlink,
       @DefaultValue List<String> exports,
       @DefaultValue List<String> imports,
       @DefaultValue List<String> failover,

@@ -15,8 +15,8 @@ import java.util.Optional;
  * How a node takes part in linking datacenters. Immutable. A member that only imports needs none of
  * this. The name of the datacenter is the member's tag {@code dc}, by default {@code dc1}.
  *
- * <p>Join addresses and exports apply to the whole datacenter. They are announced in the member's
- * tags, and count towards their 512 bytes.
+ * <p>Join addresses, exports and unlinked datacenters apply to the whole datacenter. They are
+ * announced in the member's tags, and count towards their 512 bytes.
  */
 @AutoValue
 public abstract class WanConfig {
@@ -35,6 +35,7 @@ public abstract class WanConfig {
         .join(List.of())
         .verifyNames(false)
         .joinOnly(false)
+        .unlink(List.of())
         .exports(List.of())
         .imports(List.of())
         .failoverOrder(List.of())
@@ -53,6 +54,9 @@ public abstract class WanConfig {
 
   /** Candidates of other datacenters, as {@code HOST[:PORT]}. */
   public abstract List<String> join();
+
+  /** The datacenters that this one refuses, in lower case. */
+  public abstract List<String> unlink();
 
   /** The configured address of the WAN port. */
   public abstract Optional<InetSocketAddress> bind();
@@ -116,6 +120,14 @@ public abstract class WanConfig {
     public Builder join(List<String> value) {
       value.forEach(address -> HostAndPort.parse(address, DEFAULT_PORT));
       return setJoin(List.copyOf(value));
+    }
+
+    /**
+     * Datacenters that this one no longer links to, whatever their join addresses are. Neither side
+     * shows the other's services, also not by way of a third datacenter.
+     */
+    public Builder unlink(List<String> value) {
+      return setUnlink(datacenters("unlinked datacenters", value));
     }
 
     /**
@@ -224,14 +236,23 @@ public abstract class WanConfig {
      * Default: the setting of the member's gateway, else all, by round trip.
      */
     public Builder failoverOrder(List<String> value) {
+      return setFailoverOrder(datacenters("failover order", value));
+    }
+
+    private static List<String> datacenters(String what, List<String> value) {
       Arguments.require(
           value.size() <= WanLimits.DATACENTERS,
-          "failover order",
+          what,
           value,
           "be at most " + WanLimits.DATACENTERS + " names");
       value.forEach(
-          name -> Arguments.require(Names.isValid(name), "datacenter", name, "be 1 to 255 bytes"));
-      return setFailoverOrder(value.stream().map(Names::lowerCase).toList());
+          name ->
+              Arguments.require(
+                  Names.isValid(name) && !name.contains(","),
+                  "datacenter",
+                  name,
+                  "be 1 to 255 bytes without a comma"));
+      return value.stream().map(Names::lowerCase).toList();
     }
 
     /**
@@ -264,6 +285,8 @@ public abstract class WanConfig {
     abstract Builder setCandidate(boolean value);
 
     abstract Builder setJoin(List<String> value);
+
+    abstract Builder setUnlink(List<String> value);
 
     abstract Builder setBind(InetSocketAddress value);
 

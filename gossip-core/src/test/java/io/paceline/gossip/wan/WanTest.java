@@ -257,8 +257,9 @@ final class WanTest {
         .join();
     await(() -> status(gateway).isGateway());
     String hello =
-        "57001a"
-            + "01a16501c3a465617374919201a4656173740000010190c20090"; // of gateway "e" in "east"
+        "57001d"
+            + "01a16501c3a465617374919201a4656173740000c2010190c290900090"; // of gateway "e" in
+    // "east"
     String subscribe = "570012" + "05a477657374a3776562a46561737407c300"; // to "web" of "west"
 
     try (Socket peer =
@@ -267,6 +268,17 @@ final class WanTest {
       await(() -> hasFault(gateway, "WAN link too slow"));
       await(() -> status(gateway).links().isEmpty());
     }
+  }
+
+  @Test
+  void a_datacenter_that_is_closed_says_goodbye() throws Exception {
+    GossipNode west = start(member("west", "w").wan(candidate().build()));
+    GossipNode east = start(member("east", "e").wan(candidate().join(at(west)).build()));
+    await(() -> !east.wan().datacenters().isEmpty());
+
+    west.close();
+
+    await(() -> east.wan().datacenters().isEmpty());
   }
 
   @Test

@@ -28,6 +28,13 @@ final class WanOptions {
   private List<String> join = List.of();
 
   @Option(
+      names = "--wan-unlink",
+      paramLabel = "DATACENTER",
+      split = ",",
+      description = "datacenters that this one refuses and forgets")
+  private List<String> unlink = List.of();
+
+  @Option(
       names = "--export",
       paramLabel = "SERVICE",
       split = ",",
@@ -101,6 +108,7 @@ final class WanOptions {
   WanConfig config(InetAddress gossip) throws IOException {
     WanConfig.Builder wan = WanConfig.builder().joinOnly(joinOnly);
     set("--join-wan", join, wan::join);
+    set("--wan-unlink", unlink, wan::unlink);
     set("--export", exports, wan::exports);
     set("--import", imports, wan::imports);
     set("--wan-failover", failoverOrder, wan::failoverOrder);

@@ -7,6 +7,7 @@ import io.paceline.gossip.wan.limits.WanLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ final class Destination {
 
   /** Longer than it takes to withdraw a route, so two pools that overlap by it are not one. */
   private static final long OVERLAP_NANOS = WanLimits.HOPS * WanLimits.TIMEOUT_NANOS;
+
+  /** The remaining routes to a datacenter that has left are tried within this time. */
+  private static final long LAST_ROUTES_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The last chosen route, with the local member as its first hop. */
   Route route;
@@ -29,6 +33,15 @@ final class Destination {
   private final WanState state;
   private final long addedNanos;
 
+  /** Whether it was reachable when it was added, and so has only then appeared. */
+  private final boolean wasNew;
+
+  /** When it was last said to have left or to be unlinked. */
+  private @Nullable Long endedNanos;
+
+  /** Since when one side refuses the other. */
+  private @Nullable Long unlinkedNanos;
+
   /** When other pools first claimed the name, by their ids. */
   private final Map<Long, Long> rivals = new LinkedHashMap<>();
 
@@ -36,6 +49,8 @@ final class Destination {
     this.state = state;
     this.route = route;
     this.addedNanos = state.nowNanos;
+    this.wasNew = !route.isWithdrawn();
+    this.endedNanos = route.ended() ? state.nowNanos - route.ageNanos() : null;
     this.lostNanos = state.nowNanos - route.ageNanos();
   }
 
@@ -47,13 +62,68 @@ final class Destination {
     return link != null;
   }
 
+  /**
+   * Whether it has left or was unlinked (ADR 74). It stays in the table, so that a peer that has
+   * missed this learns it, and cannot bring the datacenter back. Any later contact outweighs it.
+   */
+  boolean hasEnded() {
+    return !isReachable() && endedNanos != null && lostNanos - endedNanos < WanLimits.TIMEOUT_NANOS;
+  }
+
+  /** Where its join addresses lead. Those of an ended one that never responded lead nowhere. */
+  List<String> joined() {
+    return route.pool().joined().stream()
+        .filter(name -> !hasEnded() || !name.equals(JoinGraph.UNRESOLVED))
+        .toList();
+  }
+
+  void noteUnlinked(boolean unlinked) {
+    if (unlinked != (unlinkedNanos != null)) {
+      unlinkedNanos = unlinked ? Long.valueOf(state.nowNanos) : null;
+    }
+  }
+
+  /** Only then does an unlink end it. A later cut is a fault, for those that are still linked. */
+  boolean isJustUnlinked() {
+    return unlinkedNanos != null && state.since(unlinkedNanos) < 2 * WanLimits.TIMEOUT_NANOS;
+  }
+
+  void end() {
+    endedNanos = state.nowNanos;
+  }
+
+  /** Whether it is gone, and its pool has appeared under another name since then. */
+  boolean isRenamedTo(Destination other) {
+    return !isReachable()
+        && other.isReachable()
+        && other.wasNew
+        && lostNanos - other.addedNanos < WanLimits.TIMEOUT_NANOS
+        && route.pool().isSamePool(other.route.pool());
+  }
+
+  /** Takes the best route; {@code best} is null if there is none. */
+  void follow(@Nullable Link best, Route chosen, long contactNanos) {
+    if (best != null
+        && endedNanos != null
+        && hasEnded()
+        && state.since(endedNanos) > LAST_ROUTES_NANOS) {
+      endedNanos = null;
+    }
+    link = best;
+    route = chosen;
+    lostNanos = contactNanos;
+  }
+
   /** The route as peers get it. */
   Route announced() {
     return isReachable() ? route : withdrawn();
   }
 
   Route withdrawn() {
-    return route.withdrawn(isReachable() ? route.ageNanos() : state.since(lostNanos));
+    if (endedNanos != null && hasEnded()) {
+      return route.withdrawn(state.since(endedNanos), true);
+    }
+    return route.withdrawn(isReachable() ? route.ageNanos() : state.since(lostNanos), false);
   }
 
   /**
@@ -61,7 +131,7 @@ final class Destination {
    * gets it after the stale time. One that has run beside the owner never does.
    */
   boolean rejects(PoolInfo claimant) {
-    if (claimant.isSamePool(route.pool())) {
+    if (hasEnded() || claimant.isSamePool(route.pool())) {
       return false;
     }
     if (rivals.size() >= RIVALS_MAX && !rivals.containsKey(claimant.id())) {
@@ -78,13 +148,18 @@ final class Destination {
     return claimant.alone() && !route.pool().alone() && route.pool().members() > 1;
   }
 
-  /** Takes what a peer remembers, if its contact is clearly the later one. */
+  /** Takes what a peer remembers, if that is clearly later; returns whether anything changed. */
   boolean onWithdrawn(Route remembered) {
-    long contactNanos = state.nowNanos - remembered.ageNanos();
-    boolean later = !isReachable() && contactNanos - lostNanos > WanLimits.TIMEOUT_NANOS;
+    long atNanos = state.nowNanos - remembered.ageNanos();
+    if (remembered.ended()) {
+      boolean later = !hasEnded() && (endedNanos == null || atNanos - endedNanos > 0);
+      endedNanos = later ? Long.valueOf(atNanos) : endedNanos;
+      return later;
+    }
+    boolean later = !isReachable() && atNanos - lostNanos > WanLimits.TIMEOUT_NANOS;
     if (later) {
       route = remembered;
-      lostNanos = contactNanos;
+      lostNanos = atNanos;
     }
     return later;
   }

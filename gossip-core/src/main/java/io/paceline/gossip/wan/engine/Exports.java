@@ -124,6 +124,7 @@ final class Exports {
 
   private boolean isExported(ServiceEntry entry, String reader) {
     return Names.equal(entry.node().datacenter(), state.pool.datacenter())
+        && !state.pool.unlinked().contains(reader)
         && (ServiceFilter.tag(WanConfig.EXPORT_TAG).test(entry)
             || state.pool.exports().stream().anyMatch(rule -> rule.exports(entry, reader)));
   }

@@ -78,17 +78,15 @@ final class Imports {
     if (!changed) {
       return;
     }
-    Set<String> known = routes.destinations().keySet();
+    List<Destination> linked = routes.linked();
+    List<String> known = linked.stream().map(Destination::name).toList();
     for (String name : List.copyOf(catalogs.keySet())) {
       if (!known.contains(name)) {
         requireNonNull(catalogs.remove(name)).close();
       }
     }
     List<RemoteDatacenter> next =
-        routes.destinations().values().stream()
-            .map(this::show)
-            .sorted(state.policy.comparator())
-            .toList();
+        linked.stream().map(this::show).sorted(state.policy.comparator()).toList();
     shown = next.equals(shown) ? shown : next;
     changed = false;
   }
@@ -126,16 +124,13 @@ final class Imports {
 
   Map<String, Duration> lag() {
     Map<String, Duration> lag = new TreeMap<>();
-    routes
-        .destinations()
-        .forEach(
-            (name, each) -> {
-              long nanos =
-                  each.link == null
-                      ? state.since(each.lostNanos)
-                      : each.route.ageNanos() + each.route.roundTripNanos() / 2;
-              lag.put(name, Duration.ofNanos(Math.max(nanos, catalog(name).ageNanos())));
-            });
+    for (Destination each : routes.linked()) {
+      long nanos =
+          each.isReachable()
+              ? each.route.ageNanos() + each.route.roundTripNanos() / 2
+              : state.since(each.lostNanos);
+      lag.put(each.name(), Duration.ofNanos(Math.max(nanos, catalog(each.name()).ageNanos())));
+    }
     return Collections.unmodifiableMap(lag);
   }
 

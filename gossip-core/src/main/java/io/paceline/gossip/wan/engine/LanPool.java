@@ -34,6 +34,7 @@ public final class LanPool {
   private static final String ADVERTISE = PREFIX + "_addr";
   private static final String EXTERNAL = PREFIX + "_ext";
   private static final String JOIN = PREFIX + "_join";
+  private static final String UNLINK = PREFIX + "_unlink";
   private static final String EXPORT = PREFIX + "_export";
 
   /** A member that listens on the WAN port, at {@code inPool} for its peers. */
@@ -42,36 +43,44 @@ public final class LanPool {
   /** Sums over the members of the datacenter. Only alive candidates can be elected. */
   private record Totals(
       int up,
+      int staying,
       int candidates,
       Multiset<Long> candidateIds,
       SortedTree<Long, Candidate> electable,
       SortedTree<Long, Candidate> electableExternal,
       Multiset<String> joins,
+      Multiset<String> joinsWithLeft,
+      Multiset<String> unlinked,
       Multiset<String> exports) {
     static final Totals ZERO =
         new Totals(
             0,
             0,
+            0,
             Multiset.empty(),
             SortedTree.empty(),
             SortedTree.empty(),
+            Multiset.empty(),
+            Multiset.empty(),
             Multiset.empty(),
             Multiset.empty());
 
     /** Adds a member if the sign is 1, and subtracts it if the sign is -1. */
     Totals plus(Member member, int sign) {
+      boolean left = member.status() == MemberStatus.LEFT;
       boolean alive = isCandidate(member) && member.status() == MemberStatus.ALIVE;
       Optional<Candidate> candidate = alive ? candidate(member) : Optional.empty();
       return new Totals(
           member.status().isUp() ? up + sign : up,
-          isCandidate(member) && member.status() != MemberStatus.LEFT
-              ? candidates + sign
-              : candidates,
+          isLeaving(member) ? staying : staying + sign,
+          isCandidate(member) && !left ? candidates + sign : candidates,
           isCandidate(member) ? candidateIds.plus(id(member), sign) : candidateIds,
           plusCandidate(electable, candidate, sign),
           plusCandidate(electableExternal, candidate.filter(Candidate::external), sign),
-          plusTag(joins, member, JOIN, sign),
-          plusTag(exports, member, EXPORT, sign));
+          left ? joins : plusTag(joins, member, JOIN, sign),
+          plusTag(joinsWithLeft, member, JOIN, sign),
+          plusTag(unlinked, member, UNLINK, sign),
+          left ? exports : plusTag(exports, member, EXPORT, sign));
     }
 
     private static SortedTree<Long, Candidate> plusCandidate(
@@ -87,9 +96,7 @@ public final class LanPool {
     private static Multiset<String> plusTag(
         Multiset<String> values, Member member, String tag, int sign) {
       String value = member.tags().get(tag);
-      return value == null || member.status() == MemberStatus.LEFT
-          ? values
-          : values.plus(value, sign);
+      return value == null ? values : values.plus(value, sign);
     }
 
     /** All gateways must export the same, so candidates with an external source exclude others. */
@@ -106,7 +113,10 @@ public final class LanPool {
   private final List<Member> all;
   private final Totals totals;
   private final List<Candidate> elected;
+  private final boolean leaving;
   private final List<HostAndPort> joins;
+  private final List<HostAndPort> joinsWithLeft;
+  private final List<String> unlinked;
   private final List<ExportRule> exports;
 
   /**
@@ -122,6 +132,7 @@ public final class LanPool {
     datacenter = datacenter(local);
     localName = local.name();
     localId = id(local);
+    leaving = isLeaving(local);
     this.all = all;
     Totals sum = before;
     for (Difference<Member> change : Members.differences(allBefore, all)) {
@@ -130,8 +141,14 @@ public final class LanPool {
     }
     totals = sum;
     elected = sum.elect();
-    joins =
-        union(sum.joins()).flatMap(text -> address(text).stream()).limit(WanLimits.JOINS).toList();
+    joins = addresses(sum.joins());
+    joinsWithLeft = addresses(sum.joinsWithLeft());
+    unlinked =
+        union(sum.unlinked())
+            .filter(Names::isValid)
+            .map(Names::lowerCase)
+            .limit(WanLimits.DATACENTERS)
+            .toList();
     exports = union(sum.exports()).limit(WanLimits.EXPORTS).map(ExportRule::parse).toList();
   }
 
@@ -155,6 +172,7 @@ public final class LanPool {
       tags.put(EXTERNAL, config.externalSource() ? "1" : "");
     }
     tags.put(JOIN, String.join(",", config.join()));
+    tags.put(UNLINK, String.join(",", config.unlink()));
     tags.put(EXPORT, String.join(",", config.exports()));
     tags.values().removeIf(String::isEmpty);
     return tags;
@@ -193,6 +211,14 @@ public final class LanPool {
                     new Gateway(id(member), member.name(), advertised.orElse(inPool)),
                     inPool,
                     tags.containsKey(EXTERNAL)));
+  }
+
+  private static List<HostAndPort> addresses(Multiset<String> lists) {
+    return union(lists).flatMap(text -> address(text).stream()).limit(WanLimits.JOINS).toList();
+  }
+
+  private static boolean isLeaving(Member member) {
+    return member.status() == MemberStatus.LEAVING || member.status() == MemberStatus.LEFT;
   }
 
   private static Stream<String> union(Multiset<String> lists) {
@@ -256,6 +282,26 @@ public final class LanPool {
 
   List<HostAndPort> joins() {
     return joins;
+  }
+
+  /** With those of members that have left: the graceful restart of one must not unlink the pool. */
+  List<HostAndPort> joinsWithLeft() {
+    return joinsWithLeft;
+  }
+
+  /** With those of members that have left, for the opposite reason. */
+  List<String> unlinked() {
+    return unlinked;
+  }
+
+  /** Whether the local member is leaving, or has left. */
+  boolean isLeaving() {
+    return leaving;
+  }
+
+  /** Whether all members are leaving or have left. A failed one may only be cut off. */
+  boolean isDissolved() {
+    return totals.staying() == 0;
   }
 
   List<ExportRule> exports() {

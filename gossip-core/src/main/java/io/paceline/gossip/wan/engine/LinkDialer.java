@@ -94,7 +94,7 @@ final class LinkDialer {
   }
 
   private List<Target> missingAtGateway() {
-    return Stream.concat(unlinkedInPool(), remote(routes.destinations().values())).toList();
+    return Stream.concat(unlinkedInPool(), remote(routes.linked())).toList();
   }
 
   /** The join addresses and the known gateways without a link, and those that they refer to. */
@@ -113,8 +113,7 @@ final class LinkDialer {
   }
 
   private Stream<Target> referredBy(Target target) {
-    Attempt attempt = attempts.get(target);
-    Hello response = attempt == null ? null : attempt.response;
+    Hello response = responseOf(target.address());
     return response == null || response.serving() || isOwn(response)
         ? Stream.empty()
         : unlinked(response.gateways());
@@ -135,12 +134,11 @@ final class LinkDialer {
   }
 
   private boolean isJoin(Target target) {
-    return !target.inPool() && state.pool.joins().contains(target.address());
+    return !target.inPool() && state.pool.joinsWithLeft().contains(target.address());
   }
 
   private boolean isJoined(HostAndPort join) {
-    Attempt attempt = attempts.get(new Target(join, false));
-    Hello response = attempt == null ? null : attempt.response;
+    Hello response = responseOf(join);
     if (response == null) {
       return false;
     }
@@ -156,6 +154,23 @@ final class LinkDialer {
   private boolean reaches(String datacenter) {
     return state.gatewayLinks.stream()
         .anyMatch(link -> !link.inPool && link.peer().datacenter().equals(datacenter));
+  }
+
+  /** See {@link WanMessage.PoolInfo#joined}. */
+  List<String> joined() {
+    List<String> names =
+        state.pool.joinsWithLeft().stream()
+            .map(this::responseOf)
+            .filter(response -> !isOwn(response))
+            .map(response -> response == null ? JoinGraph.UNRESOLVED : response.datacenter())
+            .distinct()
+            .toList();
+    return names.size() <= WanLimits.DATACENTERS ? names : List.of(JoinGraph.UNRESOLVED);
+  }
+
+  private @Nullable Hello responseOf(HostAndPort address) {
+    Attempt attempt = attempts.get(new Target(address, false));
+    return attempt == null ? null : attempt.response;
   }
 
   /** Whether a join address may lead to a datacenter: it is not the pool's own, nor refused. */

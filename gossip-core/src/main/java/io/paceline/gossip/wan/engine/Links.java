@@ -4,6 +4,7 @@ import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
 import io.paceline.gossip.wan.engine.WanMessage.Refusal;
+import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,11 @@ final class Links {
   }
 
   // Opening.
+
+  /** Call it when the join addresses, or their responses, may have changed. */
+  void updateJoined() {
+    state.joined = dialer.joined();
+  }
 
   void dial() {
     dialer.dial();
@@ -93,11 +99,18 @@ final class Links {
     }
     if (link.dialled) {
       dialer.onHello(link, hello);
+      updateJoined();
     } else {
       link.nonce = hello.nonce();
       greet(link);
     }
-    if (!isWanted(link, hello)) {
+    if (!link.inPool && hello.serving()) {
+      routes.onHello(hello.self());
+    }
+    if (!link.inPool && routes.isUnlinked(hello.self())) {
+      refuseUnlinked(
+          link, hello); // after the local hello, which tells the peer to forget this side
+    } else if (!isWanted(link, hello) || isObsolete(link, hello)) {
       boolean deadEnd =
           state.config.joinOnly()
               && !link.inPool
@@ -161,6 +174,42 @@ final class Links {
             + (state.alone ? " (" + state.pool.localName() + " has not found its peers yet)" : ""));
   }
 
+  private void refuseUnlinked(Link link, Hello peer) {
+    boolean here = state.pool.unlinked().contains(peer.datacenter());
+    String local = state.pool.datacenter();
+    refuse(
+        link,
+        peer,
+        "datacenter %s has unlinked %s"
+            .formatted(here ? local : peer.datacenter(), here ? peer.datacenter() : local));
+  }
+
+  /** Only the dialer judges: it has learned of the peer, and so knows how the two are connected. */
+  private boolean isObsolete(Link link, Hello peer) {
+    return link.dialled
+        && !link.inPool
+        && routes.destinations().containsKey(peer.datacenter())
+        && !routes.joinGraph().mayConnect(state.pool.datacenter(), peer.datacenter());
+  }
+
+  /** Closes the links that the configuration of either side no longer allows. */
+  void closeUnlinked() {
+    for (Link link : List.copyOf(state.gatewayLinks)) {
+      if (!link.inPool && state.pool.unlinked().contains(link.peer().datacenter())) {
+        link.send(routes.local()); // tells the peer to forget this side
+        refuseUnlinked(link, link.peer());
+      } else if (isObsolete(link, link.peer())) {
+        close(link, null);
+      }
+    }
+  }
+
+  /** Tells the other datacenters that this one has left. */
+  void sayGoodbye() {
+    Route goodbye = routes.local().withdrawn(0, true);
+    state.gatewayLinks.stream().filter(link -> !link.inPool).forEach(link -> link.send(goodbye));
+  }
+
   private void refuse(Link link, Hello peer, String reason) {
     state.problem(
         "refused the link to %s of %s: %s".formatted(peer.name(), peer.datacenter(), reason));
@@ -181,11 +230,15 @@ final class Links {
   /**
    * Closes the links to gateways that their pool has replaced, without waiting for a timeout. Only
    * a change counts, because the halves of a split pool disagree for long.
+   *
+   * @param source the gateway that says so. If it leaves, it may still have a goodbye to send
    */
-  void closeReplaced(List<Gateway> before, List<Gateway> after) {
+  void closeReplaced(long source, List<Gateway> before, List<Gateway> after) {
     for (Link link : List.copyOf(state.gatewayLinks)) {
       Predicate<Gateway> isPeer = gateway -> gateway.id() == link.peer().id();
-      if (before.stream().anyMatch(isPeer) && after.stream().noneMatch(isPeer)) {
+      if (link.peer().id() != source
+          && before.stream().anyMatch(isPeer)
+          && after.stream().noneMatch(isPeer)) {
         close(link, null);
       }
     }

@@ -47,13 +47,33 @@ final class Routes {
         List.of(localHop()),
         0,
         exports.ageNanos(),
-        new PoolInfo(state.poolId, pool.members(), pool.gateways(), state.alone));
+        false,
+        new PoolInfo(
+            state.poolId,
+            pool.members(),
+            pool.gateways(),
+            state.alone,
+            state.joined,
+            pool.unlinked()));
   }
 
   /** Whether a route is of a pool that cannot have its name, because another one has it. */
   boolean isRival(Route route) {
     Destination known = destinations.get(route.datacenter());
     return known != null && known.rejects(route.pool());
+  }
+
+  /** The datacenters that have not left, and are not unlinked. */
+  List<Destination> linked() {
+    return destinations.values().stream()
+        .filter(each -> !each.hasEnded() && !isUnlinked(each.route))
+        .toList();
+  }
+
+  /** Whether the local datacenter refuses this one, or the other way round. */
+  boolean isUnlinked(Route route) {
+    return state.pool.unlinked().contains(route.datacenter())
+        || route.pool().unlinked().contains(state.pool.datacenter());
   }
 
   /** Where to subscribe. A member always uses its gateway, which may have a stale copy. */
@@ -86,6 +106,7 @@ final class Routes {
         List.of(),
         0,
         WanLimits.AGE_NANOS,
+        destination.hasEnded(),
         pool.with(Math.min(pool.members(), 2), pool.gateways()));
   }
 
@@ -110,7 +131,12 @@ final class Routes {
       link.received.remove(name);
     }
     choose(name, state.nowNanos - route.ageNanos());
-    if (accepted && route.isWithdrawn() && destination(name).onWithdrawn(route)) {
+    Destination destination = destination(name);
+    boolean hadEnded = destination.hasEnded();
+    if (accepted && route.isWithdrawn() && destination.onWithdrawn(route)) {
+      if (state.serving && !hadEnded && destination.hasEnded()) {
+        state.out.info("datacenter " + name + " has left, or was unlinked");
+      }
       onChanged.run();
     }
   }
@@ -155,6 +181,15 @@ final class Routes {
 
   private boolean add(Route route) {
     if (destinations.size() >= WanLimits.DATACENTERS) {
+      if (route.ended()) {
+        return false;
+      }
+      destinations.values().stream()
+          .filter(Destination::hasEnded)
+          .findFirst()
+          .ifPresent(ended -> remove(ended.name()));
+    }
+    if (destinations.size() >= WanLimits.DATACENTERS) {
       state.limitReached("ignoring further datacenters: the limit is " + WanLimits.DATACENTERS);
       return false;
     }
@@ -182,9 +217,7 @@ final class Routes {
               + name
               + (best == null ? " is unreachable; its instances are stale" : " is reachable"));
     }
-    destination.link = best;
-    destination.route = route;
-    destination.lostNanos = contactNanos;
+    destination.follow(best, route, contactNanos);
     onChanged.run();
   }
 
@@ -236,11 +269,59 @@ final class Routes {
         path,
         route.roundTripNanos() + link.distanceNanos(),
         route.ageNanos(),
+        false,
         route.pool().with(route.pool().members(), destination(name).gatewaysAfter(route)));
   }
 
   private Hop localHop() {
     return new Hop(state.pool.localId(), state.pool.datacenter());
+  }
+
+  // Unlinking.
+
+  /** A hello is all that a gateway hears from a datacenter that it does not link to any more. */
+  void onHello(Route self) {
+    Destination known = destinations.get(self.datacenter());
+    if (known != null && !known.isReachable() && !known.isOnlyPart(self.pool())) {
+      known.route =
+          known.route.with(self.pool().with(self.pool().members(), known.gatewaysAfter(self)));
+    }
+  }
+
+  /** Where the join addresses of all known datacenters lead. */
+  JoinGraph joinGraph() {
+    JoinGraph graph = new JoinGraph();
+    graph.add(state.pool.datacenter(), state.joined, state.pool.unlinked());
+    destinations.forEach(
+        (name, each) -> graph.add(name, each.joined(), each.route.pool().unlinked()));
+    return graph;
+  }
+
+  /** Ends the unreachable datacenters that are not expected back. */
+  void onTick() {
+    for (Destination each : destinations.values()) {
+      each.noteUnlinked(isUnlinked(each.route));
+      String reason =
+          !state.serving || each.isReachable() || each.hasEnded() ? null : whyEnded(each);
+      if (reason != null) {
+        state.out.info("forgetting datacenter " + each.name() + ": " + reason);
+        each.end();
+        onChanged.run();
+      }
+    }
+  }
+
+  private @Nullable String whyEnded(Destination lost) {
+    if (lost.isJustUnlinked()) {
+      return "it is unlinked";
+    }
+    if (destinations.values().stream().anyMatch(lost::isRenamedTo)) {
+      return "its pool has another name now";
+    }
+    boolean informed = state.knowsDatacenters && !state.alone;
+    return informed && !joinGraph().mayConnect(state.pool.datacenter(), lost.name())
+        ? "no join address connects it any more"
+        : null;
   }
 
   /** Removes an unreachable datacenter, if it is known. */
@@ -256,7 +337,7 @@ final class Routes {
   private void forget(Link link, Destination destination) {
     Route last = link.announced.remove(destination.route.datacenter());
     if (last != null && !last.isWithdrawn()) {
-      link.send(last.withdrawn(state.since(destination.lostNanos)));
+      link.send(destination.withdrawn());
     }
   }
 
@@ -302,6 +383,8 @@ final class Routes {
   private static boolean isUrgent(Link link, Route last, Route route) {
     if (last.isWithdrawn() != route.isWithdrawn()
         || last.isStale() != route.isStale()
+        || last.ended() != route.ended()
+        || !last.pool().unlinked().equals(route.pool().unlinked())
         || last.pool().alone() != route.pool().alone()
         || last.pool().id() != route.pool().id()
         || differMuch(last.roundTripNanos(), route.roundTripNanos())) {
@@ -310,6 +393,7 @@ final class Routes {
     return link.peer().serving()
         && (!last.path().equals(route.path())
             || !last.pool().gateways().equals(route.pool().gateways())
+            || !last.pool().joined().equals(route.pool().joined())
             || differMuch(last.pool().members(), route.pool().members()));
   }
 

@@ -76,20 +76,26 @@ final class WanCodec {
     out.string(hello.name()).int64(hello.nonce()).bool(hello.serving());
     writeRoute(out, hello.self());
     writeNanos(out, hello.policy().staleNanos());
-    out.arrayHeader(hello.policy().order().size());
-    hello.policy().order().forEach(out::string);
+    writeNames(out, hello.policy().order());
   }
 
   private static void writeRoute(MsgpackWriter out, Route route) {
     writeHops(out.string(route.datacenter()), route.path());
     writeNanos(out, route.roundTripNanos());
     writeNanos(out, route.ageNanos());
-    writePool(out, route.pool());
+    writePool(out.bool(route.ended()), route.pool());
   }
 
   private static void writePool(MsgpackWriter out, PoolInfo pool) {
     writeGateways(out.int64(pool.id()).uint64(pool.members()), pool.gateways());
     out.bool(pool.alone());
+    writeNames(out, pool.joined());
+    writeNames(out, pool.unlinked());
+  }
+
+  private static void writeNames(MsgpackWriter out, List<String> names) {
+    out.arrayHeader(names.size());
+    names.forEach(out::string);
   }
 
   private static void writeUpdate(MsgpackWriter out, Update update) {
@@ -140,11 +146,7 @@ final class WanCodec {
   private static Hello hello(MsgpackReader in) throws WireFormatException {
     Hello hello =
         new Hello(
-            name(in),
-            in.int64(),
-            in.bool(),
-            route(in),
-            new FailoverPolicy(nanos(in), list(in, WanLimits.DATACENTERS, WanCodec::folded)));
+            name(in), in.int64(), in.bool(), route(in), new FailoverPolicy(nanos(in), names(in)));
     require(hello.self().path().size() == 1, "a hello needs a route of one hop");
     return hello;
   }
@@ -152,7 +154,12 @@ final class WanCodec {
   private static Route route(MsgpackReader in) throws WireFormatException {
     Route route =
         new Route(
-            folded(in), list(in, WanLimits.HOPS, WanCodec::hop), nanos(in), nanos(in), pool(in));
+            folded(in),
+            list(in, WanLimits.HOPS, WanCodec::hop),
+            nanos(in),
+            nanos(in),
+            in.bool(),
+            pool(in));
     require(
         route.isWithdrawn() || route.origin().datacenter().equals(route.datacenter()),
         "a route must end in its datacenter");
@@ -164,7 +171,13 @@ final class WanCodec {
         in.int64(),
         (int) in.uint(Integer.MAX_VALUE),
         list(in, WanLimits.LISTED_GATEWAYS, WanCodec::gateway),
-        in.bool());
+        in.bool(),
+        names(in),
+        names(in));
+  }
+
+  private static List<String> names(MsgpackReader in) throws WireFormatException {
+    return list(in, WanLimits.DATACENTERS, WanCodec::folded);
   }
 
   private static Gateway gateway(MsgpackReader in) throws WireFormatException {

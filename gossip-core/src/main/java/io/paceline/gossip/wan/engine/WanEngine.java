@@ -95,6 +95,7 @@ public final class WanEngine {
     links = new Links(state, routes, topics, this::onTopologyChanged);
     state.poolId = memory.poolId;
     routes.restore(memory.routes);
+    links.updateJoined();
     timers.at(nowNanos, this::onTick);
     if (pool.members() == 1) {
       state.alone = true;
@@ -245,7 +246,7 @@ public final class WanEngine {
       Route last = link.received.get(route.datacenter());
       routes.onRoute(link, route);
       if (last != null && !route.isStale() && route.datacenter().equals(link.peer().datacenter())) {
-        links.closeReplaced(last.pool().gateways(), route.pool().gateways());
+        links.closeReplaced(link.peer().id(), last.pool().gateways(), route.pool().gateways());
       }
     } else if (!route.isWithdrawn() && links.isConflict(route.origin())) {
       links.refuseConflict(link, link.peer());
@@ -288,11 +289,12 @@ public final class WanEngine {
     if (state.alone && before.members() == 1 && pool.members() > 1) {
       timers.at(state.nowNanos + WARM_UP_NANOS, now -> onPoolKnown());
     }
-    if (!pool.exports().equals(before.exports())) {
+    links.updateJoined();
+    if (!pool.exports().equals(before.exports()) || !pool.unlinked().equals(before.unlinked())) {
       exports.onPatternsChanged();
     }
     updateRole();
-    links.closeReplaced(before.gateways(), pool.gateways());
+    links.closeReplaced(pool.localId(), before.gateways(), pool.gateways());
     onTopologyChanged();
   }
 
@@ -307,7 +309,15 @@ public final class WanEngine {
   }
 
   private void updateRole() {
-    boolean serving = ready && state.pool.isElected(state.pool.localId());
+    LanPool pool = state.pool;
+    if (state.serving && pool.isDissolved()) {
+      links.sayGoodbye();
+    }
+    // A gateway serves while it leaves: its peers may be leaving, too, and the last says goodbye.
+    boolean serving =
+        pool.isLeaving()
+            ? state.serving && !pool.isDissolved()
+            : ready && pool.isElected(pool.localId());
     if (serving != state.serving) {
       state.serving = false; // the routes that are lost now are not worth a log line
       links.closeAll();
@@ -328,6 +338,7 @@ public final class WanEngine {
   }
 
   private void onRound() {
+    links.closeUnlinked();
     roundScheduled = false;
     topics.routeAll();
     state.gatewayLinks.forEach(link -> routes.announce(link, false));
@@ -349,6 +360,7 @@ public final class WanEngine {
   private void onTick(long nowNanos) {
     timers.at(nowNanos + WanLimits.TICK_NANOS, this::onTick);
     links.onTick();
+    routes.onTick();
     topics.onTick();
     imports.onTick();
     if (!state.knowsDatacenters && hasFoundDatacenters()) {

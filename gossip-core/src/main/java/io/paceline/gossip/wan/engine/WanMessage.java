@@ -50,8 +50,15 @@ sealed interface WanMessage {
    * @param path from the sender to a gateway of that datacenter; empty withdraws the route
    * @param ageNanos how long the origin's catalog has not been current; in a withdrawal, the time
    *     since the last contact
+   * @param ended in a withdrawal: the datacenter was not cut off, but has left or was unlinked
    */
-  record Route(String datacenter, List<Hop> path, long roundTripNanos, long ageNanos, PoolInfo pool)
+  record Route(
+      String datacenter,
+      List<Hop> path,
+      long roundTripNanos,
+      long ageNanos,
+      boolean ended,
+      PoolInfo pool)
       implements WanMessage {
     boolean isWithdrawn() {
       return path.isEmpty();
@@ -61,8 +68,12 @@ sealed interface WanMessage {
       return isWithdrawn() || ageNanos > 0;
     }
 
-    Route withdrawn(long sinceNanos) {
-      return new Route(datacenter, List.of(), roundTripNanos, sinceNanos, pool);
+    Route withdrawn(long sinceNanos, boolean hasEnded) {
+      return new Route(datacenter, List.of(), roundTripNanos, sinceNanos, hasEnded, pool);
+    }
+
+    Route with(PoolInfo described) {
+      return new Route(datacenter, path, roundTripNanos, ageNanos, ended, described);
     }
 
     boolean passes(long gateway) {
@@ -115,8 +126,16 @@ sealed interface WanMessage {
    *
    * @param id the lowest id that a member of the pool has proposed; see {@link WanMemory}
    * @param alone whether the gateway has just started, and may not have found its pool yet
+   * @param joined the datacenters that its join addresses lead to, or {@link JoinGraph#UNRESOLVED}
+   * @param unlinked the datacenters that it refuses
    */
-  record PoolInfo(long id, int members, List<Gateway> gateways, boolean alone) {
+  record PoolInfo(
+      long id,
+      int members,
+      List<Gateway> gateways,
+      boolean alone,
+      List<String> joined,
+      List<String> unlinked) {
     /** A pool that has lost its id with all its members is recognized by a gateway. */
     boolean isSamePool(PoolInfo other) {
       return id == other.id
@@ -124,7 +143,7 @@ sealed interface WanMessage {
     }
 
     PoolInfo with(int memberCount, List<Gateway> listed) {
-      return new PoolInfo(id, memberCount, listed, alone);
+      return new PoolInfo(id, memberCount, listed, alone, joined, unlinked);
     }
   }
 

@@ -31,6 +31,9 @@ final class WanState {
   LanPool pool;
   FailoverPolicy policy;
 
+  /** See {@link WanMessage.PoolInfo#joined}. */
+  List<String> joined = List.of(JoinGraph.UNRESOLVED);
+
   /** See {@link WanMessage.PoolInfo#id}. */
   long poolId;
 

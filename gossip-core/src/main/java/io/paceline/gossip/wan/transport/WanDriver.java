@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
 public final class WanDriver implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WanDriver.class);
 
+  private static final long DRAIN_MILLIS = 1_000;
+
   private final EventLoop loop;
   private final Faults faults;
   private final WanTransport transport;
@@ -152,6 +154,11 @@ public final class WanDriver implements Executor, AutoCloseable {
    */
   @Override
   public void close() {
+    try {
+      loop.submit(() -> {}).awaitUninterruptibly(DRAIN_MILLIS); // a goodbye may be due
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the node is already closed");
+    }
     closed = true;
     Channel bound = server;
     if (bound != null && bound.isOpen()) {

@@ -59,7 +59,13 @@ final class GatewayFixture implements WanOutbox {
 
   static Route route(String datacenter, List<Hop> path) {
     long poolId = Integer.toUnsignedLong(datacenter.hashCode());
-    return new Route(datacenter, path, 0, 0, new PoolInfo(poolId, 1, List.of(), false));
+    return new Route(
+        datacenter,
+        path,
+        0,
+        0,
+        false,
+        new PoolInfo(poolId, 1, List.of(), false, List.of("east"), List.of()));
   }
 
   void advance(Duration time) {

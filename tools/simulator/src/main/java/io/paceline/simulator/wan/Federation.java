@@ -7,6 +7,7 @@ import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.wan.WanConfig;
 import io.paceline.simulator.Checker;
 import io.paceline.simulator.InvariantViolation;
 import io.paceline.simulator.SeededRandom;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +115,14 @@ final class Federation {
       member.onCatalog(node.catalog()); // a pool of one has joined
     } else {
       node.command(new Command.Join(seeds));
+    }
+  }
+
+  /** Gives a running member other settings, as a restart does that peers do not notice. */
+  void reconfigure(WanMember member, UnaryOperator<WanConfig.Builder> change) {
+    member.config = change.apply(member.config.toBuilder()).build();
+    if (member.isRunning()) {
+      node(member).command(new Command.SetTags(member.tags()));
     }
   }
 

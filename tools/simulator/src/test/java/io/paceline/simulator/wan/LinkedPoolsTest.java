@@ -17,6 +17,7 @@ import io.paceline.simulator.check.NoFalseFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The promises of docs/datacenters.md, in virtual time. */
@@ -34,8 +35,7 @@ final class LinkedPoolsTest {
     WanMember noGateway = members(WEST, false).get(0);
     pool(EAST, config -> config);
     WanMember joiner = members(EAST, false).get(0);
-    joiner.config = joiner.config.toBuilder().join(List.of(noGateway.host)).build();
-    federation.node(joiner).command(new Command.SetTags(joiner.tags()));
+    federation.reconfigure(joiner, config -> config.join(List.of(noGateway.host)));
     pool(FAR, joining(WEST));
 
     assertThat(plain(EAST).datacenters())
@@ -409,6 +409,149 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void removing_the_only_join_address_unlinks_a_datacenter_from_all_others() {
+    link();
+    pool(FAR, joining(WEST));
+    run(30);
+
+    federation
+        .members(EAST)
+        .forEach(member -> federation.reconfigure(member, config -> config.join(List.of())));
+    run(10);
+    assertLinked(EAST);
+    assertLinked(WEST, FAR);
+    assertLinked(FAR, WEST);
+
+    restart(EAST, false);
+    assertLinked(EAST);
+  }
+
+  @Test
+  void a_pool_that_restarts_without_its_join_address_is_not_dialled_back() {
+    link();
+    federation.members(EAST).forEach(member -> federation.crash(member, true));
+    federation
+        .members(EAST)
+        .forEach(member -> federation.reconfigure(member, config -> config.join(List.of())));
+    federation.members(EAST).forEach(member -> member.stored = List.of());
+    federation.members(EAST).forEach(federation::start);
+    run(15);
+
+    assertLinked(EAST);
+    assertLinked(WEST);
+  }
+
+  @Test
+  void the_leave_of_the_member_with_the_join_address_unlinks_nothing() {
+    pool(WEST, config -> config);
+    register(web("a"));
+    pool(EAST, config -> config);
+    WanMember joiner = members(EAST, false).get(0);
+    federation.reconfigure(joiner, joining(WEST));
+    run(10);
+    requireImported("a");
+
+    federation.node(joiner).command(new Command.Leave());
+    run(30);
+    assertLinked(EAST, WEST);
+  }
+
+  @Test
+  void one_side_unlinks_a_datacenter_also_through_a_third_until_that_is_undone() {
+    link();
+    pool(FAR, joining(WEST));
+    federation.reconfigure(plain(FAR), joining(EAST));
+
+    federation.reconfigure(plain(WEST), config -> config.unlink(List.of("EAST")));
+    run(15);
+    restart(EAST, false);
+    assertLinked(WEST, FAR);
+    assertLinked(EAST, FAR);
+    assertLinked(FAR, WEST, EAST);
+    assertThat(members(WEST, true).stream().flatMap(gateway -> gateway.status().links().stream()))
+        .noneMatch(link -> link.datacenter().equals("east"));
+
+    federation.reconfigure(plain(WEST), config -> config.unlink(List.of()));
+    run(10);
+    assertThat(imported()).containsExactly("a");
+  }
+
+  @Test
+  void an_unlinked_datacenter_leaves_all_others_if_no_other_join_address_connects_it() {
+    link();
+    pool(FAR, joining(WEST));
+    run(30);
+    federation.reconfigure(plain(WEST), config -> config.unlink(List.of("east")));
+    run(10);
+
+    assertLinked(EAST);
+    assertLinked(WEST, FAR);
+    assertLinked(FAR, WEST);
+  }
+
+  @Test
+  void a_destroyed_datacenter_that_one_side_unlinks_is_forgotten_by_all() {
+    link();
+    pool(FAR, joining(WEST));
+    federation.members(FAR).forEach(member -> federation.crash(member, false));
+    run(60);
+    assertThat(view(FAR).freshness().isStale()).isTrue();
+
+    federation.reconfigure(plain(WEST), config -> config.unlink(List.of("far")));
+    run(5);
+    federation.reconfigure(plain(WEST), config -> config.unlink(List.of()));
+    restart(EAST, true);
+    assertLinked(EAST, WEST);
+    assertLinked(WEST, EAST);
+  }
+
+  @Test
+  void a_pool_whose_members_leave_says_goodbye_also_to_a_datacenter_that_is_cut_off() {
+    link();
+    pool(FAR, joining(WEST));
+    Runnable repair = federation.network.cut(EAST::has, member -> true);
+    run(10);
+
+    federation.members(FAR).forEach(member -> federation.node(member).command(new Command.Leave()));
+    run(5);
+    assertLinked(WEST, EAST);
+
+    repair.run();
+    run(10);
+    assertLinked(EAST, WEST);
+  }
+
+  @Test
+  void a_gateway_that_leaves_while_it_is_cut_off_from_its_pool_says_no_goodbye() {
+    link();
+    WanMember gateway = members(WEST, true).get(0);
+    cutFromItsPool(gateway);
+    federation.network.cut(member -> WEST.has(member) && !member.equals(gateway), EAST::has);
+    run(60);
+
+    federation.node(gateway).command(new Command.Leave());
+    run(20);
+    assertThat(imported()).containsExactly("a");
+  }
+
+  @Test
+  void a_pool_that_restarts_under_another_name_loses_the_old_one() {
+    pool(WEST, config -> config);
+    pool(EAST, joining(WEST));
+    List<WanMember> old = federation.members(WEST);
+    old.forEach(member -> federation.crash(member, true));
+    Site renamed = new Site("renamed", 40);
+    for (WanMember member : federation.addPool(renamed, 2)) {
+      member.config = WanConfig.builder().join(List.of(members(EAST, true).get(0).host)).build();
+      member.stored = old.get(0).stored;
+      federation.start(member);
+    }
+    run(10);
+
+    assertLinked(EAST, renamed);
+  }
+
+  @Test
   void a_join_address_in_the_own_pool_is_no_conflict() {
     pool(
         WEST,
@@ -433,6 +576,17 @@ final class LinkedPoolsTest {
     pool.forEach(member -> member.stored = withData ? member.stored : List.of());
     pool.forEach(federation::start);
     run(15);
+  }
+
+  private void assertLinked(Site site, Site... others) {
+    for (WanMember member : federation.members(site)) {
+      if (!federation.node(member).isLeaveRequested()) {
+        assertThat(member.datacenters())
+            .as(member.name)
+            .extracting(RemoteDatacenter::name)
+            .containsExactlyInAnyOrderElementsOf(Stream.of(others).map(Site::datacenter).toList());
+      }
+    }
   }
 
   /** From now on, after every change. */
