@@ -99,11 +99,13 @@ public final class LanPool {
       return value == null ? values : values.plus(value, sign);
     }
 
-    /** All gateways must export the same, so candidates with an external source exclude others. */
     List<Candidate> elect() {
-      SortedTree<Long, Candidate> byId =
-          electableExternal.size() > 0 ? electableExternal : electable;
-      return byId.values().stream().limit(WanLimits.GATEWAYS).toList();
+      return eligible().values().stream().limit(WanLimits.GATEWAYS).toList();
+    }
+
+    /** All gateways must export the same, so candidates with an external source exclude others. */
+    SortedTree<Long, Candidate> eligible() {
+      return electableExternal.size() > 0 ? electableExternal : electable;
     }
   }
 
@@ -273,6 +275,11 @@ public final class LanPool {
 
   boolean isElected(long id) {
     return elected.stream().anyMatch(candidate -> candidate.gateway().id() == id);
+  }
+
+  /** Whether the local member could be elected, and is not. */
+  boolean isStandby() {
+    return totals.eligible().get(localId) != null && !isElected(localId);
   }
 
   /** Whether this is a candidate of the pool, in any status. */

@@ -5,22 +5,26 @@ import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.hash.StableHash;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which addresses to dial, and when. A member keeps one link, to a gateway of its pool. A
- * gateway keeps one to each join address and to each gateway that it has learned of.
+ * gateway keeps one to each join address and to each gateway that it has learned of. A {@link
+ * Standby} probes those of missing datacenters.
  */
 final class LinkDialer {
   private static final long BACKOFF_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+  /** All candidates of a pool may be probing. */
+  private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** For a join address in the local pool; its name may resolve differently later. */
   private static final long OWN_POOL_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -41,12 +45,14 @@ final class LinkDialer {
 
   private final WanState state;
   private final Routes routes;
+  private final Standby standby;
   private final Function<Target, Link> connect;
   private final Map<Target, Attempt> attempts = new LinkedHashMap<>();
 
-  LinkDialer(WanState state, Routes routes, Function<Target, Link> connect) {
+  LinkDialer(WanState state, Routes routes, Standby standby, Function<Target, Link> connect) {
     this.state = state;
     this.routes = routes;
+    this.standby = standby;
     this.connect = connect;
   }
 
@@ -64,26 +70,43 @@ final class LinkDialer {
       Attempt attempt = attempts.computeIfAbsent(target, key -> new Attempt());
       boolean due =
           attempt.backoffNanos == 0 || state.since(attempt.startedNanos) >= attempt.backoffNanos;
-      if (due && attempt.link == null && (state.serving || !isDialling())) {
+      if (due
+          && attempt.link == null
+          && (state.serving || !target.inPool() || !isDiallingInPool())) {
         long doubled = Math.min(BACKOFF_NANOS_MAX, 2 * attempt.backoffNanos + WanLimits.TICK_NANOS);
-        attempt.backoffNanos = state.random.nextLong(doubled / 2, doubled);
+        long longest = state.serving || target.inPool() ? doubled : PROBE_NANOS;
+        attempt.backoffNanos = state.random.nextLong(longest / 2, longest);
         attempt.startedNanos = state.nowNanos;
         attempt.link = connect.apply(target);
       }
     }
   }
 
-  private boolean isDialling() {
-    return attempts.values().stream().anyMatch(attempt -> attempt.link != null);
+  void resetBackoff() {
+    attempts.values().forEach(attempt -> attempt.backoffNanos = 0);
+  }
+
+  private boolean isDiallingInPool() {
+    return attempts.entrySet().stream()
+        .anyMatch(each -> each.getKey().inPool() && each.getValue().link != null);
   }
 
   /**
    * The gateway that was not tried for longest comes first; a hash spreads the members at first.
    */
   private List<Target> missingAtMember() {
-    return unlinkedInPool()
-        .sorted(Comparator.comparingLong(this::sinceAttempt).reversed())
-        .toList();
+    Stream<Target> gateways =
+        unlinkedInPool().sorted(Comparator.comparingLong(this::sinceAttempt).reversed());
+    return Stream.concat(gateways, standby.isProbing() ? probes() : Stream.empty()).toList();
+  }
+
+  private Stream<Target> probes() {
+    return remote(
+        join -> {
+          Hello response = responseOf(join);
+          return response == null || standby.isMissing(response.datacenter());
+        },
+        each -> standby.isMissing(each.name()));
   }
 
   private long sinceAttempt(Target target) {
@@ -94,20 +117,20 @@ final class LinkDialer {
   }
 
   private List<Target> missingAtGateway() {
-    return Stream.concat(unlinkedInPool(), remote(routes.linked())).toList();
+    return Stream.concat(unlinkedInPool(), remote(join -> !isJoined(join), each -> true)).toList();
   }
 
   /** The join addresses and the known gateways without a link, and those that they refer to. */
-  private Stream<Target> remote(Collection<Destination> destinations) {
+  private Stream<Target> remote(Predicate<HostAndPort> joinWanted, Predicate<Destination> wanted) {
     Stream<Target> joins =
-        state.pool.joins().stream()
-            .filter(join -> !isJoined(join))
-            .map(join -> new Target(join, false));
+        state.pool.joins().stream().filter(joinWanted).map(join -> new Target(join, false));
     if (state.config.joinOnly()) {
       return joins;
     }
     Stream<Target> known =
-        destinations.stream().flatMap(each -> unlinked(each.route.pool().gateways()));
+        routes.linked().stream()
+            .filter(wanted)
+            .flatMap(each -> unlinked(each.route.pool().gateways()));
     return Stream.concat(joins, known)
         .flatMap(target -> Stream.concat(Stream.of(target), referredBy(target)));
   }
@@ -226,6 +249,9 @@ final class LinkDialer {
 
   /** A learned address may be behind a firewall. That matters only if there is no other route. */
   private boolean isNeeded(Target target, Attempt attempt) {
+    if (!state.serving && !target.inPool()) {
+      return false; // the gateways report it
+    }
     if (isJoin(target)) {
       return attempt.response == null || !reaches(attempt.response.datacenter());
     }

@@ -19,16 +19,18 @@ final class Links {
   private final WanState state;
   private final Routes routes;
   private final Topics topics;
+  private final Standby standby;
   private final Runnable onTopologyChanged;
   private final LinkDialer dialer;
   private final Map<WanStream, Link> links = new LinkedHashMap<>();
 
-  Links(WanState state, Routes routes, Topics topics, Runnable onTopologyChanged) {
+  Links(WanState state, Routes routes, Topics topics, Standby standby, Runnable onTopologyChanged) {
     this.state = state;
     this.routes = routes;
     this.topics = topics;
+    this.standby = standby;
     this.onTopologyChanged = onTopologyChanged;
-    this.dialer = new LinkDialer(state, routes, this::connect);
+    this.dialer = new LinkDialer(state, routes, standby, this::connect);
   }
 
   @Nullable Link of(WanStream stream) {
@@ -40,6 +42,11 @@ final class Links {
   /** Call it when the join addresses, or their responses, may have changed. */
   void updateJoined() {
     state.joined = dialer.joined();
+  }
+
+  /** Ends all backoff, for a new role. */
+  void dialAgain() {
+    dialer.resetBackoff();
   }
 
   void dial() {
@@ -110,11 +117,13 @@ final class Links {
     if (!link.inPool && routes.isUnlinked(hello.self())) {
       refuseUnlinked(
           link, hello); // after the local hello, which tells the peer to forget this side
-    } else if (!isWanted(link, hello) || isObsolete(link, hello)) {
-      boolean deadEnd =
-          state.config.joinOnly()
-              && !link.inPool
-              && hello.gateways().stream().noneMatch(each -> each.id() == hello.id());
+    } else if (isObsolete(link, hello)) {
+      close(link, null);
+    } else if (!isWanted(link, hello)) {
+      if (!link.inPool) {
+        standby.onHello(hello);
+      }
+      boolean deadEnd = state.config.joinOnly() && !link.inPool && !hello.isElected();
       close(link, deadEnd ? "it is no gateway, and only join addresses are dialled" : null);
     } else if (hello.serving()) {
       openToGateway(link, hello);

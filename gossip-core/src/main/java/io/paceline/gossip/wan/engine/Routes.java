@@ -166,7 +166,7 @@ final class Routes {
         + "\"; rename one of them, or join them into one pool";
   }
 
-  private boolean isUsable(Route route) {
+  boolean isUsable(Route route) {
     Destination known = destinations.get(route.datacenter());
     return !route.isWithdrawn()
         && !route.passes(state.pool.localId())

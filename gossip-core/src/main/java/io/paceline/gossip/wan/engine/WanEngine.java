@@ -36,9 +36,10 @@ import org.jspecify.annotations.Nullable;
  *    pool's key       TLS                  TLS
  * </pre>
  *
- * {@link LanPool} elects the gateways, {@link Links} connects them, and {@link Routes} finds a link
- * for each datacenter. Subscriptions travel to the right, and each {@link Topic} passes changes to
- * the left, from {@link Exports} to {@link Imports}.
+ * {@link LanPool} elects the gateways, {@link Standby} adds one if necessary, {@link Links}
+ * connects them, and {@link Routes} finds a link for each datacenter. Subscriptions travel to the
+ * right, and each {@link Topic} passes changes to the left, from {@link Exports} to {@link
+ * Imports}.
  */
 public final class WanEngine {
   /** The freshness of what is about to arrive, so that a query may wait for it. */
@@ -67,6 +68,7 @@ public final class WanEngine {
   private final Exports exports;
   private final Topics topics;
   private final Imports imports;
+  private final Standby standby;
   private final Links links;
   private final DeadlineQueue timers = new DeadlineQueue();
 
@@ -74,7 +76,7 @@ public final class WanEngine {
   private long startedNanos;
   private long servingSinceNanos;
   private boolean hasCatalog;
-  private boolean ready;
+
   private boolean roundScheduled;
 
   /** An engine whose first deadline is due now. */
@@ -92,7 +94,8 @@ public final class WanEngine {
     routes = new Routes(state, exports, this::onTopologyChanged);
     topics = new Topics(state, routes, exports);
     imports = new Imports(state, routes, topics);
-    links = new Links(state, routes, topics, this::onTopologyChanged);
+    standby = new Standby(state, routes);
+    links = new Links(state, routes, topics, standby, this::onTopologyChanged);
     state.poolId = memory.poolId;
     routes.restore(memory.routes);
     links.updateJoined();
@@ -304,7 +307,7 @@ public final class WanEngine {
   }
 
   private void onReady() {
-    ready = true;
+    state.ready = true;
     updateRole();
   }
 
@@ -317,14 +320,20 @@ public final class WanEngine {
     boolean serving =
         pool.isLeaving()
             ? state.serving && !pool.isDissolved()
-            : ready && pool.isElected(pool.localId());
+            : state.ready && (pool.isElected(pool.localId()) || standby.isActive());
     if (serving != state.serving) {
       state.serving = false; // the routes that are lost now are not worth a log line
       links.closeAll();
       state.serving = serving;
+      links.dialAgain();
       servingSinceNanos = state.nowNanos;
       state.out.info(
-          (serving ? "now" : "no longer") + " a gateway of datacenter " + state.pool.datacenter());
+          (serving ? "now" : "no longer")
+              + " a gateway of datacenter "
+              + pool.datacenter()
+              + (standby.isActive()
+                  ? ": it reaches a datacenter that the elected gateways do not"
+                  : ""));
       onTopologyChanged();
     }
   }
@@ -360,6 +369,8 @@ public final class WanEngine {
   private void onTick(long nowNanos) {
     timers.at(nowNanos + WanLimits.TICK_NANOS, this::onTick);
     links.onTick();
+    standby.onTick();
+    updateRole();
     routes.onTick();
     topics.onTick();
     imports.onTick();

@@ -28,6 +28,10 @@ sealed interface WanMessage {
     List<Gateway> gateways() {
       return self.pool().gateways();
     }
+
+    boolean isElected() {
+      return gateways().stream().anyMatch(gateway -> gateway.id() == id());
+    }
   }
 
   /** The sender's {@link PoolInfo#id} has changed since its hello. Within a pool only. */

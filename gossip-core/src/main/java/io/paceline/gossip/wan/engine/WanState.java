@@ -37,7 +37,10 @@ final class WanState {
   /** See {@link WanMessage.PoolInfo#id}. */
   long poolId;
 
-  /** Whether the local member is elected and ready. */
+  /** Whether the local member is a candidate, and has had its catalog for long enough. */
+  boolean ready;
+
+  /** Whether the local member is ready, and elected or needed as a {@link Standby}. */
   boolean serving;
 
   /** Whether the local member has just started, and may not have found its pool yet. */

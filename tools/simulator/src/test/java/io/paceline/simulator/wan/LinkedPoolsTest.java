@@ -552,6 +552,37 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void another_candidate_serves_while_the_elected_gateways_cannot_link() {
+    link();
+    List<WanMember> elected = members(WEST, true);
+    Runnable repair = federation.network.cut(elected::contains, EAST::has);
+    register(web("b"));
+    run(70);
+    assertThat(imported()).containsExactly("a", "b");
+    assertThat(plain(WEST).view(EAST).orElseThrow().freshness().isCurrent()).isTrue();
+    assertThat(members(WEST, true)).hasSize(3);
+
+    requireImported("a");
+    repair.run();
+    run(30);
+    assertThat(members(WEST, true)).isEqualTo(elected);
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void the_heal_of_a_whole_datacenter_adds_no_gateway() {
+    link();
+    Runnable repair = federation.network.cut(WEST::has, EAST::has);
+    run(60);
+    repair.run();
+
+    for (int second = 0; second < 30; second++) {
+      run(1);
+      assertThat(members(WEST, true)).hasSize(2);
+    }
+  }
+
+  @Test
   void a_join_address_in_the_own_pool_is_no_conflict() {
     pool(
         WEST,

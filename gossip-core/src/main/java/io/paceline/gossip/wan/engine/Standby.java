@@ -1,0 +1,108 @@
+package io.paceline.gossip.wan.engine;
+
+import io.paceline.gossip.wan.engine.WanMessage.Hello;
+import io.paceline.gossip.wan.engine.WanMessage.Hop;
+import io.paceline.gossip.wan.engine.WanMessage.Route;
+import io.paceline.gossip.wan.limits.WanLimits;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when a candidate that is not elected serves as a further gateway (ADR 75): while it can
+ * reach a datacenter that the elected ones cannot. It finds that out by exchanging hellos.
+ */
+final class Standby {
+  /** A failed gateway is replaced within this time, so candidates do not probe earlier. */
+  private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** From the first contact. After a heal, the elected gateways link again within this time. */
+  private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+  private static final long CONTACT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  private static final long UNNEEDED_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private final WanState state;
+  private final Routes routes;
+
+  /** The first recent contact with each missing datacenter. */
+  private final Map<String, Long> contactNanos = new TreeMap<>();
+
+  private long ineligibleNanos;
+  private long neededNanos;
+  private boolean active;
+
+  Standby(WanState state, Routes routes) {
+    this.state = state;
+    this.routes = routes;
+    this.ineligibleNanos = state.nowNanos;
+  }
+
+  /** Whether the local member should serve. */
+  boolean isActive() {
+    return active;
+  }
+
+  /** Whether the local member tries to reach the missing datacenters. */
+  boolean isProbing() {
+    return !active && isEligible() && state.since(ineligibleNanos) >= MISSED_NANOS;
+  }
+
+  /** Whether the pool should have a route to a datacenter, and has had none for a while. */
+  boolean isMissing(String datacenter) {
+    Destination known = routes.destinations().get(datacenter);
+    return !datacenter.equals(state.pool.datacenter())
+        && (known == null
+            || (!known.isReachable() && state.since(known.lostNanos) >= MISSED_NANOS));
+  }
+
+  /** A candidate of another datacenter has sent a hello, and is not refused. */
+  void onHello(Hello hello) {
+    boolean warmingUp = !hello.serving() && hello.isElected();
+    if (isProbing()
+        && !warmingUp
+        && isMissing(hello.datacenter())
+        && routes.isUsable(hello.self())
+        && (contactNanos.size() < WanLimits.DATACENTERS
+            || contactNanos.containsKey(hello.datacenter()))) {
+      long firstNanos = contactNanos.computeIfAbsent(hello.datacenter(), name -> state.nowNanos);
+      active = state.since(firstNanos) >= CONFIRM_NANOS;
+      neededNanos = state.nowNanos;
+    }
+  }
+
+  void onTick() {
+    contactNanos
+        .entrySet()
+        .removeIf(
+            each -> !isMissing(each.getKey()) || state.since(each.getValue()) > CONTACT_NANOS_MAX);
+    if (!isEligible()) {
+      ineligibleNanos = state.nowNanos;
+    }
+    if (active && routes.linked().stream().anyMatch(this::dependsOnThisGateway)) {
+      neededNanos = state.nowNanos;
+    }
+    active &= isEligible() && state.since(neededNanos) < UNNEEDED_NANOS;
+  }
+
+  private boolean isEligible() {
+    return state.ready && state.pool.isStandby();
+  }
+
+  private boolean dependsOnThisGateway(Destination destination) {
+    return destination.link != null
+        && !destination.link.inPool
+        && state.gatewayLinks.stream()
+            .filter(link -> link.inPool)
+            .map(link -> link.received.get(destination.name()))
+            .noneMatch(route -> route != null && outranksThisGateway(route));
+  }
+
+  /** Of two standbys that both serve, the one with the lower id stays. */
+  private boolean outranksThisGateway(Route route) {
+    return route.path().stream()
+        .filter(hop -> hop.datacenter().equals(state.pool.datacenter()))
+        .map(Hop::id)
+        .allMatch(id -> state.pool.isElected(id) || id < state.pool.localId());
+  }
+}
