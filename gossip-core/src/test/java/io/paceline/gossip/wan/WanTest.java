@@ -282,6 +282,24 @@ final class WanTest {
   }
 
   @Test
+  void a_candidate_remembers_the_datacenters_in_its_data_directory(@TempDir Path dir)
+      throws Exception {
+    GossipNode west = start(member("west", "w").wan(candidate().build()));
+    GossipConfig.Builder config =
+        member("east", "e").dataDirectory(dir).wan(candidate().join(at(west)).build());
+    GossipNode east = start(config);
+    await(() -> !east.wan().datacenters().isEmpty() && !west.wan().datacenters().isEmpty());
+    west.shutdown();
+    await(() -> dir.resolve("datacenters").toFile().length() > 60); // more than the pool's id
+    east.shutdown();
+
+    GossipNode again = start(config);
+
+    await(() -> again.catalog().snapshot().remote("west").isPresent());
+    assertThat(again.catalog().lookup("web").isUnknown()).isTrue();
+  }
+
+  @Test
   void a_node_without_gateways_is_idle() throws Exception {
     GossipNode node = start(member("West", "w"));
 

@@ -25,11 +25,12 @@ class WanOptionsTest {
     WanConfig config =
         settings(
             "192.0.2.1",
-            "--export web,tag:public --import db --wan-failover dc3,dc2 --wan-stale-time 1h");
+            "--export web,tag:public --import db --wan-failover dc3,dc2 --wan-stale-time 1h --wan-unlink Old");
 
     assertThat(config.exports()).containsExactly("web", "tag:public");
     assertThat(config.imports()).containsExactly("db");
     assertThat(config.failoverOrder()).containsExactly("dc3", "dc2");
+    assertThat(config.unlink()).containsExactly("old");
     assertThat(config.staleTime()).contains(Duration.ofHours(1));
     assertThat(config.isCandidate()).isFalse();
   }

@@ -205,9 +205,10 @@ final class Links {
   void closeUnlinked() {
     for (Link link : List.copyOf(state.gatewayLinks)) {
       if (!link.inPool && state.pool.unlinked().contains(link.peer().datacenter())) {
-        link.send(routes.local()); // tells the peer to forget this side
+        link.send(routes.local()); // tells the peer why to forget this side
         refuseUnlinked(link, link.peer());
       } else if (isObsolete(link, link.peer())) {
+        link.send(routes.local());
         close(link, null);
       }
     }

@@ -427,6 +427,19 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void a_hub_that_dials_nothing_forgets_a_spoke_whose_join_address_is_removed() {
+    pool(WEST, config -> config.joinOnly(true));
+    pool(EAST, joining(WEST));
+    run(50);
+
+    federation
+        .members(EAST)
+        .forEach(member -> federation.reconfigure(member, config -> config.join(List.of())));
+    run(5);
+    assertLinked(WEST);
+  }
+
+  @Test
   void a_pool_that_restarts_without_its_join_address_is_not_dialled_back() {
     link();
     federation.members(EAST).forEach(member -> federation.crash(member, true));
