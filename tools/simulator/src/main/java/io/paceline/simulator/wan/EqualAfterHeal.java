@@ -28,10 +28,10 @@ final class EqualAfterHeal implements WanChecker {
   }
 
   Optional<InvariantViolation> difference() {
-    for (Site site : federation.sites()) {
+    for (Site site : federation.linkedSites()) {
       List<String> truth =
           text(federation.registered(site).filter(each -> exported.contains(each.service())));
-      for (WanMember member : federation.members()) {
+      for (WanMember member : federation.linkedMembers()) {
         Optional<List<String>> shown = shown(member, site);
         if (!shown.equals(Optional.of(truth))) {
           return Optional.of(

@@ -31,6 +31,8 @@ final class Federation {
   private final Map<VirtualNode, WanMember> members = new LinkedHashMap<>();
   private final List<WanChecker> checkers = new ArrayList<>();
 
+  private final List<Site> linked = new ArrayList<>();
+
   /** The node whose tags are not set yet. */
   private @Nullable VirtualNode starting;
 
@@ -43,6 +45,14 @@ final class Federation {
           @Override
           public void onSettled(VirtualNode node) {
             feed(node);
+          }
+
+          @Override
+          public void onStopping(VirtualNode node) {
+            if (node.hasLeft()) { // the process ends after its leave
+              member(node).stop();
+              network.onStopped(member(node));
+            }
           }
         });
   }
@@ -57,6 +67,9 @@ final class Federation {
   WanMember add(Site site, VirtualNode node) {
     WanMember member =
         new WanMember(this, site, node.name(), node.address().host(), node::localNanos);
+    if (members(site).isEmpty()) {
+      linked.add(site);
+    }
     members.put(node, member);
     network.attach(member);
     return member;
@@ -77,6 +90,20 @@ final class Federation {
 
   List<Site> sites() {
     return members.values().stream().map(member -> member.site).distinct().toList();
+  }
+
+  /** The sites that are meant to be linked. */
+  List<Site> linkedSites() {
+    return linked;
+  }
+
+  List<WanMember> linkedMembers() {
+    return members.values().stream().filter(member -> linked.contains(member.site)).toList();
+  }
+
+  /** Tells the checkers that a site is no longer meant to be linked. */
+  void exclude(Site site) {
+    linked.remove(site);
   }
 
   WanMember member(VirtualNode node) {
@@ -136,7 +163,7 @@ final class Federation {
 
   private void feed(VirtualNode node) {
     WanMember member = members.get(node);
-    if (member != null && !node.equals(starting)) {
+    if (member != null && node.isUp() && !node.equals(starting)) {
       member.onMembers(node.localMember(), node.members());
       if (node.members().size() > 1) {
         member.onCatalog(node.catalog());

@@ -32,9 +32,9 @@ final class LocalFirst implements WanChecker {
 
   @Override
   public void onHealed() {
-    for (WanMember member : federation.members()) {
+    for (WanMember member : federation.linkedMembers()) {
       for (String service : services) {
-        federation.sites().stream()
+        federation.linkedSites().stream()
             .filter(
                 site ->
                     federation.registered(site).anyMatch(each -> each.service().equals(service)))

@@ -16,23 +16,42 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One seed's run with several pools, in the two phases of {@link
  * io.paceline.simulator.swarm.Swarm}. The faults are cuts between datacenters, resets, and dying
- * members, mostly gateways. One run per instance.
+ * members, mostly gateways, some of which lose their data. Most runs also have one lasting {@link
+ * Event}. One run per instance.
  */
 public final class WanSwarm implements SeedRun {
   private static final List<String> EXPORTED = List.of("web", "db", "queue");
   private static final List<String> SERVICES = List.of("web", "db", "queue", "private");
   private static final Duration STEP = Duration.ofSeconds(1);
 
+  private static final Duration FIRST_LINKS = Duration.ofSeconds(15);
+
   /** Includes the pools' own convergence. */
   private static final Duration HEAL_BOUND = Duration.ofMinutes(2);
 
   /** How long views must stay equal; round trips are measured again meanwhile. */
   private static final Duration STABLE = Duration.ofSeconds(25);
+
+  /** A change that the heal does not undo. Those that remove a datacenter take the last one. */
+  private enum Event {
+    NONE,
+    /** During the faults, the datacenter that it joins unlinks it. */
+    UNLINK,
+    /** During the faults, it loses its join addresses. */
+    REMOVE_JOIN,
+    /** During the faults, a second pool with the name of the first datacenter tries to link. */
+    TWIN,
+    /** After the heal, its members leave. */
+    SHUT_DOWN,
+    /** After the heal, the elected gateways of a datacenter lose their way out. */
+    FIREWALL
+  }
 
   /**
    * What a seed determines.
@@ -46,16 +65,24 @@ public final class WanSwarm implements SeedRun {
       int candidates,
       Duration staleTime,
       int driftPpm,
-      int faultEveryMillis) {
+      int faultEveryMillis,
+      Event event) {
     static Plan draw(SeededRandom random) {
       boolean chain = random.nextInt(3) == 0;
+      boolean crashes = random.nextInt(4) > 0;
+      int candidates = random.nextInt(1, chain ? 3 : 5);
+      Event event = Event.values()[random.nextInt(Event.values().length)];
+      // A name is held for the stale time, and a firewall needs a third candidate. A gateway that
+      // dials no learned address cannot notice a join address that was removed during a cut.
+      boolean shortStaleTime = random.nextBoolean() && event != Event.TWIN;
       return new Plan(
-          chain,
-          random.nextInt(4) > 0,
-          random.nextInt(1, chain ? 3 : 5),
-          Duration.ofSeconds(random.nextBoolean() ? 10 : 600),
+          chain && event != Event.FIREWALL && event != Event.REMOVE_JOIN,
+          crashes,
+          event == Event.FIREWALL ? Math.max(3, candidates) : candidates,
+          Duration.ofSeconds(shortStaleTime ? 10 : 600),
           random.nextInt(5_000),
-          random.nextInt(500, 6_000));
+          random.nextInt(500, 6_000),
+          event);
     }
   }
 
@@ -125,6 +152,8 @@ public final class WanSwarm implements SeedRun {
         List.of(
             equal,
             new NothingReturns(federation, plan.staleTime()),
+            new NothingDenied(federation, EXPORTED),
+            new StaysOut(federation),
             new LocalFirst(federation, EXPORTED));
     checkers.forEach(federation::watch);
     if (!plan.crashes()) {
@@ -133,6 +162,7 @@ public final class WanSwarm implements SeedRun {
     addPools();
     federation.members().forEach(federation::start);
     repeat(200, this::work);
+    prepareEvent();
     repeat(plan.faultEveryMillis(), this::injectFault);
     simulation.run(duration);
 
@@ -140,8 +170,68 @@ public final class WanSwarm implements SeedRun {
     federation.network.heal();
     federation.members().forEach(this::restart);
     Duration agreedAfter = agree(equal);
+    if (eventAfterHeal()) {
+      agree(equal);
+    }
     checkers.forEach(WanChecker::onHealed);
     return agreedAfter;
+  }
+
+  private void prepareEvent() {
+    Site last = federation.sites().get(datacenters - 1);
+    Site joined = federation.sites().get(datacenters - 2);
+    Duration at = Duration.ofMillis(random.nextLong(duration.toMillis()));
+    switch (plan.event()) {
+      case UNLINK ->
+          simulation.schedule(
+              at,
+              () -> separate(last, joined, config -> config.unlink(List.of(last.datacenter()))));
+      case REMOVE_JOIN ->
+          simulation.schedule(at, () -> separate(last, last, config -> config.join(List.of())));
+      case TWIN -> addTwin(last);
+      default -> {}
+    }
+  }
+
+  private void separate(Site site, Site changed, UnaryOperator<WanConfig.Builder> change) {
+    simulation.note("operator: separates " + site + " in the settings of " + changed);
+    federation.exclude(site);
+    federation.members(changed).forEach(member -> federation.reconfigure(member, change));
+  }
+
+  private void addTwin(Site target) {
+    simulation.run(FIRST_LINKS);
+    Site twin = new Site("dc1", 0);
+    List<WanMember> pool = federation.addPool(twin, 2);
+    federation.exclude(twin);
+    for (WanMember member : pool) {
+      member.config =
+          WanConfig.builder()
+              .join(List.of(federation.members(target).get(0).host))
+              .exports(EXPORTED)
+              .build();
+      federation.start(member);
+    }
+  }
+
+  /** Returns whether there is one. */
+  private boolean eventAfterHeal() {
+    if (plan.event() == Event.SHUT_DOWN) {
+      Site last = federation.sites().get(datacenters - 1);
+      simulation.note("operator: shuts down " + last);
+      federation.exclude(last);
+      for (WanMember member : federation.members(last)) {
+        federation.node(member).command(new Command.Leave());
+      }
+    } else if (plan.event() == Event.FIREWALL) {
+      List<WanMember> elected =
+          federation.members(any(federation.sites())).stream()
+              .filter(member -> member.status().gateways().contains(member.name))
+              .toList();
+      simulation.note("network: cuts " + elected + " from all");
+      federation.network.cut(elected::contains, member -> true);
+    }
+    return plan.event() == Event.SHUT_DOWN || plan.event() == Event.FIREWALL;
   }
 
   /** Each pool joins the one before it. Distances double, so that the nearest is unambiguous. */
@@ -230,6 +320,10 @@ public final class WanSwarm implements SeedRun {
       default -> {
         if (victim.isRunning()) {
           federation.crash(victim, random.nextBoolean());
+          // A pool that has lost all its data gives a name to the first that claims it.
+          if (random.nextInt(3) == 0 && plan.event() != Event.TWIN) {
+            victim.stored = List.of();
+          }
           later(() -> restart(victim));
         }
       }
@@ -253,7 +347,7 @@ public final class WanSwarm implements SeedRun {
   }
 
   private void restart(WanMember member) {
-    if (!member.isRunning()) {
+    if (!member.isRunning() && !federation.node(member).hasLeft()) {
       federation.start(member);
     }
   }

@@ -55,6 +55,30 @@ final class WanMutationTest {
             Mutation.doesNothing()));
   }
 
+  @Test
+  void stays_out() {
+    find(
+        "to another pool",
+        new Mutation(
+            "any pool gets a name", WAN + "Destination", "rejects", Mutation.doesNothing()));
+    find(
+        "still lists",
+        new Mutation(
+            "no datacenter ends", WAN + "Destination", "hasEnded", Mutation.doesNothing()));
+  }
+
+  @Test
+  void nothing_denied() {
+    find(
+        "has forgotten",
+        new Mutation(
+            "no join address counts", WAN + "JoinGraph", "mayConnect", Mutation.doesNothing()));
+    find(
+        "denies",
+        new Mutation(
+            "no name is listed", WAN + "ImportedCatalog", "onListed", Mutation.doesNothing()));
+  }
+
   private static void find(String violation, Mutation mutation) {
     MutantLoader mutant = new MutantLoader(mutation);
     Optional<String> found =

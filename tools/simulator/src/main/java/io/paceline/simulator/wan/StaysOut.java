@@ -1,0 +1,40 @@
+package io.paceline.simulator.wan;
+
+import io.paceline.catalog.RemoteDatacenter;
+import java.util.List;
+
+/**
+ * After the heal, a pool that was unlinked or shut down is not listed, and lists no datacenter
+ * itself. No member ever shows the gateways of a second pool with a linked datacenter's name.
+ */
+final class StaysOut implements WanChecker {
+  private final Federation federation;
+
+  StaysOut(Federation federation) {
+    this.federation = federation;
+  }
+
+  @Override
+  public void onImportsChanged(WanMember member, List<RemoteDatacenter> before) {
+    for (Site site : federation.linkedSites()) {
+      List<String> own = federation.members(site).stream().map(each -> each.name).toList();
+      if (member.view(site).filter(remote -> !own.containsAll(remote.gateways())).isPresent()) {
+        throw federation.broken(
+            member, "has given the name " + site.datacenter() + " to another pool");
+      }
+    }
+  }
+
+  @Override
+  public void onHealed() {
+    List<String> linked = federation.linkedSites().stream().map(Site::datacenter).toList();
+    for (WanMember member : federation.members()) {
+      boolean inside = federation.linkedSites().contains(member.site);
+      for (RemoteDatacenter remote : member.datacenters()) {
+        if (!inside || !linked.contains(remote.name())) {
+          throw federation.broken(member, "still lists " + remote.name());
+        }
+      }
+    }
+  }
+}
