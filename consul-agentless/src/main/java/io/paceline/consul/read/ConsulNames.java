@@ -49,14 +49,19 @@ public final class ConsulNames {
     names.add(Names.lowerCase(service));
   }
 
-  /** The names of all services that Consul has now, in lower case; called by one thread. */
+  /** The names that a server has listed, in lower case. ACLs may have hidden others. */
+  synchronized void onList(Set<String> listed) {
+    names.addAll(listed);
+    if (names.size() > listed.size() + PAST_MAX) {
+      names.retainAll(listed);
+    }
+  }
+
+  /** As {@link #onList}, for a list from which nothing is hidden; called by one thread. */
   void onWholeList(Set<String> listed) {
     synchronized (this) {
+      onList(listed);
       complete = true;
-      names.addAll(listed);
-      if (names.size() > listed.size() + PAST_MAX) {
-        names.retainAll(listed);
-      }
     }
     if (!listed.equals(stored)) {
       stored = Set.copyOf(listed);

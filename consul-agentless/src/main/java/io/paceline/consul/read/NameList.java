@@ -89,7 +89,7 @@ public final class NameList implements AutoCloseable {
       throw new ConsulException(Kind.BAD_RESPONSE, "the response is not a list of services");
     }
     Set<String> listed = list.keySet().stream().map(Names::lowerCase).collect(toSet());
-    listed.forEach(names::add);
+    names.onList(listed);
     if (!hasToken && response.headers().defaultDeny()) {
       warn("ACLs deny by default and may hide services; configure a token");
     } else if (hasToken ? response.headers().filteredByAcls() : isFilteredForAnonymous(request)) {
