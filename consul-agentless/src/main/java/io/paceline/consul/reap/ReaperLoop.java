@@ -9,8 +9,8 @@ import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
 import io.paceline.hash.RendezvousRank;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,9 +126,12 @@ public final class ReaperLoop {
       return;
     }
     switch (member.status()) {
-      case ALIVE -> orphans.remove(member.name());
+      case ALIVE -> {
+        guard.onReturn(member.name());
+        orphans.remove(member.name());
+      }
       case FAILED -> {
-        guard.onDeath(now);
+        guard.onDeath(now, member.name());
         onGone(now, member.name(), Report.FAILED);
       }
       case LEFT -> onGone(now, member.name(), Report.LEFT); // its deregistration may have failed
@@ -279,13 +282,18 @@ public final class ReaperLoop {
     private static final int DEATHS_PERCENT = 30;
     private static final int REMEMBERED_MAX = 10_000;
 
-    private final ArrayDeque<Long> deaths = new ArrayDeque<>();
+    private final Map<String, Long> deaths = new LinkedHashMap<>(); // the oldest first
 
-    void onDeath(long nowNanos) {
-      deaths.addLast(nowNanos);
+    void onDeath(long nowNanos, String member) {
+      deaths.put(member, nowNanos);
       if (deaths.size() > REMEMBERED_MAX) {
-        deaths.removeFirst();
+        deaths.remove(deaths.keySet().iterator().next());
       }
+    }
+
+    /** A member that crashes repeatedly is one failure. */
+    void onReturn(String member) {
+      deaths.remove(member);
     }
 
     /**
@@ -294,9 +302,7 @@ public final class ReaperLoop {
      * @param alive the number of alive members; failures older than a minute do not count
      */
     boolean isTripped(long nowNanos, int alive) {
-      while (!deaths.isEmpty() && nowNanos - deaths.getFirst() > WINDOW_NANOS) {
-        deaths.removeFirst();
-      }
+      deaths.values().removeIf(diedAt -> nowNanos - diedAt > WINDOW_NANOS);
       int known = alive + deaths.size();
       int tolerated = Math.max(DEATHS_MIN, known * DEATHS_PERCENT / 100);
       return deaths.size() > tolerated || alive * 2 < known;

@@ -178,6 +178,9 @@ final class ReaperLoopTest {
 
   @Test
   void every_crash_is_marked_however_often_the_member_returned() {
+    members.removeIf(member -> !List.of("m0", "m3").contains(member.name()));
+    reapers.keySet().retainAll(List.of("m0"));
+    reapers.replaceAll((own, old) -> reaper(own, members));
     for (int crash = 1; crash <= 4; crash++) {
       kill("m3");
       run(Duration.ofSeconds(3));
