@@ -9,6 +9,7 @@ import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.json.AddressFamily;
 import io.paceline.consul.mapping.ServiceMeta;
@@ -16,6 +17,7 @@ import io.paceline.consul.register.RegistrationLoop;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +55,7 @@ public final class AgentlessRegistration implements AutoCloseable {
 
   // guarded by this
   private final Map<String, ServiceInstance> wanted = new LinkedHashMap<>();
+  private final Map<String, ConsulToken> tokens = new HashMap<>();
   private final List<Waiter> waiters = new ArrayList<>();
   private String address;
   private boolean changed;
@@ -122,11 +125,23 @@ public final class AgentlessRegistration implements AutoCloseable {
    * @throws IllegalArgumentException if Consul's rules forbid it
    */
   public CompletableFuture<Void> register(ServiceInstance instance) {
+    return register(instance, ConsulToken.NONE);
+  }
+
+  /**
+   * Like {@link #register(ServiceInstance)}, with the instance's own token. That needs only {@code
+   * service:write}, and is also used to repair and to remove the instance.
+   *
+   * @param token {@link ConsulToken#NONE} for the token of the servers' configuration
+   */
+  public CompletableFuture<Void> register(ServiceInstance instance, ConsulToken token) {
+    requireNonNull(token, "token");
     ServiceInstance ours = instance.toBuilder().node(node()).build();
     requireValid(ours);
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     synchronized (this) {
       wanted.put(ours.id(), ours);
+      tokens.put(ours.id(), token);
       await(new Waiter(ours.id(), Optional.of(ours), done));
     }
     return done.thenApply(was -> null);
@@ -150,6 +165,7 @@ public final class AgentlessRegistration implements AutoCloseable {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     synchronized (this) {
       boolean was = wanted.remove(id) != null;
+      tokens.remove(id);
       await(new Waiter(id, Optional.empty(), done));
       return done.thenApply(ignored -> was);
     }
@@ -206,6 +222,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   private synchronized boolean takeWanted() {
     changed = false;
     loop.want(wanted);
+    tokens.forEach(loop::useToken);
     loop.wantAddress(address);
     return !closed;
   }
@@ -225,7 +242,9 @@ public final class AgentlessRegistration implements AutoCloseable {
       SharedThreads.complete(waiter.done(), true);
       return true;
     }
-    Optional<ConsulException> refusal = waiter.instance().flatMap(loop::refusal);
+    // After a change, the loop's refusal may be that of an earlier token.
+    Optional<ConsulException> refusal =
+        waiter.instance().filter(one -> !changed).flatMap(loop::refusal);
     refusal.ifPresent(reason -> SharedThreads.fail(waiter.done(), reason));
     return refusal.isPresent();
   }

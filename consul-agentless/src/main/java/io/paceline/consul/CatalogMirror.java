@@ -8,6 +8,7 @@ import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.OwnedThreads;
+import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.MirrorConfig;
 import io.paceline.consul.mirror.MirrorPlan;
 import io.paceline.consul.mirror.Origin;
@@ -148,7 +149,11 @@ public final class CatalogMirror implements AutoCloseable {
     if (source != null) {
       source.overlay(new OwnInstances(node, node.entries(wanted.values())));
     }
-    become(exported, wanted, registration::register, registration::deregister);
+    become(
+        exported,
+        wanted,
+        instance -> registration.register(instance, ConsulToken.ofService(gossip, instance.id())),
+        registration::deregister);
     if (source == null || config.shared().isEmpty()) {
       become(imported, Map.of(), gossip::register, gossip::deregister);
       return;

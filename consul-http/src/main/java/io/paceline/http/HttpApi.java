@@ -26,6 +26,7 @@ import io.paceline.http.events.EventApi;
 import io.paceline.http.health.HealthApi;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.local.PoolDatacenters;
+import io.paceline.http.proxy.ConsulAcls;
 import io.paceline.http.proxy.FederatedReads;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.registration.CatalogWriteApi;
@@ -78,7 +79,7 @@ public final class HttpApi implements HttpHandler {
   public static Router.Builder registryRoutes(
       ServiceRegistry registry, String node, String datacenter, CheckTargets targets) {
     Router.Builder routes = Router.builder();
-    new RegistryApi(registry, node, datacenter, targets).addTo(routes);
+    new RegistryApi(registry, node, datacenter, targets, /* keepsTokens= */ true).addTo(routes);
     return routes;
   }
 
@@ -115,6 +116,8 @@ public final class HttpApi implements HttpHandler {
     private Function<String, RoundTrips> roundTripsFrom = from -> RoundTrips.UNKNOWN;
     private Optional<GossipNode> gossip = Optional.empty();
     private Optional<PassThrough> passThrough = Optional.empty();
+
+    private Optional<ConsulAcls> acls = Optional.empty();
 
     private Builder(ServiceCatalog catalog, ServiceRegistry registry, String node) {
       this.catalog = requireNonNull(catalog, "catalog");
@@ -172,6 +175,15 @@ public final class HttpApi implements HttpHandler {
       return this;
     }
 
+    /**
+     * Lets the caller's Consul token decide what it may register and read, and keeps that token
+     * with a service that it registers. Without it, such tokens are ignored.
+     */
+    public Builder acls(ConsulAcls value) {
+      acls = Optional.of(value);
+      return this;
+    }
+
     /** Adds endpoints of the caller's own. {@link #build} rejects a path that is taken. */
     public Builder routes(Consumer<Router.Builder> adder) {
       moreRoutes.add(requireNonNull(adder, "adder"));
@@ -188,22 +200,36 @@ public final class HttpApi implements HttpHandler {
       agent.watch(blocking::onChange);
 
       Router.Builder routes = Router.builder().afterWrite(catalog::caughtUp);
-      new RegistryApi(registry, node, datacenter, checkTargets).addTo(routes);
+      if (passThrough.isPresent()) {
+        passThrough.get().addTo(routes); // the servers apply their ACLs themselves
+      } else {
+        new MissingStoreApi().addTo(routes);
+      }
+      if (acls.isPresent()) {
+        ConsulAcls consul = acls.get();
+        routes.wrapped(
+            (path, handler) -> consul.guard(path, handler, registry),
+            guarded -> addOwnRoutes(guarded, agent, blocking));
+      } else {
+        addOwnRoutes(routes, agent, blocking);
+      }
+      return new HttpApi(routes.build());
+    }
+
+    /** The endpoints that the agent answers itself. */
+    private void addOwnRoutes(Router.Builder routes, LocalAgent agent, BlockingQueries blocking) {
+      new RegistryApi(registry, node, datacenter, checkTargets, acls.isPresent()).addTo(routes);
       new AgentServiceApi(agent, blocking).addTo(routes);
       UnaryOperator<HttpHandler> federated =
           passThrough.isPresent()
               ? new FederatedReads(agent, passThrough.get())
               : UnaryOperator.identity();
-      routes.wrapped(federated, new CatalogApi(agent, blocking)::addTo);
-      routes.wrapped(federated, new HealthApi(agent, blocking)::addTo);
+      routes.wrapped((path, read) -> federated.apply(read), new CatalogApi(agent, blocking)::addTo);
+      routes.wrapped((path, read) -> federated.apply(read), new HealthApi(agent, blocking)::addTo);
       new PacelineApi(agent, blocking).addTo(routes);
 
       new PrometheusTargetsApi(agent).addTo(routes);
-      if (passThrough.isPresent()) {
-        passThrough.get().addTo(routes);
-      } else {
-        new MissingStoreApi().addTo(routes);
-      }
+
       if (passThrough.isEmpty() || !passThrough.get().takesCatalogWrites()) {
         new CatalogWriteApi(agent).addTo(routes);
       }
@@ -219,7 +245,6 @@ public final class HttpApi implements HttpHandler {
       }
       UnsupportedApi.addTo(routes);
       moreRoutes.forEach(adder -> adder.accept(routes));
-      return new HttpApi(routes.build());
     }
   }
 }

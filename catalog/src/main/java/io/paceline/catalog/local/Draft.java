@@ -5,6 +5,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.registry.ServiceToken;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -92,6 +93,7 @@ final class Draft implements RegistryDraft {
             id,
             old.map(LocalService::instance).orElse(described),
             old.map(LocalService::checks).orElse(List.of()),
+            Optional.empty(),
             false);
     put(base.with(described, checks));
   }
@@ -111,6 +113,11 @@ final class Draft implements RegistryDraft {
       ours.startedAt(start);
     }
     return ours.build();
+  }
+
+  @Override
+  public void setToken(String id, ServiceToken token) {
+    put(require(id).withToken(token));
   }
 
   @Override

@@ -137,7 +137,8 @@ final class HealthChecks {
               ? running.timesToStore(epochMillis)
               : RunningCheck.initialTimes(check, epochMillis));
     }
-    return new StoredService(service.key(), service.instance(), service.checks(), times);
+    return new StoredService(
+        service.key(), service.instance(), service.checks(), times, service.token());
   }
 
   /** Ends all checks of a service. */

@@ -170,6 +170,11 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
   }
 
   @Override
+  public Optional<RegisteredService> service(String id) {
+    return Optional.ofNullable(state.services().get(id));
+  }
+
+  @Override
   public Map<String, RegisteredCheck> checks() {
     return state.checks();
   }

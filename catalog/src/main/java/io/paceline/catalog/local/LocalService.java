@@ -5,6 +5,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.ServiceToken;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +20,11 @@ import java.util.Set;
  * @param restored whether it was loaded from the data directory and not registered again since
  */
 record LocalService(
-    String key, ServiceInstance instance, List<HealthCheck> checks, boolean restored)
+    String key,
+    ServiceInstance instance,
+    List<HealthCheck> checks,
+    Optional<ServiceToken> token,
+    boolean restored)
     implements RegisteredService {
   private static final String MAINTENANCE = "maintenance";
   private static final int DEFINITION_CHARS_MAX = 8_192;
@@ -29,16 +34,21 @@ record LocalService(
   }
 
   static LocalService restored(StoredService stored) {
-    return new LocalService(stored.key(), stored.instance(), stored.checks(), true);
+    return new LocalService(stored.key(), stored.instance(), stored.checks(), stored.token(), true);
   }
 
   /** A node without checks. */
   static LocalService node() {
-    return new LocalService(NODE, ServiceInstance.builder("node").build(), List.of(), false);
+    return new LocalService(
+        NODE, ServiceInstance.builder("node").build(), List.of(), Optional.empty(), false);
   }
 
   boolean isNode() {
     return key.isEmpty();
+  }
+
+  LocalService withToken(ServiceToken value) {
+    return new LocalService(key, instance, checks, Optional.of(value), restored);
   }
 
   // Checks that run here.
@@ -63,7 +73,8 @@ record LocalService(
       }
     }
     wanted.forEach(check -> results.add(result(check)));
-    return new LocalService(key, described.toBuilder().checks(results).build(), wanted, restored);
+    return new LocalService(
+        key, described.toBuilder().checks(results).build(), wanted, token, restored);
   }
 
   /** Verifies the number, the ids and the sizes of the checks. */
@@ -110,11 +121,12 @@ record LocalService(
         current = current.toBuilder().putCheck(latest.result(check)).build();
       }
     }
-    return new LocalService(key, current, checks, restored);
+    return new LocalService(key, current, checks, token, restored);
   }
 
   LocalService withResult(CheckReport result) {
-    return new LocalService(key, instance.toBuilder().putCheck(result).build(), checks, restored);
+    return new LocalService(
+        key, instance.toBuilder().putCheck(result).build(), checks, token, restored);
   }
 
   // Maintenance.
@@ -138,6 +150,7 @@ record LocalService(
   LocalService withoutMaintenance() {
     List<CheckReport> kept =
         instance.checks().stream().filter(check -> !check.isMaintenance()).toList();
-    return new LocalService(key, instance.toBuilder().checks(kept).build(), checks, restored);
+    return new LocalService(
+        key, instance.toBuilder().checks(kept).build(), checks, token, restored);
   }
 }

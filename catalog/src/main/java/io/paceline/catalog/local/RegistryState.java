@@ -56,13 +56,17 @@ record RegistryState(ServiceTable services, Map<String, RegisteredCheck> checks)
     return service == null ? List.of() : service.checks();
   }
 
-  /** Whether the description or the checks of a service are not the same in the other state. */
+  /**
+   * Whether the description, the token or the checks of a service are not the same in the other
+   * state.
+   */
   boolean differs(RegistryState other, String id) {
     LocalService ours = services.get(id);
     LocalService theirs = other.services.get(id);
     return ours == null
         || theirs == null
         || !ours.instance().equals(theirs.instance())
+        || !ours.token().equals(theirs.token())
         || !definitions(ours).equals(definitions(theirs));
   }
 

@@ -5,6 +5,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.ServiceToken;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,11 @@ import java.util.Set;
  * @param times by the id of a check; a result without them is not trusted after a restart
  */
 public record StoredService(
-    String key, ServiceInstance instance, List<HealthCheck> checks, Map<String, CheckTimes> times)
+    String key,
+    ServiceInstance instance,
+    List<HealthCheck> checks,
+    Map<String, CheckTimes> times,
+    Optional<ServiceToken> token)
     implements RegisteredService {
   private static final String NOT_CHECKED = "not checked since the restart";
   private static final Set<String> LOCAL_TYPES =
@@ -54,7 +59,7 @@ public record StoredService(
         now.putCheck(critical(result, NOT_CHECKED));
       }
     }
-    return new StoredService(key, now.build(), checks, later);
+    return new StoredService(key, now.build(), checks, later, token);
   }
 
   private static CheckReport critical(CheckReport result, String output) {

@@ -2,6 +2,7 @@ package io.paceline.catalog.registry;
 
 import io.paceline.catalog.ServiceInstance;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A local service, as held by the registry and stored in the data directory. The node itself is
@@ -25,4 +26,7 @@ public interface RegisteredService {
 
   /** The checks that run locally. */
   List<HealthCheck> checks();
+
+  /** Its own token for Consul; see {@link RegistryDraft#setToken}. */
+  Optional<ServiceToken> token();
 }

@@ -23,6 +23,12 @@ public interface RegistryDraft {
   /** See {@link ServiceRegistry#register(ServiceInstance, List)}. Maintenance mode is preserved. */
   void register(ServiceInstance instance, List<HealthCheck> checks);
 
+  /**
+   * Sets the token with which a service is written to Consul, updated and removed there, instead of
+   * the member's. Registering the service again drops it.
+   */
+  void setToken(String id, ServiceToken token);
+
   /** See {@link ServiceRegistry#update}. */
   void update(String id, UnaryOperator<ServiceInstance> change);
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -39,6 +40,9 @@ public interface ServiceRegistry {
    * The services in the order of their first registration, with the newest output of each check.
    */
   List<ServiceInstance> registrations();
+
+  /** A service by its id. */
+  Optional<RegisteredService> service(String id);
 
   /**
    * The local checks by id; the same object until a check is added or removed. If several checks

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +91,8 @@ class HealthChecksTest {
 
   private static LocalService service(String id, HealthCheck... wanted) {
     ServiceInstance instance = ServiceInstance.builder(id).build();
-    return new LocalService(id, instance, List.of(), false).with(instance, List.of(wanted));
+    return new LocalService(id, instance, List.of(), Optional.empty(), false)
+        .with(instance, List.of(wanted));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.paceline.consul.client;
 import io.paceline.catalog.Bytes;
 import io.paceline.consul.client.WireRequest.Pool;
 import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -16,24 +17,27 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * One request to Consul's HTTP API, without the server that it goes to and without the token.
+ * One request to Consul's HTTP API, without the server that it goes to.
  *
- * @param method GET or PUT: all that is needed here
+ * @param method only those that are needed here
  * @param segments the path after {@code /v1}, unescaped
  * @param query parameters in order; one with an empty value is a flag
  * @param body JSON, or empty
  * @param deadline for the whole exchange, from the wait for a connection to the last byte
+ * @param token {@link ConsulToken#NONE} for the token of this process
  */
 public record ConsulRequest(
     Method method,
     List<String> segments,
     Map<String, String> query,
     String body,
-    Duration deadline) {
+    Duration deadline,
+    ConsulToken token) {
 
   public enum Method {
     GET,
-    PUT
+    PUT,
+    POST
   }
 
   public ConsulRequest {
@@ -46,11 +50,18 @@ public record ConsulRequest(
   }
 
   public static ConsulRequest get(Duration deadline, String... segments) {
-    return new ConsulRequest(Method.GET, List.of(segments), Map.of(), "", deadline);
+    return new ConsulRequest(
+        Method.GET, List.of(segments), Map.of(), "", deadline, ConsulToken.NONE);
   }
 
   public static ConsulRequest put(Duration deadline, String body, String... segments) {
-    return new ConsulRequest(Method.PUT, List.of(segments), Map.of(), body, deadline);
+    return new ConsulRequest(
+        Method.PUT, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE);
+  }
+
+  public static ConsulRequest post(Duration deadline, String body, String... segments) {
+    return new ConsulRequest(
+        Method.POST, List.of(segments), Map.of(), body, deadline, ConsulToken.NONE);
   }
 
   /** The deadline of a blocking query. The server adds up to a sixteenth of the wait as jitter. */
@@ -61,7 +72,11 @@ public record ConsulRequest(
   public ConsulRequest with(String parameter, String value) {
     Map<String, String> more = new LinkedHashMap<>(query);
     more.put(parameter, value);
-    return new ConsulRequest(method, segments, more, body, deadline);
+    return new ConsulRequest(method, segments, more, body, deadline, token);
+  }
+
+  public ConsulRequest with(ConsulToken other) {
+    return new ConsulRequest(method, segments, query, body, deadline, other);
   }
 
   public ConsulRequest with(ReadConsistency consistency) {
@@ -88,7 +103,13 @@ public record ConsulRequest(
   public WireRequest toWire() {
     Pool pool = isBlocking() ? Pool.WATCHES : Pool.CONTROL;
     return new WireRequest(
-        method.name(), target(), Map.of(), Optional.empty(), Bytes.utf8(body), deadline, pool);
+        method.name(),
+        target(),
+        Map.of(),
+        Optional.of(token).filter(ConsulToken::isPresent),
+        Bytes.utf8(body),
+        deadline,
+        pool);
   }
 
   /** URLEncoder is for forms; only its plus sign differs from what RFC 3986 wants. */

@@ -112,6 +112,7 @@ public record ConsulResponse(int status, String body, Headers headers) {
   /** The meaning of a status other than 200. */
   public Kind failure() {
     return switch (status) {
+      case 401 -> body.contains("ACL support disabled") ? Kind.ACLS_DISABLED : Kind.BAD_RESPONSE;
       case 403 -> Kind.DENIED;
       case 404 -> Kind.NOT_FOUND;
       case 409 -> Kind.CONFLICT;

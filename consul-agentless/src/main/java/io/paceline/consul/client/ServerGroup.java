@@ -164,7 +164,7 @@ public final class ServerGroup implements AutoCloseable {
   public static boolean mayWorkElsewhere(ConsulException e) {
     return switch (e.kind()) {
       case UNREACHABLE, BAD_RESPONSE, SERVER_ERROR, RATE_LIMITED -> true;
-      case OVERLOADED, DENIED, NOT_FOUND, CONFLICT, REJECTED, CANCELLED -> false;
+      case OVERLOADED, DENIED, ACLS_DISABLED, NOT_FOUND, CONFLICT, REJECTED, CANCELLED -> false;
     };
   }
 

@@ -2,6 +2,9 @@ package io.paceline.consul.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.ServiceToken;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +45,23 @@ public final class ConsulToken {
   public static ConsulToken following(Supplier<ConsulToken> current) {
     requireNonNull(current, "current");
     return new ConsulToken(() -> current.get().secret());
+  }
+
+  /**
+   * The token that a registry has for a service, which is {@link #NONE} if it has none. After the
+   * service is deregistered it stays the last one, for the removal from Consul.
+   */
+  public static ConsulToken ofService(ServiceRegistry registry, String id) {
+    AtomicReference<String> last = new AtomicReference<>("");
+    Supplier<String> current =
+        () -> {
+          registry
+              .service(id)
+              .ifPresent(service -> last.set(service.token().map(ServiceToken::secret).orElse("")));
+          return requireNonNull(last.get());
+        };
+    last.set(current.get());
+    return new ConsulToken(current);
   }
 
   /** Whether this is a token, unlike {@link #NONE}. */

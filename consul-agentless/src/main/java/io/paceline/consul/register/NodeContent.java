@@ -2,6 +2,7 @@ package io.paceline.consul.register;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.client.Backoff;
+import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ServiceJson;
@@ -10,6 +11,7 @@ import io.paceline.consul.status.ConsulException.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -45,7 +47,7 @@ final class NodeContent {
    * A pending write.
    *
    * @param action what it does to which item, such as "register service web"
-   * @param content differs if the request does
+   * @param content differs if the request does; never logged, because it may hold a token
    */
   private record Change(String action, Object content, Write write) {}
 
@@ -56,6 +58,7 @@ final class NodeContent {
   private final RandomGenerator random;
 
   private NodeEntries wanted = NodeEntries.EMPTY;
+  private final Map<String, ConsulToken> tokens = new HashMap<>(); // kept until the removal
   private final Map<String, Failure> failures = new LinkedHashMap<>(); // by action
 
   // The catalog's state, by ID.
@@ -73,6 +76,14 @@ final class NodeContent {
 
   void want(Collection<ServiceInstance> instances) {
     wanted = node.entries(instances);
+  }
+
+  void useToken(String id, ConsulToken token) {
+    tokens.put(id, token);
+  }
+
+  private ConsulToken token(String id) {
+    return tokens.getOrDefault(id, ConsulToken.NONE);
   }
 
   // What is to do.
@@ -100,7 +111,11 @@ final class NodeContent {
   }
 
   private Change serviceWrite(ServiceInstance service) {
-    return new Change("register service " + service.id(), service, () -> write(List.of(service)));
+    ConsulToken token = token(service.id());
+    return new Change(
+        "register service " + service.id(),
+        List.of(service, token.secret()),
+        () -> write(List.of(service), token));
   }
 
   /** A check stays until its service is written: its replacement may be critical too. */
@@ -142,6 +157,7 @@ final class NodeContent {
   /** The services that can share a request, and so a Raft entry. */
   private List<ServiceInstance> batchable() {
     return unwritten().stream()
+        .filter(service -> !token(service.id()).isPresent())
         .filter(service -> !failures.containsKey(serviceWrite(service).action()))
         .toList();
   }
@@ -172,7 +188,7 @@ final class NodeContent {
     List<ServiceInstance> batch = batchable();
     if (batch.size() > 1) {
       try {
-        write(batch);
+        write(batch, ConsulToken.NONE);
       } catch (ConsulException e) {
         requireItemsFault(e); // the single writes below find the item
       }
@@ -221,16 +237,17 @@ final class NodeContent {
     failures.put(change.action(), new Failure(change.content(), e, backoff, retryAt));
   }
 
-  /** Forgets the failures of writes that are no longer needed. */
-  void forgetObsoleteFailures() {
+  /** Forgets the tokens and the failures of writes that are no longer needed. */
+  void forgetObsolete() {
+    tokens.keySet().removeIf(id -> !wanted.services().containsKey(id) && !present.contains(id));
     if (!failures.isEmpty()) {
       failures.keySet().retainAll(new HashSet<>(pending().stream().map(Change::action).toList()));
     }
   }
 
-  private void write(List<ServiceInstance> services) throws ConsulException {
+  private void write(List<ServiceInstance> services, ConsulToken token) throws ConsulException {
     services.forEach(service -> present.add(service.id()));
-    writer.writeServices(withCatalogTags(services));
+    writer.with(token).writeServices(withCatalogTags(services));
     services.forEach(this::onWritten);
   }
 
@@ -275,21 +292,21 @@ final class NodeContent {
   }
 
   private void removeService(String id) throws ConsulException {
-    writer.removeService(id);
+    writer.with(token(id)).removeService(id);
     present.remove(id);
     written.remove(id);
     checks.values().removeIf(check -> check.serviceId().equals(id));
   }
 
   private void removeCheck(CheckJson check) throws ConsulException {
-    writer.removeCheck(check.checkId());
+    writer.with(token(check.serviceId())).removeCheck(check.checkId());
     checks.remove(check.checkId());
   }
 
   /** Removes everything from a node that stays. It tries each item, and throws the last failure. */
   void removeAll(NodeWriter last) throws ConsulException {
     List<Write> removals = new ArrayList<>();
-    present.forEach(id -> removals.add(() -> last.removeService(id)));
+    present.forEach(id -> removals.add(() -> last.with(token(id)).removeService(id)));
     checks.values().stream()
         .filter(CheckJson::isOfNode)
         .forEach(check -> removals.add(() -> last.removeCheck(check.checkId())));
@@ -338,6 +355,7 @@ final class NodeContent {
   void onNodeLost() {
     written.clear();
     checks.clear();
+    failures.clear(); // without the node, a service's own token was denied
   }
 
   // State.

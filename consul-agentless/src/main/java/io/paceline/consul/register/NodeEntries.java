@@ -4,12 +4,15 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
+import io.paceline.consul.mapping.NodeIdentity;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Instances as they are arranged on a node in Consul. There a check of the node exists once, and
@@ -30,10 +33,15 @@ public record NodeEntries(
     // A check of the node would also apply to mirrored instances, which run on other hosts.
     boolean hostsOthers = instances.stream().anyMatch(MirroredInstances::isMirrored);
     Map<String, CheckReport> nodeChecks = new LinkedHashMap<>();
-    Map<String, Integer> uses = new HashMap<>(Map.of(livenessId, 1));
+    Map<String, Integer> uses = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Consul
+    uses.put(livenessId, 1);
+    uses.put(
+        NodeIdentity.SERF_HEALTH, 1); // the servers remove its node if that is not in their pool
+    Set<String> reserved = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    reserved.addAll(uses.keySet());
     for (ServiceInstance instance : instances) {
       for (CheckReport check : instance.checks()) {
-        if (check.isNodeCheck() && !hostsOthers && !check.id().equals(livenessId)) {
+        if (check.isNodeCheck() && !hostsOthers && !reserved.contains(check.id())) {
           nodeChecks.putIfAbsent(check.id(), check);
         } else if (!MirroredInstances.isMirrored(instance)) {
           uses.merge(check.id(), 1, Integer::sum);

@@ -5,6 +5,7 @@ import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ConsulJson;
@@ -32,15 +33,31 @@ final class NodeWriter {
   private final OwnNode node;
   private final Duration deadline;
   private final Cancellation cancellation;
+  private final ConsulToken token;
 
   /**
    * @param deadline of each request at each server
    */
   NodeWriter(ServerGroup servers, OwnNode node, Duration deadline, Cancellation cancellation) {
+    this(servers, node, deadline, cancellation, ConsulToken.NONE);
+  }
+
+  private NodeWriter(
+      ServerGroup servers,
+      OwnNode node,
+      Duration deadline,
+      Cancellation cancellation,
+      ConsulToken token) {
     this.servers = servers;
     this.node = node;
     this.deadline = deadline;
     this.cancellation = cancellation;
+    this.token = token;
+  }
+
+  /** A writer that uses a service's token, if that is present. */
+  NodeWriter with(ConsulToken ofService) {
+    return new NodeWriter(servers, node, deadline, cancellation, ofService);
   }
 
   /** What the catalog says of our node; its name is empty if there is none. */
@@ -124,11 +141,20 @@ final class NodeWriter {
     remove("", "");
   }
 
+  /** The token of a service is often deleted with it. The right to write the node is enough. */
   private void remove(String serviceId, String checkId) throws ConsulException {
-    put(new DeregisterJson(node.name(), "", serviceId, checkId), "catalog", "deregister");
+    try {
+      put(new DeregisterJson(node.name(), "", serviceId, checkId), "catalog", "deregister");
+    } catch (ConsulException e) {
+      if (e.kind() != Kind.DENIED || !token.isPresent()) {
+        throw e;
+      }
+      with(ConsulToken.NONE).remove(serviceId, checkId);
+    }
   }
 
   private void put(Object body, String... path) throws ConsulException {
-    servers.call(ConsulRequest.put(deadline, ConsulJson.write(body), path), cancellation);
+    servers.call(
+        ConsulRequest.put(deadline, ConsulJson.write(body), path).with(token), cancellation);
   }
 }

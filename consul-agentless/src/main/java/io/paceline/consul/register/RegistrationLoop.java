@@ -4,6 +4,7 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.Cancellation;
 import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.json.NodeJson;
@@ -99,6 +100,11 @@ public final class RegistrationLoop {
     }
   }
 
+  /** Sets the token of a desired instance, for its writes and its removal. */
+  public void useToken(String id, ConsulToken token) {
+    content.useToken(id, token);
+  }
+
   /**
    * Sets the node's desired address. The node is then claimed and written again, which keeps its
    * session and its services. The servers do that themselves for a member of their LAN pool.
@@ -123,7 +129,7 @@ public final class RegistrationLoop {
     if (lacksSession() && nowNanos - sessionAt >= 0) {
       openSessionOrRetry(nowNanos);
     }
-    content.forgetObsoleteFailures();
+    content.forgetObsolete();
     if (writeWaitNanos(nowNanos) == Long.MAX_VALUE) {
       problems.remove(Task.WRITE); // the failed write may no longer be needed
     }

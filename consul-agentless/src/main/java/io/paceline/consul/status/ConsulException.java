@@ -28,6 +28,8 @@ public final class ConsulException extends Exception {
     OVERLOADED,
     /** 403, or a response whose results were all filtered by ACLs. */
     DENIED,
+    /** 401: the request concerns ACLs, and the servers have none. */
+    ACLS_DISABLED,
     /** 404. */
     NOT_FOUND,
     /** 409: the index of a compare-and-set did not match. */

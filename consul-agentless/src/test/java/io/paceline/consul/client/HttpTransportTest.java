@@ -143,7 +143,9 @@ final class HttpTransportTest {
     Map<String, String> query = new LinkedHashMap<>();
     query.put("filter", "\"v 2\" in Service.Tags");
     query.put("stale", "");
-    execute(new ConsulRequest(Method.GET, List.of("catalog", "nodes"), query, "", LONG));
+    execute(
+        new ConsulRequest(
+            Method.GET, List.of("catalog", "nodes"), query, "", LONG, ConsulToken.NONE));
     assertThat(server.received().get(0).path())
         .isEqualTo("/v1/catalog/nodes?filter=%22v%202%22%20in%20Service.Tags&stale");
   }

@@ -11,6 +11,7 @@ import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.FakeConsul;
 import io.paceline.consul.ManualClock;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
 import java.time.Duration;
@@ -175,6 +176,14 @@ final class RegistrationLoopTest {
     assertThat(consul.status(NODE, "ttl")).isEqualTo("none");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"WEB-1:liveness", "serfHealth"})
+  void check_does_not_take_the_id_of_a_liveness_check(String id) {
+    want(checked("a", id, HealthStatus.WARNING));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "a:" + id)).isEqualTo("warning");
+  }
+
   private static ServiceInstance inNodeMaintenance(String id) {
     CheckReport check = CheckReport.builder("_node_maintenance", HealthStatus.CRITICAL).build();
     return service(id).toBuilder().putCheck(NodeChecks.mark(check)).build();
@@ -265,6 +274,30 @@ final class RegistrationLoopTest {
     loop.tick(clock.getAsLong());
     assertThat(consul.services(NODE)).contains("b");
     assertThat(loop.problem()).contains("Permission denied");
+  }
+
+  @Test
+  void own_token_writes_and_removes_only_its_service_and_the_hosts_token_is_the_fallback() {
+    List<String> sent = new ArrayList<>();
+    consul.refusal =
+        request -> {
+          String token = request.token().secret();
+          if (!token.isEmpty() || request.body().contains("\"job\"")) {
+            sent.add(request.target() + " " + token);
+          }
+          return Optional.of(FakeConsul.error(403, "ACL not found"))
+              .filter(deleted -> !token.isEmpty() && request.target().endsWith("deregister"));
+        };
+    want(service("job"), service("a"), service("b"));
+    loop.useToken("job", ConsulToken.of("own"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.services(NODE)).containsExactly("a", "b", "job");
+    want(service("a"), service("b"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.services(NODE)).containsExactly("a", "b");
+    assertThat(sent)
+        .containsExactly(
+            "/v1/catalog/register own", "/v1/catalog/deregister own", "/v1/catalog/deregister ");
   }
 
   @Test

@@ -31,14 +31,24 @@ public final class RegistryApi {
   private final String node;
   private final String datacenter;
   private final CheckTargets targets;
+  private final boolean keepsTokens;
 
-  /** The endpoints of this node's registry, whose checks may connect to these targets. */
+  /**
+   * The endpoints of this node's registry, whose checks may connect to these targets.
+   *
+   * @param keepsTokens whether a service keeps the caller's token, to be written to Consul with it
+   */
   public RegistryApi(
-      ServiceRegistry registry, String node, String datacenter, CheckTargets targets) {
+      ServiceRegistry registry,
+      String node,
+      String datacenter,
+      CheckTargets targets,
+      boolean keepsTokens) {
     this.registry = registry;
     this.node = node;
     this.datacenter = datacenter;
     this.targets = targets;
+    this.keepsTokens = keepsTokens;
   }
 
   /** Adds the endpoints. */
@@ -63,7 +73,8 @@ public final class RegistryApi {
 
   private CompletionStage<HttpReply> register(HttpCall call) {
     Registration registration =
-        Registration.of(ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class), targets);
+        Registration.of(ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class), targets)
+            .withToken(keepsTokens ? call.aclToken().orElse("") : "");
     boolean replace = List.of("", "1", "true").contains(call.parameter(REPLACE).orElse("false"));
     return new ScopedRegistry(registry, call)
         .change(

@@ -5,17 +5,20 @@ import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.consul.json.CheckTypeJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.routing.HttpProblem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A service to register, still without a node, and its checks. */
-public record Registration(ServiceInstance instance, List<HealthCheck> checks) {
+/** A service to register, still without a node, its checks and its token for Consul. */
+public record Registration(
+    ServiceInstance instance, List<HealthCheck> checks, Optional<ServiceToken> token) {
   public Registration {
     checks = List.copyOf(checks);
   }
@@ -36,7 +39,17 @@ public record Registration(ServiceInstance instance, List<HealthCheck> checks) {
       checks.add(
           CheckDefinitions.ofService(type, instance, "service:" + instance.id() + number, targets));
     }
-    return new Registration(instance, checks);
+    return new Registration(instance, checks, Optional.empty());
+  }
+
+  /**
+   * The same with a token; an empty one is none.
+   *
+   * @throws IllegalArgumentException if it is invalid
+   */
+  public Registration withToken(String secret) {
+    return new Registration(
+        instance, checks, Optional.of(secret).filter(s -> !s.isEmpty()).map(ServiceToken::of));
   }
 
   /**
@@ -53,6 +66,7 @@ public record Registration(ServiceInstance instance, List<HealthCheck> checks) {
       all.add(check);
     }
     draft.register(instance, all);
+    token.ifPresent(own -> draft.setToken(instance.id(), own));
   }
 
   /**
@@ -79,7 +93,7 @@ public record Registration(ServiceInstance instance, List<HealthCheck> checks) {
     for (HealthCheck running : present.checks()) {
       kept.replaceAll(check -> check.definition().equals(running.definition()) ? running : check);
     }
-    return new Registration(described.build(), kept);
+    return new Registration(described.build(), kept, token);
   }
 
   /** The IDs of the listed checks. */

@@ -8,6 +8,7 @@ import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.catalog.snapshot.NodeRecord;
 import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpCall;
@@ -107,6 +108,11 @@ public final class ScopedRegistry {
     @Override
     public void register(ServiceInstance instance, List<HealthCheck> checks) {
       write(instance.id(), () -> draft.register(instance, checks));
+    }
+
+    @Override
+    public void setToken(String id, ServiceToken token) {
+      write(id, () -> draft.setToken(id, token));
     }
 
     /** Registering a service of an external node updates the node's other records, to no effect. */

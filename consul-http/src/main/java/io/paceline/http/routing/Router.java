@@ -10,9 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -137,15 +137,22 @@ public final class Router implements HttpHandler {
 
     private Supplier<CompletionStage<Void>> visible = () -> CompletableFuture.completedStage(null);
 
-    private UnaryOperator<HttpHandler> wrapper = UnaryOperator.identity();
+    private BiFunction<String, HttpHandler, HttpHandler> wrapper = (path, handler) -> handler;
 
     private Builder() {}
 
-    /** Adds routes, each with a wrapper around its handler. */
-    public Builder wrapped(UnaryOperator<HttpHandler> around, Consumer<Builder> adder) {
-      wrapper = around;
+    /**
+     * Adds routes, each with a wrapper around its handler. The wrapper of a nested call sees a
+     * request first.
+     *
+     * @param around gets the path and the handler of each route
+     */
+    public Builder wrapped(
+        BiFunction<String, HttpHandler, HttpHandler> around, Consumer<Builder> adder) {
+      BiFunction<String, HttpHandler, HttpHandler> before = wrapper;
+      wrapper = (path, handler) -> around.apply(path, before.apply(path, handler));
       adder.accept(this);
-      wrapper = UnaryOperator.identity();
+      wrapper = before;
       return this;
     }
 
@@ -182,7 +189,7 @@ public final class Router implements HttpHandler {
 
     private Builder add(String method, String path, Right right, HttpHandler handler) {
       if (routes.putIfAbsent(
-              path, new Route(method, requireNonNull(right, "right"), wrapper.apply(handler)))
+              path, new Route(method, requireNonNull(right, "right"), wrapper.apply(path, handler)))
           != null) {
         throw new IllegalArgumentException("two routes for " + path);
       }

@@ -29,6 +29,7 @@ import io.paceline.probes.NettyProber;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -130,6 +131,11 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   @Override
   public List<ServiceInstance> registrations() {
     return registry.registrations();
+  }
+
+  @Override
+  public Optional<RegisteredService> service(String id) {
+    return registry.service(id);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.paceline.catalog.local.CheckTimes;
 import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.gossip.replication.RecordCodec;
 import io.paceline.gossip.wire.MsgpackReader;
 import io.paceline.gossip.wire.MsgpackWriter;
@@ -18,7 +19,7 @@ import java.util.Optional;
 
 /**
  * Encodes a local service as one line of text: its key, its record in wire format, its check
- * definitions, and the times of its checks.
+ * definitions, the times of its checks, and its token.
  */
 final class RegistrationLine {
   private static final String NODE_ID = "node";
@@ -48,6 +49,7 @@ final class RegistrationLine {
                     .int64(times.epochMillis())
                     .int64(times.validMillis())
                     .int64(times.criticalMillis()));
+    out.string(service.token().map(ServiceToken::secret).orElse(""));
     return Base64.getEncoder().encodeToString(out.toByteArray());
   }
 
@@ -62,10 +64,14 @@ final class RegistrationLine {
       String key = in.string();
       String id = key.equals(RegisteredService.NODE) ? NODE_ID : key;
       ServiceInstance instance = RecordCodec.decode(nodeName, id, in.bytes());
-      return new StoredService(key, instance, checks(in), times(in));
+      return new StoredService(key, instance, checks(in), times(in), token(in));
     } catch (WireFormatException e) {
       throw new IllegalArgumentException("not a registration", e);
     }
+  }
+
+  private static Optional<ServiceToken> token(MsgpackReader in) throws WireFormatException {
+    return Optional.of(in.string()).filter(secret -> !secret.isEmpty()).map(ServiceToken::of);
   }
 
   private static List<HealthCheck> checks(MsgpackReader in) throws WireFormatException {

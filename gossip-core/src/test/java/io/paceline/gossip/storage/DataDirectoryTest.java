@@ -13,6 +13,7 @@ import io.paceline.catalog.local.StoredService;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.CheckTls;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.testing.Interop;
@@ -46,7 +47,7 @@ final class DataDirectoryTest {
   }
 
   private static StoredService kept(ServiceInstance instance) {
-    return new StoredService(instance.id(), instance, List.of(), Map.of());
+    return new StoredService(instance.id(), instance, List.of(), Map.of(), Optional.empty());
   }
 
   private static Collection<StoredService> registrations(DataDirectory directory)
@@ -133,7 +134,9 @@ final class DataDirectoryTest {
     Map<String, CheckTimes> times = Map.of("post", new CheckTimes(1_800_000_000_000L, -5, 7));
     ServiceInstance web = ServiceInstance.builder("web").node("a").build();
     try (DataDirectory directory = DataDirectory.open(path())) {
-      directory.writeRegistrations(List.of(new StoredService("web", web, all, times)));
+      Optional<ServiceToken> token = Optional.of(ServiceToken.of("secret"));
+      directory.writeRegistrations(List.of(new StoredService("web", web, all, times, token)));
+      assertThat(registrations(directory)).extracting(StoredService::token).containsExactly(token);
       assertThat(registrations(directory)).extracting(StoredService::times).containsExactly(times);
       List<HealthCheck> read = registrations(directory).iterator().next().checks();
       assertThat(read)

@@ -11,6 +11,7 @@ import io.paceline.concurrent.LoggedTask;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.DeadPeerReaper;
 import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.MdnsStatus;
 import io.paceline.gossip.GossipNode;
@@ -20,6 +21,7 @@ import io.paceline.gossip.transport.Faults;
 import io.paceline.http.HttpApi;
 import io.paceline.http.access.Right;
 import io.paceline.http.checks.CheckTargets;
+import io.paceline.http.proxy.ConsulAcls;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.proxy.SessionNode;
 import io.paceline.http.server.HttpSecurity;
@@ -173,8 +175,18 @@ public final class Agent implements AutoCloseable {
     }
     paceline
         .consul()
-        .ifPresent(consul -> api.passThrough(passThrough(consul, checked.defaultToken)));
+        .ifPresent(
+            consul ->
+                api.passThrough(passThrough(consul, checked.defaultToken))
+                    .acls(acls(consul, checked.defaultToken)));
     return api.build();
+  }
+
+  private ConsulAcls acls(ConsulIntegration consul, ConsulToken defaultToken) {
+    Optional<String> node =
+        consul.ownNode().filter(own -> consul.config().register()).map(RegistrationConfig::node);
+    return parts.add(
+        new ConsulAcls(consul.servers(), defaultToken, consul.config().showsConsul(), node));
   }
 
   /** Catalog writes go to Consul only if this agent shows their result. */

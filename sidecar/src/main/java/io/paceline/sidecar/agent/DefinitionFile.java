@@ -112,12 +112,27 @@ final class DefinitionFile {
     }
     JsonObject fields = object(mapping);
     try {
-      return Registration.of(ConsulJson.readRequest(fields, ServiceDefinitionJson.class), targets);
+      return Registration.of(ConsulJson.readRequest(fields, ServiceDefinitionJson.class), targets)
+          .withToken(token(fields));
     } catch (HttpProblem | IllegalArgumentException e) {
       String what = String.valueOf(e.getMessage());
       throw invalid(
           offendingNode(mapping, what), what.replaceFirst("^Request decode failed: (json: )?", ""));
     }
+  }
+
+  /** As in Consul, only a file can have it; a request has its token in a header. */
+  private static String token(JsonObject service) {
+    for (String name : service.keySet()) {
+      JsonElement value = service.get(name);
+      if (name.equalsIgnoreCase("token") && !value.isJsonNull()) {
+        if (!value.isJsonPrimitive()) {
+          throw new IllegalArgumentException(name + " must be a string");
+        }
+        return value.getAsString();
+      }
+    }
+    return "";
   }
 
   /** The field named in an error message, or else the whole service. */

@@ -52,7 +52,7 @@ public final class ConsulOptions {
   @Option(
       names = "--consul-default-token-file",
       paramLabel = "FILE",
-      description = "ACL token for forwarded requests without one (default: anonymous)")
+      description = "ACL token for HTTP requests without one (default: anonymous)")
   private @Nullable Path defaultTokenFile;
 
   @Option(names = "--consul-ca-file", paramLabel = "FILE", description = "CA of the servers, PEM")
@@ -130,7 +130,7 @@ public final class ConsulOptions {
     this.secrets = secrets;
   }
 
-  /** The token for forwarded requests that have none. */
+  /** The token for HTTP requests that have none. */
   public ConsulToken defaultToken() {
     return defaultTokenFile == null ? ConsulToken.NONE : readToken(defaultTokenFile);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.http.access.Rights;
@@ -12,6 +13,7 @@ import io.paceline.http.server.HttpTokens;
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Secrets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +27,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -132,6 +136,129 @@ class PassThroughInteropTest {
         .contains(session);
     String query = id(asRoot("POST", "query", "{\"Name\":\"q\",\"Service\":{\"Service\":\"db\"}}"));
     assertThat(asRoot("GET", "query/" + query + "/execute", "").body()).contains("10.9.9.9");
+  }
+
+  /** The secret of a new token that may read all nodes, and write the services of these names. */
+  private static String tokenFor(String... services) throws Exception {
+    String policy = "p" + UUID.randomUUID();
+    StringBuilder rules = new StringBuilder("node_prefix \"\" {policy=\"read\"}");
+    for (String service : services) {
+      rules.append(" service \"%s\" {policy=\"write\"}".formatted(service));
+    }
+    consul.put(
+        "/v1/acl/policy", new Gson().toJson(Map.of("Name", policy, "Rules", rules.toString())));
+    String token = consul.put("/v1/acl/token", "{\"Policies\":[{\"Name\":\"" + policy + "\"}]}");
+    return JsonParser.parseString(token).getAsJsonObject().get("SecretID").getAsString();
+  }
+
+  private static HttpResponse<String> as(
+      String token, Agent at, String method, String path, String body) {
+    return send(request(at, method, path, body).header("X-Consul-Token", token));
+  }
+
+  @Test
+  void callers_token_decides_which_services_it_changes_and_sees() throws Exception {
+    String shop = tokenFor("shop");
+    String other = tokenFor("other");
+    String register = "agent/service/register";
+    String body = "{\"Name\":\"shop\",\"Check\":{\"TTL\":\"1h\"}}";
+    assertThat(as("", agent, "PUT", register, body).statusCode()).isEqualTo(403);
+    assertThat(as("unknown", agent, "PUT", register, body).body()).isEqualTo("ACL not found");
+    assertThat(as(other, agent, "PUT", register, body).body()).contains("service \"shop\"");
+    assertThat(as(shop, agent, "PUT", register, body).statusCode()).isEqualTo(200);
+
+    String takeOver = "{\"Name\":\"other\",\"ID\":\"shop\"}";
+    assertThat(as(other, agent, "PUT", register, takeOver).statusCode()).isEqualTo(403);
+    for (String path :
+        List.of(
+            "service/deregister/shop",
+            "service/maintenance/shop?enable=true",
+            "check/pass/service:shop",
+            "check/deregister/service:shop",
+            "maintenance?enable=true")) {
+      assertThat(as(other, agent, "PUT", "agent/" + path, "").statusCode()).as(path).isEqualTo(403);
+    }
+    assertThat(as(shop, agent, "PUT", "agent/check/pass/service:shop", "").statusCode())
+        .isEqualTo(200);
+
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> consul.get("/v1/health/checks/shop").contains("passing"));
+    for (String path :
+        List.of(
+            "health/service/shop",
+            "health/checks/shop",
+            "health/state/any",
+            "health/node/paceline-full",
+            "catalog/services",
+            "catalog/service/shop",
+            "catalog/node/paceline-full",
+            "catalog/node-services/paceline-full",
+            "agent/services",
+            "agent/checks")) {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> as(shop, agent, "GET", path, "").body().contains("shop"));
+      HttpResponse<String> hidden = as(other, agent, "GET", path, "");
+      assertThat(hidden.statusCode()).as(path).isEqualTo(200);
+      assertThat(hidden.body()).as(path).doesNotContain("shop");
+    }
+    assertThat(as("", agent, "GET", "catalog/nodes", "").body()).isEqualToIgnoringWhitespace("[]");
+    for (String path :
+        List.of(
+            "agent/service/shop",
+            "agent/health/service/name/shop",
+            "paceline/choose/shop",
+            "paceline/services",
+            "paceline/targets",
+            "paceline/overview",
+            "paceline/changes")) {
+      assertThat(as(other, agent, "GET", path, "").statusCode()).as(path).isEqualTo(403);
+    }
+  }
+
+  @Test
+  void service_is_written_with_its_own_token_also_after_a_restart(@TempDir Path directory)
+      throws Exception {
+    consul.put(
+        "/v1/acl/policy",
+        """
+        {"Name":"host","Rules":"service_prefix \\"\\" {policy=\\"read\\"} \
+        node_prefix \\"\\" {policy=\\"write\\"} session_prefix \\"\\" {policy=\\"write\\"}"}""");
+    String host = UUID.randomUUID().toString();
+    consul.put(
+        "/v1/acl/token",
+        "{\"SecretID\":\"%s\",\"Policies\":[{\"Name\":\"host\"}]}".formatted(host));
+    Path files = Files.createDirectory(directory.resolve("services"));
+    Files.writeString(
+        files.resolve("job.json"),
+        "{\"service\":{\"name\":\"job\",\"token\":\"%s\"}}".formatted(tokenFor("job")));
+    String options =
+        "--consul %s --consul-token-file %s --data-dir %s --service-dir %s"
+            .formatted(
+                consul.http(),
+                Secrets.write(directory.resolve("host"), host),
+                directory.resolve("data"),
+                files);
+    try (Agent first = Agents.start("owners", options)) {
+      assertThat(
+              as(tokenFor("api"), first, "PUT", "agent/service/register", "{\"Name\":\"api\"}")
+                  .statusCode())
+          .isEqualTo(200);
+      assertThat(
+              as(host, first, "PUT", "agent/service/register", "{\"Name\":\"db2\"}").statusCode())
+          .as("Consul would deny it")
+          .isEqualTo(403);
+    }
+    consul.put("/v1/catalog/deregister", "{\"Node\":\"paceline-owners\"}");
+    try (Agent second = Agents.start("owners", options)) {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(
+              () ->
+                  assertThat(consul.get("/v1/catalog/node/paceline-" + second.name()))
+                      .contains("\"api\"", "\"job\""));
+    }
   }
 
   @Test

@@ -4,10 +4,12 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.local.RegistryOwner;
 import io.paceline.catalog.local.StoredService;
+import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulCatalogConfig;
+import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +30,16 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
   private @Nullable ConsulCatalog catalog;
   private @Nullable RegistrationConfig config;
   private @Nullable AgentlessRegistration registration;
+  private Function<String, ConsulToken> tokenOf = id -> ConsulToken.NONE;
 
   CatalogNode(ConsulServers servers, Function<String, RegistrationConfig> nodeForService) {
     this.servers = servers;
     this.nodeForService = nodeForService;
+  }
+
+  /** Writes each service with the token that it was registered with. */
+  synchronized void useTokensOf(ServiceRegistry registry) {
+    tokenOf = id -> ConsulToken.ofService(registry, id);
   }
 
   synchronized RegistrationConfig config() {
@@ -85,7 +93,10 @@ final class CatalogNode implements RegistryOwner, AutoCloseable {
     }
     if (registration != null) {
       deregistered.forEach(registration::deregister);
-      registered.forEach(registration::register);
+      for (ServiceInstance instance : registered) {
+        CompletableFuture<Void> unused =
+            registration.register(instance, tokenOf.apply(instance.id()));
+      }
     }
     return CompletableFuture.completedFuture(null);
   }

@@ -45,6 +45,7 @@ final class InProcessAgent implements AutoCloseable {
     proxy = new PassThrough(servers, config.token(), true, Optional.empty());
     node = new CatalogNode(servers, nodeForService);
     registry = LocalRegistry.of(LOCAL, node, new NettyProber(LOCAL, CheckTargets.ANYWHERE::admits));
+    node.useTokensOf(registry);
     // The library reads no datacenter.
     Router.Builder routes = HttpApi.registryRoutes(registry, LOCAL, "", CheckTargets.ANYWHERE);
     HttpReply unsupported = HttpReply.text(501, "this client has no agent to administer");

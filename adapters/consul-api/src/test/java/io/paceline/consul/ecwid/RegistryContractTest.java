@@ -11,6 +11,7 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.registry.ServiceToken;
 import io.paceline.consul.CatalogMirror;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.config.ConsulConfig;
@@ -137,6 +138,23 @@ final class RegistryContractTest {
     chained.complete(null);
     get(both);
     assertThat(registry.registrations()).extracting(ServiceInstance::id).containsExactly("db");
+  }
+
+  @Test
+  void token_stays_through_updates_but_does_not_pass_to_another_registration() throws Exception {
+    get(registry.register(WEB));
+    get(
+        registry.change(
+            draft -> {
+              draft.setToken("web", ServiceToken.of("s3cret"));
+              return null;
+            }));
+    get(registry.drain("web", Duration.ofMinutes(1)));
+    RegisteredService web = registry.service("web").orElseThrow();
+    assertThat(web.token()).contains(ServiceToken.of("s3cret"));
+    assertThat(web.toString()).doesNotContain("s3cret");
+    get(registry.register(WEB));
+    assertThat(registry.service("web").orElseThrow().token()).isEmpty();
   }
 
   @Test

@@ -147,7 +147,9 @@ public final class Testbed implements AutoCloseable {
     }
     if (pool == paris) {
       options.add("--consul=" + consulDaemon.address());
-      options.add("--consul-token-file=" + secret(machine, "token", ConsulDaemon.MEMBER_TOKEN));
+      var token = secret(machine, "token", ConsulDaemon.MEMBER_TOKEN);
+      options.add("--consul-token-file=" + token);
+      options.add("--consul-default-token-file=" + token);
       options.add("--consul-max-stale=" + ConsulDaemon.MAX_STALE_SECONDS + "s");
     } else {
       // One agent browses the type that the other publishes: it must not import those instances.

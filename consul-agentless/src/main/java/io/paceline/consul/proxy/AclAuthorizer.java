@@ -1,0 +1,220 @@
+package io.paceline.consul.proxy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.consul.client.ConsulRequest;
+import io.paceline.consul.client.ServerGroup;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.json.AclAuthorizationJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.status.ConsulException;
+import io.paceline.consul.status.ConsulException.Kind;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks the servers what a token may do (Consul: {@code ACLResolver}). Consul evaluates its own
+ * rules, at {@code /v1/internal/acl/authorize}. Thread-safe; no method blocks.
+ *
+ * <p>As with the defaults of Consul's agent, a decision holds for 30 s ({@code token_ttl}), and for
+ * as long as no server responds ({@code down_policy = "extend-cache"}). The cache holds hashes of
+ * the tokens.
+ */
+public final class AclAuthorizer implements AutoCloseable {
+  private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  /** Consul's limit for one request. */
+  private static final int BATCH_MAX = 64;
+
+  private static final int DECISIONS_MAX = 50_000;
+  private static final int WAITING_MAX = 1_024;
+
+  /** Half of the connections that the registration also uses. */
+  private static final int THREADS = 4;
+
+  /** One access to one name (Consul: {@code ACLAuthorizationRequest}). */
+  public record Permission(String resource, String segment, String access) {
+    /** As a rule of a policy. */
+    @Override
+    public String toString() {
+      String kind = segment.isEmpty() ? resource + "_prefix" : resource;
+      return "%s \"%s\" { policy = \"%s\" }".formatted(kind, segment, access);
+    }
+  }
+
+  private record Question(String tokenHash, Permission permission) {}
+
+  private record Decision(boolean allowed, long atNanos) {}
+
+  private final ServerGroup servers;
+  private final Cache<Question, Decision> decisions =
+      Caffeine.newBuilder().maximumSize(DECISIONS_MAX).executor(Runnable::run).build();
+  private final ThreadPoolExecutor threads =
+      new ThreadPoolExecutor(
+          THREADS,
+          THREADS,
+          1,
+          TimeUnit.MINUTES,
+          new ArrayBlockingQueue<>(WAITING_MAX),
+          new OwnedThreads("paceline-consul-acl"));
+
+  /** The caller closes the servers, after this. */
+  public AclAuthorizer(ServerGroup servers) {
+    this.servers = servers;
+    threads.allowCoreThreadTimeOut(true);
+  }
+
+  /** The token of this process. */
+  public ConsulToken ownToken() {
+    return servers.config().token();
+  }
+
+  /**
+   * The permissions that a token lacks; none if the servers have no ACLs.
+   *
+   * @param token {@link ConsulToken#NONE} is the anonymous token
+   * @return fails with {@link ConsulException}: {@code DENIED} if the servers do not know the
+   *     token, {@code RATE_LIMITED} if too many questions wait, and otherwise if a decision is
+   *     neither cached nor available
+   */
+  public CompletableFuture<Set<Permission>> denied(
+      ConsulToken token, Collection<Permission> wanted) {
+    String secret = token.secret(); // it may be rotated meanwhile
+    ConsulToken fixed = secret.isEmpty() ? ConsulToken.ANONYMOUS : ConsulToken.of(secret);
+    String hash = sha256(secret);
+    Set<Permission> denied = new HashSet<>();
+    List<Question> open =
+        undecided(wanted.stream().map(one -> new Question(hash, one)).toList(), denied);
+    if (open.isEmpty()) {
+      return CompletableFuture.completedFuture(denied);
+    }
+    CompletableFuture<Set<Permission>> result = new CompletableFuture<>();
+    try {
+      threads.execute(
+          () -> {
+            try {
+              decide(fixed, open, denied);
+              result.complete(denied);
+            } catch (ConsulException | RuntimeException e) {
+              result.completeExceptionally(e);
+            }
+          });
+    } catch (RejectedExecutionException e) {
+      result.completeExceptionally(
+          new ConsulException(Kind.RATE_LIMITED, WAITING_MAX + " requests wait for Consul's ACLs"));
+    }
+    return result;
+  }
+
+  /** Returns the questions without a current decision, and adds the denials among the others. */
+  private List<Question> undecided(List<Question> questions, Set<Permission> denied) {
+    long now = servers.nanoTime();
+    List<Question> open = new ArrayList<>();
+    for (Question question : questions) {
+      Decision decision = decisions.getIfPresent(question);
+      if (decision == null || now - decision.atNanos() >= TTL_NANOS) {
+        open.add(question);
+      } else if (!decision.allowed()) {
+        denied.add(question.permission());
+      }
+    }
+    return open;
+  }
+
+  private void decide(ConsulToken token, List<Question> questions, Set<Permission> denied)
+      throws ConsulException {
+    List<Question> open = undecided(questions, denied); // an earlier caller may have asked
+    for (int from = 0; from < open.size(); from += BATCH_MAX) {
+      List<Question> batch = open.subList(from, Math.min(from + BATCH_MAX, open.size()));
+      try {
+        List<Boolean> allowed = ask(token, batch);
+        for (int i = 0; i < batch.size(); i++) {
+          remember(batch.get(i), allowed.get(i), denied);
+        }
+      } catch (ConsulException e) {
+        extend(open.subList(from, open.size()), e, denied);
+        return;
+      }
+    }
+  }
+
+  private List<Boolean> ask(ConsulToken token, List<Question> batch) throws ConsulException {
+    String body =
+        ConsulJson.write(
+            batch.stream()
+                .map(Question::permission)
+                .map(
+                    one ->
+                        new AclAuthorizationJson(one.resource(), one.segment(), one.access(), null))
+                .toList());
+    ConsulRequest request =
+        ConsulRequest.post(DEADLINE, body, "internal", "acl", "authorize").with(token);
+    try {
+      List<AclAuthorizationJson> answers = servers.call(request).asList(AclAuthorizationJson.class);
+      if (answers.size() != batch.size()) {
+        throw new ConsulException(Kind.BAD_RESPONSE, "the response lacks decisions");
+      }
+      return answers.stream().map(answer -> Boolean.TRUE.equals(answer.allow())).toList();
+    } catch (ConsulException e) {
+      if (e.kind() == Kind.ACLS_DISABLED) {
+        return Collections.nCopies(batch.size(), true);
+      }
+      throw e;
+    }
+  }
+
+  /** Earlier decisions hold while the servers fail, but not once the token is deleted. */
+  private void extend(List<Question> questions, ConsulException failure, Set<Permission> denied)
+      throws ConsulException {
+    if (failure.kind() == Kind.DENIED) {
+      decisions.invalidateAll(questions);
+      throw failure;
+    }
+    for (Question question : questions) {
+      Decision earlier = decisions.getIfPresent(question);
+      if (earlier == null) {
+        throw failure;
+      }
+      remember(question, earlier.allowed(), denied);
+    }
+  }
+
+  private void remember(Question question, boolean allowed, Set<Permission> denied) {
+    decisions.put(question, new Decision(allowed, servers.nanoTime()));
+    if (!allowed) {
+      denied.add(question.permission());
+    }
+  }
+
+  private static String sha256(String secret) {
+    try {
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+
+  /** Rejects further questions. Those in progress end when the servers are closed. */
+  @Override
+  public void close() {
+    threads.shutdown();
+  }
+}

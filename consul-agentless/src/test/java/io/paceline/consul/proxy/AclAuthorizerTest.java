@@ -1,0 +1,76 @@
+package io.paceline.consul.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.paceline.consul.FakeConsul;
+import io.paceline.consul.ManualClock;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.proxy.AclAuthorizer.Permission;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The cache of decisions, in virtual time. The agent's tests ask a real server. */
+final class AclAuthorizerTest {
+  private static final Permission WEB = new Permission("service", "web", "write");
+
+  private final ManualClock clock = new ManualClock();
+  private final FakeConsul consul = new FakeConsul(clock);
+  private final AclAuthorizer authorizer = new AclAuthorizer(consul.servers(1));
+
+  @AfterEach
+  void close() {
+    authorizer.close();
+  }
+
+  private void respond(int status, String body) {
+    consul.refusal = request -> Optional.of(FakeConsul.error(status, body));
+  }
+
+  private boolean allows(String token) {
+    return authorizer.denied(ConsulToken.of(token), Set.of(WEB)).join().isEmpty();
+  }
+
+  @Test
+  void decision_holds_for_30_s_and_only_for_its_token() {
+    respond(200, "[{\"Allow\":true}]");
+    assertThat(allows("a")).isTrue();
+    respond(200, "[{\"Allow\":false}]");
+    assertThat(allows("a")).isTrue();
+    assertThat(allows("b")).isFalse();
+    clock.advance(Duration.ofSeconds(30));
+    assertThat(allows("a")).isFalse();
+  }
+
+  @Test
+  void outage_extends_earlier_decisions_and_makes_no_new_ones() {
+    respond(200, "[{\"Allow\":true}]");
+    assertThat(allows("a")).isTrue();
+    consul.down = true;
+    clock.advance(Duration.ofHours(1));
+    assertThat(allows("a")).isTrue();
+    assertThatThrownBy(() -> allows("b")).hasMessageContaining("connection refused");
+  }
+
+  @Test
+  void deleted_token_does_not_return_in_an_outage() {
+    respond(200, "[{\"Allow\":true}]");
+    assertThat(allows("a")).isTrue();
+    respond(403, "ACL not found");
+    clock.advance(Duration.ofSeconds(30));
+    assertThatThrownBy(() -> allows("a")).hasMessageContaining("ACL not found");
+    consul.down = true;
+    assertThatThrownBy(() -> allows("a")).hasMessageContaining("connection refused");
+  }
+
+  @Test
+  void servers_without_acls_allow_everything_but_a_proxy_does_not() {
+    respond(401, "ACL support disabled");
+    assertThat(allows("a")).isTrue();
+    respond(401, "Unauthorized");
+    assertThatThrownBy(() -> allows("b")).hasMessageContaining("401");
+  }
+}

@@ -1,0 +1,82 @@
+package io.paceline.http.proxy;
+
+import static io.paceline.http.proxy.RoutePermissions.readNode;
+import static io.paceline.http.proxy.RoutePermissions.readService;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.paceline.catalog.Bytes;
+import io.paceline.consul.json.RawJson;
+import io.paceline.consul.proxy.AclAuthorizer.Permission;
+import io.paceline.http.routing.HttpCall;
+import io.paceline.http.routing.HttpReply;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Removes from a response the services, nodes and checks that a token may not read (Consul: {@code
+ * aclfilter}). It works on the JSON, so responses are made and cached once for all tokens.
+ */
+record AclFilter(HttpCall call, Bytes body) {
+  /** What a token needs to see the whole response. */
+  Set<Permission> needed() {
+    Set<Permission> needed = new HashSet<>();
+    filter(
+        permission -> {
+          needed.add(permission);
+          return true;
+        });
+    return Set.copyOf(needed);
+  }
+
+  Bytes without(Set<Permission> denied) {
+    JsonElement kept = filter(permission -> !denied.contains(permission));
+    return HttpReply.json(call, new RawJson(kept.toString())).body();
+  }
+
+  private JsonElement filter(Predicate<Permission> allowed) {
+    JsonElement json = JsonParser.parseString(body.utf8());
+    if (!json.isJsonObject() || call.path().startsWith("/v1/agent/")) {
+      filterEntries(json, allowed);
+    } else if (call.path().equals("/v1/catalog/services")) {
+      json.getAsJsonObject().keySet().removeIf(name -> !allowed.test(readService(name)));
+    } else if (isReadable(json.getAsJsonObject(), allowed)) { // one node with its services
+      filterEntries(json.getAsJsonObject().get("Services"), allowed);
+    } else {
+      return JsonNull.INSTANCE;
+    }
+    return json;
+  }
+
+  private void filterEntries(JsonElement entries, Predicate<Permission> allowed) {
+    Predicate<JsonElement> hidden = entry -> !isReadable(entry.getAsJsonObject(), allowed);
+    if (entries.isJsonArray()) {
+      entries.getAsJsonArray().asList().removeIf(hidden);
+    } else if (entries.isJsonObject()) {
+      entries.getAsJsonObject().asMap().values().removeIf(hidden);
+    }
+  }
+
+  /** At the agent's own endpoints, the right to read a service covers its checks. */
+  private boolean isReadable(JsonObject entry, Predicate<Permission> allowed) {
+    Optional<String> service = name(entry, "Service").or(() -> name(entry, "ServiceName"));
+    boolean local = service.isPresent() && call.path().startsWith("/v1/agent/");
+    return service.map(name -> allowed.test(readService(name))).orElse(true)
+        && (local || name(entry, "Node").map(name -> allowed.test(readNode(name))).orElse(true));
+  }
+
+  /** The field has the name, or an object with a field of the same name. */
+  private static Optional<String> name(JsonObject entry, String field) {
+    JsonElement value = entry.get(field);
+    if (value == null || value.isJsonNull()) {
+      return Optional.empty();
+    }
+    return value.isJsonObject()
+        ? name(value.getAsJsonObject(), field)
+        : Optional.of(value.getAsString()).filter(name -> !name.isEmpty());
+  }
+}

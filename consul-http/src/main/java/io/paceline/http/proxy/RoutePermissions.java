@@ -1,0 +1,138 @@
+package io.paceline.http.proxy;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.consul.json.CheckTypeJson;
+import io.paceline.consul.json.ConsulJson;
+import io.paceline.consul.json.RegisterJson;
+import io.paceline.consul.json.ServiceDefinitionJson;
+import io.paceline.consul.proxy.AclAuthorizer.Permission;
+import io.paceline.http.routing.HttpCall;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What Consul's ACLs require for each route (Consul: {@code agent/acl.go}). An unknown service or
+ * check requires nothing, because its handler responds with 404.
+ */
+record RoutePermissions(ServiceRegistry registry) {
+  static final String REGISTER = "/v1/agent/service/register";
+
+  private static final Set<Permission> READ_ALL = Set.of(readService(""), readNode(""));
+
+  static Permission readService(String name) {
+    return new Permission("service", name, "read");
+  }
+
+  static Permission readNode(String name) {
+    return new Permission("node", name, "read");
+  }
+
+  private static Permission writeService(String name) {
+    return new Permission("service", name, "write");
+  }
+
+  /** Whether the route's responses go through an {@link AclFilter}. */
+  static boolean isFiltered(String route) {
+    return route.startsWith("/v1/health/")
+        || route.startsWith("/v1/catalog/service")
+        || route.startsWith("/v1/catalog/node")
+        || route.equals("/v1/agent/services")
+        || route.equals("/v1/agent/checks");
+  }
+
+  /** For the routes that are refused as a whole. */
+  Optional<Function<HttpCall, Set<Permission>>> toRead(String route) {
+    return switch (route) {
+      case "/v1/agent/service/", "/v1/agent/health/service/id/" ->
+          needs(call -> nameOf(call.rest()).map(RoutePermissions::readService));
+      case "/v1/agent/health/service/name/" -> needs(call -> Stream.of(readService(call.rest())));
+      case "/v1/paceline/choose/" ->
+          needs(call -> Stream.of(readService(call.rest()), readNode("")));
+      case "/v1/paceline/services",
+          "/v1/paceline/targets",
+          "/v1/paceline/overview",
+          "/v1/paceline/changes" ->
+          needs(call -> READ_ALL.stream());
+      default -> Optional.empty();
+    };
+  }
+
+  /** For the routes that change the registry. The node is the agent's in Consul. */
+  Optional<Function<HttpCall, Set<Permission>>> toWrite(String route, String node) {
+    Permission ofNode = new Permission("node", node, "write");
+    Function<String, Stream<Permission>> ofOwner =
+        id -> id.equals(RegisteredService.NODE) ? Stream.of(ofNode) : toChange(id);
+    return switch (route) {
+      case REGISTER ->
+          needs(
+              call -> toRegister(ConsulJson.readRequest(call.body(), ServiceDefinitionJson.class)));
+      case "/v1/agent/service/deregister/", "/v1/agent/service/maintenance/" ->
+          needs(call -> toChange(call.rest()));
+      case "/v1/agent/check/register" ->
+          needs(
+              call ->
+                  ofOwner.apply(
+                      ConsulJson.readRequest(call.body(), CheckTypeJson.class).serviceId()));
+      case "/v1/agent/maintenance", "/v1/catalog/deregister" -> needs(call -> Stream.of(ofNode));
+      case "/v1/catalog/register" ->
+          needs(
+              call ->
+                  Stream.concat(
+                      Stream.of(ofNode),
+                      toRegister(ConsulJson.readRequest(call.body(), RegisterJson.class))));
+      default ->
+          route.startsWith("/v1/agent/check/")
+              ? needs(call -> ownersOfCheck(call.rest()).flatMap(ofOwner))
+              : Optional.empty();
+    };
+  }
+
+  private static Optional<Function<HttpCall, Set<Permission>>> needs(
+      Function<HttpCall, Stream<Permission>> needed) {
+    return Optional.of(
+        needed.andThen(all -> all.collect(Collectors.toCollection(LinkedHashSet::new))));
+  }
+
+  /** It may replace a service of another name. Consul ignores the letter case of IDs. */
+  private Stream<Permission> toRegister(ServiceDefinitionJson definition) {
+    ServiceInstance instance = definition.toInstance();
+    return Stream.concat(
+            Stream.of(instance),
+            registry.registrations().stream()
+                .filter(old -> old.id().equalsIgnoreCase(instance.id())))
+        .map(service -> writeService(service.service()));
+  }
+
+  private Stream<Permission> toRegister(RegisterJson json) {
+    return Stream.concat(
+        Stream.ofNullable(json.service()).flatMap(service -> toRegister(service.toDefinition())),
+        json.allChecks().stream().flatMap(check -> toChange(check.serviceId())));
+  }
+
+  private Stream<Permission> toChange(String serviceId) {
+    return nameOf(serviceId).map(RoutePermissions::writeService);
+  }
+
+  private Stream<String> nameOf(String serviceId) {
+    return registry.service(serviceId).stream()
+        .filter(service -> !service.key().equals(RegisteredService.NODE))
+        .map(service -> service.instance().service());
+  }
+
+  /** Maintenance and reported results are checks too, and a deregistration removes them all. */
+  private Stream<String> ownersOfCheck(String id) {
+    return Stream.concat(
+        registry.nodeChecks().stream()
+            .filter(check -> check.id().equals(id))
+            .map(check -> RegisteredService.NODE),
+        registry.registrations().stream()
+            .filter(service -> service.check(id).filter(own -> !own.isNodeCheck()).isPresent())
+            .map(ServiceInstance::id));
+  }
+}
