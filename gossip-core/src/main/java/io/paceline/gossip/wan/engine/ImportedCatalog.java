@@ -329,7 +329,7 @@ final class ImportedCatalog {
   private boolean put(Import one, String key, Bytes value) {
     TopicName topic = one.topic.name;
     try {
-      ServiceEntry entry = EntryCodec.decode(topic, key, value);
+      ServiceEntry entry = WanAddresses.translate(EntryCodec.decode(topic, key, value));
       builder.put(one.freshness.isStale() ? entry.asStale() : entry);
       builder.putNode(entry.node());
       shownByNode
