@@ -89,6 +89,13 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- For "paceline tls" only. Optional, so that dependent modules do not get it. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <version>1.84</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>testkit</artifactId>
       <scope>test</scope>
@@ -191,6 +198,14 @@
                     <exclude>META-INF/services/sun.net.*</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
                   </excludes>
+                </filter>
+                <filter>
+                  <!-- The ASN.1 classes without the cryptography: 0.6 MB of 8.9 MB (ADR 94). -->
+                  <artifact>org.bouncycastle:bcprov-jdk18on</artifact>
+                  <includes>
+                    <include>org/bouncycastle/asn1/**</include>
+                    <include>org/bouncycastle/util/**</include>
+                  </includes>
                 </filter>
               </filters>
               <transformers>

@@ -56,6 +56,18 @@ final class SidecarArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("picocli..");
 
+  /** An agent must not spend time and memory on loading it (ADR 94). */
+  @ArchTest
+  static final ArchRule onlyTheTlsCommandReachesBouncyCastle =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("..sidecar.ca")
+          .and()
+          .doNotHaveSimpleName("TlsCommand")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("org.bouncycastle..", "..sidecar.ca");
+
   @ArchTest
   static final ArchRule packagesHaveNoCycle =
       slices().matching("io.paceline.(**)").should().beFreeOfCycles();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyStore;
+import java.security.KeyStore.PrivateKeyEntry;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.SignatureException;
@@ -57,16 +58,22 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
 
   private static KeyManager[] keys(PemFile certificate, PemFile key)
       throws IOException, GeneralSecurityException {
+    PrivateKeyEntry own = keyEntry(certificate, key);
+    KeyStore store = emptyStore();
+    store.setKeyEntry("own", own.getPrivateKey(), NO_PASSWORD, own.getCertificateChain());
+    var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    factory.init(store, NO_PASSWORD);
+    return factory.getKeyManagers();
+  }
+
+  static PrivateKeyEntry keyEntry(PemFile certificate, PemFile key)
+      throws IOException, GeneralSecurityException {
     Certificate[] chain = certificate.certificates().toArray(Certificate[]::new);
     PrivateKey privateKey = PemKey.parse(key);
     if (!isPair(chain[0], privateKey)) {
       throw new IOException(key + " is not the key of the first certificate in " + certificate);
     }
-    KeyStore store = emptyStore();
-    store.setKeyEntry("own", privateKey, NO_PASSWORD, chain);
-    var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    factory.init(store, NO_PASSWORD);
-    return factory.getKeyManagers();
+    return new PrivateKeyEntry(privateKey, chain);
   }
 
   /** A renewal replaces one file before the other. The JDK would accept the mismatched pair. */

@@ -3,6 +3,8 @@ package io.paceline.tls;
 import io.paceline.files.FollowedFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore.PrivateKeyEntry;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -47,6 +49,12 @@ public final class PemTls {
   /** Trusts like a {@link #client}, and presents a certificate in either role. */
   public static PemTls mutual(@Nullable Path ca, Path certificate, Path key) throws IOException {
     return new PemTls(ca, certificate, key, System::nanoTime);
+  }
+
+  /** Reads a private key with its certificates, once. */
+  public static PrivateKeyEntry readKeyEntry(Path certificate, Path key)
+      throws IOException, GeneralSecurityException {
+    return PemBundle.keyEntry(PemFile.read(certificate), PemFile.read(key));
   }
 
   /** An engine for an accepted connection. With a CA file, the client needs a certificate. */

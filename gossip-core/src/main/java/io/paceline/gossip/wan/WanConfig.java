@@ -42,6 +42,11 @@ public abstract class WanConfig {
         .externalSource(false);
   }
 
+  /** The DNS name that {@link Builder#verifyNames} requires of a datacenter's certificates. */
+  public static String certificateName(String datacenter) {
+    return "gateway." + Names.lowerCase(datacenter) + ".paceline";
+  }
+
   /** A builder initialized with these settings. */
   public abstract Builder toBuilder();
 

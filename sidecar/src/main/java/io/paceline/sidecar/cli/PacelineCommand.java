@@ -63,6 +63,7 @@ public final class PacelineCommand implements Runnable {
             new ValidateCommand(),
             new KeygenCommand(),
             new TokengenCommand(),
+            new TlsCommand(),
             new JoinCommand(),
             new MembersCommand(),
             new ServicesCommand(),

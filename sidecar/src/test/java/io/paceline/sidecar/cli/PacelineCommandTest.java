@@ -37,6 +37,7 @@ class PacelineCommandTest {
         "agent",
         "keygen",
         "tokengen",
+        "tls",
         "join",
         "maint",
         "members",

@@ -1,5 +1,6 @@
 package io.paceline.gossip.wan.engine;
 
+import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wan.engine.WanMessage.Gateway;
 import io.paceline.gossip.wan.engine.WanMessage.Hello;
 import io.paceline.gossip.wan.engine.WanMessage.Hop;
@@ -79,7 +80,7 @@ final class Links {
   }
 
   void onHello(Link link, Hello hello) {
-    String name = "gateway." + hello.datacenter() + ".paceline";
+    String name = WanConfig.certificateName(hello.datacenter());
 
     if (!link.inPool && state.config.verifyNames() && !link.stream.isCertifiedAs(name)) {
       refuse(link, hello, "the certificate of " + hello.name() + " lacks the DNS name " + name);

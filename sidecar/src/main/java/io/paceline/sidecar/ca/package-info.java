@@ -1,0 +1,5 @@
+/** Issues the certificates of gateways, for {@code paceline tls}. An agent never loads it. */
+@NullMarked
+package io.paceline.sidecar.ca;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,120 @@
+package io.paceline.sidecar.cli;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.paceline.files.AtomicFile;
+import io.paceline.files.FileProblem;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.sidecar.ca.CertificateAuthority;
+import io.paceline.tls.PemTls;
+import io.paceline.validation.Arguments;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore.PrivateKeyEntry;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Consul's {@code tls ca create} and {@code tls cert create} in one step. */
+@Command(
+    name = "tls",
+    description = "Create or renew gateways' certificates, and a CA if there is none.",
+    mixinStandardHelpOptions = true)
+final class TlsCommand implements Callable<Integer> {
+  @Parameters(
+      paramLabel = "DATACENTER",
+      arity = "1..*",
+      description = "writes DATACENTER-gateway.pem and .key, for all its gateways")
+  private List<String> datacenters = List.of();
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIRECTORY",
+      description = "place of ca.pem, ca.key and the new files (default: the current one)")
+  private Path directory = Path.of("");
+
+  @Option(
+      names = "--days",
+      paramLabel = "COUNT",
+      description = "lifetime of the certificates (default: ${DEFAULT-VALUE}); a CA has ten years")
+  private int days = 365;
+
+  @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
+
+  @Override
+  public Integer call() throws CommandFailure {
+    Arguments.require(days > 0, "--days", days, "be positive");
+    for (String name : datacenters) {
+      Arguments.require(
+          name.matches("[A-Za-z0-9_-]{1,63}"),
+          "datacenter",
+          name,
+          "be 1 to 63 letters, digits, '-' or '_'");
+    }
+    Instant now = Instant.now();
+    try {
+      CertificateAuthority ca = authority(now);
+      for (String name : datacenters) {
+        write(
+            name + "-gateway",
+            ca.issue(WanConfig.certificateName(name), now, Duration.ofDays(days)));
+      }
+    } catch (IOException e) {
+      throw failure("could not create certificates: " + FileProblem.describe(directory, e));
+    } catch (GeneralSecurityException e) {
+      throw failure("could not use the CA " + directory.resolve("ca.pem") + ": " + e.getMessage());
+    }
+    return ExitCode.OK.status();
+  }
+
+  /** Neither file of a CA is ever replaced: running gateways depend on it. */
+  private CertificateAuthority authority(Instant now) throws IOException, GeneralSecurityException {
+    Path certificate = directory.resolve("ca.pem");
+    Path key = directory.resolve("ca.key");
+    if (Files.exists(certificate) || Files.exists(key)) {
+      return CertificateAuthority.of(PemTls.readKeyEntry(certificate, key), now);
+    }
+    Files.createDirectories(directory.toAbsolutePath());
+    CertificateAuthority created = CertificateAuthority.create(now);
+    write("ca", created.own());
+    print("keep " + key + " secret; no agent needs it");
+    return created;
+  }
+
+  private void write(String name, PrivateKeyEntry entry)
+      throws IOException, GeneralSecurityException {
+    X509Certificate certificate = (X509Certificate) entry.getCertificate();
+    Path file = directory.resolve(name + ".pem");
+    Path key = directory.resolve(name + ".key");
+    new AtomicFile(key).write(pem("PRIVATE KEY", entry.getPrivateKey().getEncoded()));
+    Files.write(file, pem("CERTIFICATE", certificate.getEncoded()));
+    print(
+        "wrote %s and %s, valid until %s"
+            .formatted(file, key, certificate.getNotAfter().toInstant()));
+  }
+
+  /** RFC 7468, section 2. */
+  private static byte[] pem(String label, byte[] der) {
+    String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+    return ("-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n")
+        .getBytes(US_ASCII);
+  }
+
+  private void print(String line) {
+    spec.commandLine().getOut().println(line);
+  }
+
+  private static CommandFailure failure(String message) {
+    return new CommandFailure(ExitCode.BAD_KEY, message);
+  }
+}
