@@ -1,6 +1,7 @@
 package io.paceline.gossip;
 
 import com.google.auto.value.AutoValue;
+import io.netty.util.NetUtil;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ServiceInstance;
@@ -14,6 +15,7 @@ import io.paceline.gossip.host.LocalAddress;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.ConsulLanPool;
 import io.paceline.gossip.node.GossipSecurity;
+import io.paceline.gossip.replication.CatalogPeer;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.wan.WanConfig;
@@ -213,6 +215,11 @@ public abstract class GossipConfig {
     return requireTags(all);
   }
 
+  /** The datacenter that the node announces at its start. */
+  final String datacenter() {
+    return CatalogPeer.datacenter(announced(tags(), 0));
+  }
+
   /** Adds the default port to seeds that have none; Consul's LAN pool has its own default. */
   final List<String> withPort(List<String> written) {
     int port = consulLanPool().isPresent() ? ConsulLanPool.DEFAULT_PORT : DEFAULT_PORT;
@@ -237,7 +244,7 @@ public abstract class GossipConfig {
     security().requireEncryption(bind());
     announced(tags(), 65_535); // validates them together with the added tags
     if (wan().isCandidate()) {
-      checkCandidate(wan(), bind().getAddress());
+      checkCandidate(wan());
     }
     if (consulLanPool().isPresent() && label().isPresent()) {
       throw new IllegalArgumentException(
@@ -245,16 +252,39 @@ public abstract class GossipConfig {
     }
   }
 
-  private static void checkCandidate(WanConfig wan, InetAddress gossip) {
-    InetAddress ip = wan.bind().map(InetSocketAddress::getAddress).orElse(gossip);
+  private void checkCandidate(WanConfig wan) {
+    InetAddress ip = wan.bind().orElse(bind()).getAddress();
     if (!ip.isLoopbackAddress() && wan.caFile().isEmpty()) {
       throw new IllegalArgumentException(
           "the WAN port on " + ip.getHostAddress() + " needs a CA, a certificate and a key");
     }
-    if (!ip.equals(gossip) && !ip.isAnyLocalAddress() && !gossip.isAnyLocalAddress()) {
+    wan.bind().ifPresent(this::requireReachableInPool);
+    for (String join : wan.join()) {
+      InetAddress literal =
+          NetUtil.createInetAddressFromIpAddressString(
+              HostAndPort.parse(join, WanConfig.DEFAULT_PORT).host());
+      if (literal != null && !literal.isLoopbackAddress() && wan.caFile().isEmpty()) {
+        throw new IllegalArgumentException(
+            "a link to " + join + " needs a CA, a certificate and a key");
+      }
+    }
+  }
+
+  /** Members dial their gateway at the address that it advertises in gossip. */
+  private void requireReachableInPool(InetSocketAddress wan) {
+    InetAddress ip = wan.getAddress();
+    InetAddress gossip =
+        (bind().getAddress().isAnyLocalAddress() ? advertise().orElse(bind()) : bind())
+            .getAddress();
+    if (!ip.equals(gossip) && !ip.isAnyLocalAddress()) {
       throw new IllegalArgumentException(
-          "WAN bind address (%s) must be the gossip address (%s) or a wildcard"
+          ("WAN bind address (%s) must be the gossip address (%s) or a wildcard, because members"
+                  + " connect to it there; other datacenters dial the advertised WAN address")
               .formatted(ip.getHostAddress(), gossip.getHostAddress()));
+    }
+    if (wan.getPort() != 0 && wan.getPort() == bind().getPort()) {
+      throw new IllegalArgumentException(
+          "WAN port (" + wan.getPort() + ") must differ from the gossip port");
     }
   }
 

@@ -127,7 +127,7 @@ public final class GossipNode implements AutoCloseable {
       PeerAddress address = addresses.choose();
       config.requireAllowed("address", address.ip());
       config.security().warnIfOpen(driver.address(), keys.isPresent());
-      wan.bind();
+      wan.bind(config.datacenter());
       startEngine(keys, address);
       addresses.start();
     } catch (IOException | RuntimeException e) {

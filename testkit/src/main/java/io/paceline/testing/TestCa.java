@@ -6,6 +6,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
 /** A new certificate authority, which writes PEM files into a directory. */
 public final class TestCa {
@@ -42,12 +43,17 @@ public final class TestCa {
 
   /** The same with another kind of key. */
   public Issued issue(String host, Algorithm algorithm) throws IOException {
+    return issue(host, certificate -> certificate.algorithm(algorithm));
+  }
+
+  /** The same with any other change, such as its dates. */
+  public Issued issue(String host, UnaryOperator<CertificateBuilder> change) throws IOException {
     CertificateBuilder certificate =
-        new CertificateBuilder()
-            .subject("CN=" + host)
-            .algorithm(algorithm)
-            .addSanDnsName(host)
-            .addSanIpAddress("127.0.0.1");
+        change.apply(
+            new CertificateBuilder()
+                .subject("CN=" + host)
+                .addSanDnsName(host)
+                .addSanIpAddress("127.0.0.1"));
     try {
       return write(host, certificate.buildIssuedBy(authority));
     } catch (Exception e) {

@@ -9,6 +9,7 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.Certificate;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,28 +34,30 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
   private static final int SESSIONS_MAX = 1_024;
 
   /** Parses the files. The exception names the invalid one. */
-  SSLContext toContext() throws IOException {
+  LoadedTls load() throws IOException {
     try {
+      X509TrustManager trust = ca == null ? null : trust(ca);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           certificate == null || key == null ? null : keys(certificate, key),
-          ca == null ? null : trust(ca),
+          trust == null ? null : new TrustManager[] {trust},
           null);
       context.getServerSessionContext().setSessionCacheSize(SESSIONS_MAX);
-      return context;
+      return new LoadedTls(
+          this, context, certificate == null ? List.of() : certificate.certificates(), trust);
     } catch (GeneralSecurityException e) {
       throw new IOException("could not set up TLS with " + this + ": " + e.getMessage(), e);
     }
   }
 
-  private static TrustManager[] trust(PemFile ca) throws IOException, GeneralSecurityException {
+  private static X509TrustManager trust(PemFile ca) throws IOException, GeneralSecurityException {
     KeyStore trusted = emptyStore();
     for (Certificate authority : ca.certificates()) {
       trusted.setCertificateEntry("ca-" + trusted.size(), authority);
     }
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(trusted);
-    return factory.getTrustManagers();
+    return (X509TrustManager) factory.getTrustManagers()[0];
   }
 
   private static KeyManager[] keys(PemFile certificate, PemFile key)

@@ -5,25 +5,44 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore.PrivateKeyEntry;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * TLS keys and trust from PEM files that may be replaced while the process runs. The factories
  * throw an {@link IOException} that names an unusable file. Later, unusable files are logged and
- * the last valid ones stay in use. Open connections are not affected by a change.
+ * the last valid ones stay in use. Open connections are not affected by a change; their owner may
+ * ask for {@link #distrust}.
  *
- * <p>Thread-safe. It has no thread: a new connection reads the files, at most once a second.
+ * <p>Thread-safe. It has no thread: a call reads the files, at most once a second.
  */
 public final class PemTls {
+  private static final Logger log = LoggerFactory.getLogger(PemTls.class);
+
+  private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
+  private static final String PEER = "the peer's certificate";
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
   private final boolean hasCa;
-  private final FollowedFile<SSLContext> current;
+  private final FollowedFile<LoadedTls> current;
+
+  /** When each warning was logged; guarded by this. */
+  private final Map<String, Instant> warned = new HashMap<>();
 
   PemTls(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key, LongSupplier nanoTime)
       throws IOException {
@@ -32,7 +51,7 @@ public final class PemTls {
         new FollowedFile<>(
             "TLS files " + Stream.of(ca, certificate, key).filter(Objects::nonNull).toList(),
             () -> new PemBundle(read(ca), read(certificate), read(key)),
-            PemBundle::toContext,
+            PemBundle::load,
             nanoTime);
   }
 
@@ -71,11 +90,75 @@ public final class PemTls {
 
   /** A context whose engines and socket factories use the files as of their creation. */
   public SSLContext context() {
-    return new ForwardingSslContext(current);
+    return new ForwardingSslContext(() -> current.get().context());
+  }
+
+  /**
+   * When the own certificate ({@code own}) and the CA ({@code ca}) expire, if there are such files.
+   */
+  public Map<String, Instant> expiries() {
+    Map<String, Instant> expiries = new LinkedHashMap<>();
+    current.get().dates().forEach((which, dates) -> expiries.put(which, dates.notAfter()));
+    return expiries;
+  }
+
+  /** Names the own certificate or the CA, if it has expired or is not valid yet. */
+  public Optional<String> invalidDates(Instant now) {
+    return current.get().dates().values().stream()
+        .flatMap(dates -> dates.problem(now).stream())
+        .findFirst();
+  }
+
+  /** Logs each certificate that is invalid or expires soon, once a day. */
+  public synchronized void warnOfExpiry(Instant now) {
+    warned.values().removeIf(logged -> !now.isBefore(logged.plus(WARNING_INTERVAL)));
+    for (CertificateDates dates : current.get().dates().values()) {
+      dates
+          .warning(now)
+          .filter(text -> warned.putIfAbsent(text, now) == null)
+          .ifPresent(text -> log.warn("{}", text));
+    }
+  }
+
+  /**
+   * Why a peer with the same CA file would reject the own certificate of {@link #mutual} TLS, as a
+   * client or a server: its issuer, its key usage, or the lack of this name. Dates do not count.
+   */
+  public Optional<String> unfitness(Optional<String> dnsName) {
+    return current.get().unfitness(dnsName, Instant.now());
+  }
+
+  /**
+   * Why the current CA file or the time rejects the peer of a connection. Empty if they do not, and
+   * during the handshake.
+   */
+  public Optional<String> distrust(SSLEngine connection, Instant now) {
+    List<X509Certificate> chain = peerChain(connection);
+    return chain.isEmpty()
+        ? Optional.empty()
+        : CertificateDates.ofChain(PEER, chain)
+            .problem(now)
+            .or(() -> current.get().rejection(PEER, chain, !connection.getUseClientMode()));
+  }
+
+  /** Whether the peer has presented a certificate with exactly this DNS name, in any case. */
+  public static boolean isCertifiedAs(SSLEngine connection, String dnsName) {
+    List<X509Certificate> chain = peerChain(connection);
+    return !chain.isEmpty() && LoadedTls.hasName(chain.get(0), dnsName);
+  }
+
+  private static List<X509Certificate> peerChain(SSLEngine connection) {
+    try {
+      return Stream.of(connection.getSession().getPeerCertificates())
+          .map(X509Certificate.class::cast)
+          .toList();
+    } catch (SSLPeerUnverifiedException e) {
+      return List.of();
+    }
   }
 
   private SSLEngine engine(boolean isClient) {
-    SSLEngine engine = current.get().createSSLEngine();
+    SSLEngine engine = current.get().context().createSSLEngine();
     engine.setUseClientMode(isClient);
     engine.setEnabledProtocols(PROTOCOLS);
     return engine;

@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -153,6 +155,23 @@ final class PemTlsTest {
     nowNanos += 1_000_000_000;
     assertThatThrownBy(() -> handshake(client.createSSLEngine("first", 1), server))
         .isInstanceOf(SSLException.class);
+  }
+
+  @Test
+  void peer_of_an_open_connection_is_distrusted_once_it_expires_or_its_ca_is_removed()
+      throws IOException {
+    PemTls client = mutual(ca.file(), first);
+    SSLEngine connection = client.clientEngine();
+    handshake(connection, server(second));
+    Instant now = Instant.now();
+    assertThat(client.distrust(connection, now)).isEmpty();
+    assertThat(client.distrust(connection, now.plus(Duration.ofDays(9_999))).orElseThrow())
+        .startsWith("the peer's certificate expired at");
+
+    overwrite(ca.file(), new TestCa(directory, "other").file());
+    nowNanos += 1_000_000_000;
+
+    assertThat(client.distrust(connection, now).orElseThrow()).contains("\"CN=ca\", and no CA in");
   }
 
   private PemTls server(Issued files) throws IOException {

@@ -1,10 +1,12 @@
 package io.paceline.gossip.wan;
 
 import com.google.auto.value.AutoValue;
+import io.netty.util.NetUtil;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.validation.Arguments;
 import io.paceline.validation.Names;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,7 +158,14 @@ public abstract class WanConfig {
      * The {@code HOST[:PORT]} that other datacenters dial. Default: the member's IP and WAN port.
      */
     public Builder advertise(String value) {
-      return setAdvertise(HostAndPort.parse(value, DEFAULT_PORT));
+      HostAndPort address = HostAndPort.parse(value, DEFAULT_PORT);
+      InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address.host());
+      Arguments.require(
+          literal == null || !literal.isAnyLocalAddress(),
+          "advertised WAN address",
+          value,
+          "be one that other datacenters can reach, not a wildcard");
+      return setAdvertise(address);
     }
 
     /**
@@ -168,7 +177,10 @@ public abstract class WanConfig {
       return setCaFile(value);
     }
 
-    /** This node's certificate, issued by the CA of {@link #caFile}. */
+    /**
+     * This node's certificate, for clients and servers. The node does not start unless a CA of
+     * {@link #caFile} has issued it. Links are closed when it expires.
+     */
     public Builder certificateFile(Path value) {
       return setCertificateFile(value);
     }

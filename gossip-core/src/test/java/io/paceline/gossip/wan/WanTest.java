@@ -20,6 +20,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -112,37 +113,83 @@ final class WanTest {
   }
 
   @Test
-  void links_only_with_certificates_of_the_ca_and_reloads_them(@TempDir Path dir) throws Exception {
+  void a_link_lasts_only_while_both_sides_trust_the_ca_of_the_other(@TempDir Path dir)
+      throws Exception {
     TestCa ca = new TestCa(dir, "ca");
     TestCa foreign = new TestCa(dir, "foreign");
-    TestCa.Issued wrong = foreign.issue("wrong");
-    GossipNode origin = start(member("west", "w").wan(tls(ca, ca, "w").build()));
-    GossipNode untrusted =
-        start(
-            member("east", "e")
-                .wan(
-                    candidate()
-                        .caFile(ca.file())
-                        .certificateFile(wrong.certificate())
-                        .keyFile(wrong.key())
-                        .join(at(origin))
-                        .build()));
+    String onlyOwn = Files.readString(ca.file());
+    String both = onlyOwn + "\n" + Files.readString(foreign.file());
+    Files.writeString(foreign.file(), both);
+    GossipNode west = start(member("west", "w").wan(ownCa(ca, "w").build()));
+    GossipNode east = start(member("east", "e").wan(ownCa(foreign, "e").join(at(west)).build()));
     GossipNode distrusting =
-        start(member("south", "s").wan(tls(foreign, ca, "s").join(at(origin)).build()));
-    GossipNode plaintext = start(member("north", "n").wan(candidate().join(at(origin)).build()));
+        start(
+            member("south", "s").wan(ownCa(new TestCa(dir, "third"), "s").join(at(west)).build()));
+    GossipNode plaintext = start(member("north", "n").wan(candidate().join(at(west)).build()));
+    awaitProblem(east, "could not link");
+    awaitProblem(distrusting, "the peer has no valid certificate of a CA in this node's CA file");
+    awaitProblem(plaintext, "could not link");
+    assertThat(west.wan().datacenters()).isEmpty();
+    assertThat(status(east).problems()).noneMatch(problem -> problem.contains("gossip port"));
 
-    for (GossipNode node : List.of(untrusted, distrusting, plaintext)) {
-      awaitProblem(node, "could not link");
-    }
-    assertThat(origin.wan().datacenters()).isEmpty();
+    Files.writeString(ca.file(), both);
+    await(() -> !west.wan().datacenters().isEmpty());
+    assertThat(west.wan().datacenters()).extracting(RemoteDatacenter::name).containsExactly("east");
 
-    TestCa.Issued right = ca.issue("right");
-    Files.write(wrong.certificate(), Files.readAllBytes(right.certificate()));
-    Files.write(wrong.key(), Files.readAllBytes(right.key()));
-    await(() -> !origin.wan().datacenters().isEmpty());
-    assertThat(origin.wan().datacenters())
-        .extracting(RemoteDatacenter::name)
-        .containsExactly("east");
+    Files.writeString(ca.file(), onlyOwn);
+    await(() -> status(west).links().isEmpty());
+  }
+
+  @Test
+  void a_node_starts_with_an_expired_certificate_says_so_and_links_after_a_renewal(
+      @TempDir Path dir) throws Exception {
+    TestCa ca = new TestCa(dir, "ca");
+    WanConfig expired = ownCa(ca, "w").build();
+    ca.issue("w", it -> it.notBefore(Instant.EPOCH).notAfter(Instant.EPOCH.plusSeconds(1)));
+    GossipNode west = start(member("west", "w").wan(expired));
+    GossipNode east = start(member("east", "e").wan(ownCa(ca, "e").join(at(west)).build()));
+
+    awaitProblem(west, "w.pem expired at 1970-01-01T00:00:01Z");
+    awaitProblem(east, "the peer's certificate has expired");
+    assertThat(west.metrics().join())
+        .anyMatch(metric -> metric.name().equals("paceline.wan.problems") && metric.value() > 0)
+        .anyMatch(metric -> metric.name().contains("tls.expiry") && metric.value() == 1);
+
+    ca.issue("w");
+    await(() -> !east.wan().datacenters().isEmpty());
+  }
+
+  @Test
+  void a_node_does_not_start_with_a_certificate_of_another_ca(@TempDir Path dir) throws Exception {
+    WanConfig wan = tls(new TestCa(dir, "ca"), new TestCa(dir, "foreign"), "w").build();
+
+    assertThatThrownBy(() -> start(member("west", "w").wan(wan)))
+        .hasMessageContaining("w.pem is issued by \"CN=foreign\"");
+  }
+
+  @Test
+  void a_member_in_another_datacenter_than_its_gateways_says_so() throws Exception {
+    GossipNode gateway = start(member("west", "w").wan(candidate().build()));
+
+    awaitProblem(start(peer(gateway, "m").tag("dc", "wets")), "gateways of its pool are in west");
+  }
+
+  @Test
+  void addresses_that_cannot_work_are_rejected(@TempDir Path dir) throws Exception {
+    WanConfig.Builder vpn = ownCa(new TestCa(dir, "ca"), "w").bind("198.51.100.1", 8302);
+    GossipConfig.Builder wildcard =
+        member("west", "w")
+            .bind("0.0.0.0", 7946)
+            .advertise(new InetSocketAddress("192.0.2.1", 7946));
+
+    assertThatThrownBy(wildcard.wan(vpn.build())::build)
+        .hasMessageContaining("must be the gossip address (192.0.2.1)");
+    assertThatThrownBy(wildcard.wan(vpn.bind("192.0.2.1", 7946).build())::build)
+        .hasMessageContaining("must differ from the gossip port");
+    assertThatThrownBy(() -> candidate().advertise("0.0.0.0")).hasMessageContaining("wildcard");
+    assertThatThrownBy(
+            member("west", "w").wan(candidate().join(List.of("192.0.2.1")).build())::build)
+        .hasMessageContaining("a link to 192.0.2.1 needs a CA");
   }
 
   @Test
@@ -165,7 +212,8 @@ final class WanTest {
 
   @Test
   void a_join_to_the_gossip_port_is_explained_and_denies_nothing() throws Exception {
-    List<String> gossip = List.of("127.0.0.1:" + start(member("west", "w")).address().getPort());
+    List<String> gossip =
+        List.of("127.0.0.1:" + start(member("west", "w").label("")).address().getPort());
 
     GossipNode east = start(member("east", "e").wan(candidate().join(gossip).build()));
     assertThat(east.catalog().lookup("web").isUnknown()).isTrue();
@@ -349,6 +397,10 @@ final class WanTest {
         .caFile(trusted.file())
         .certificateFile(issued.certificate())
         .keyFile(issued.key());
+  }
+
+  private static WanConfig.Builder ownCa(TestCa ca, String name) throws IOException {
+    return tls(ca, ca, name);
   }
 
   private static List<String> at(GossipNode node) {

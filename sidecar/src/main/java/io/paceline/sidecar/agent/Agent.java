@@ -75,6 +75,7 @@ public final class Agent implements AutoCloseable {
   private final FollowedSecrets secrets;
   private final Optional<DefinedServices> defined;
   private final HttpApi api;
+  private final CertificateMonitor certificates;
   private final HttpServer http;
 
   private Agent(AgentOptions options) throws IOException {
@@ -84,6 +85,7 @@ public final class Agent implements AutoCloseable {
     parts.<AutoCloseable>add(paceline::shutdown); // whether to leave is decided by leave()
     try {
       paceline.node().listen(new MemberLog(left::countDown));
+      certificates = parts.add(new CertificateMonitor(options.certificates));
       Optional<Path> data = options.files.dataDirectory();
       defined =
           serviceDirectory(options)
@@ -116,9 +118,13 @@ public final class Agent implements AutoCloseable {
     return agent;
   }
 
-  /** Validates the options without binding any port. Fails as {@link #start} does. */
+  /**
+   * Validates the options without binding any port. Fails as {@link #start} does, and also for the
+   * dates of a certificate, of which a start only warns (ADR 93).
+   */
   public static void check(AgentOptions options) throws IOException {
     Checked.of(options);
+    options.checkCertificateDates();
   }
 
   /** What the options say, with their addresses resolved and their files read. */
@@ -202,6 +208,7 @@ public final class Agent implements AutoCloseable {
 
   private List<Metric> otherMetrics() {
     List<Metric> metrics = new ArrayList<>(ProcessMetrics.of(name()));
+    metrics.addAll(certificates.metrics());
     httpFaults
         .counts()
         .forEach(

@@ -6,13 +6,17 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.sidecar.secrets.FollowedSecrets;
 import io.paceline.sidecar.secrets.KeyFileException;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Column;
@@ -62,17 +66,23 @@ public final class AgentOptions {
   /** The files of tokens and keys that the options have named. */
   public final FollowedSecrets secrets = new FollowedSecrets();
 
+  /**
+   * The TLS files of {@code http}, {@code dns} and {@code consul}, once the options have read them.
+   */
+  public final Map<String, PemTls> certificates = new TreeMap<>();
+
   @Mixin(name = "Cluster")
   public final ClusterOptions cluster = new ClusterOptions();
 
   @Mixin(name = "DNS")
-  public final DnsOptions dns = new DnsOptions(secrets);
+  public final DnsOptions dns = new DnsOptions(secrets, files -> certificates.put("dns", files));
 
   @Mixin(name = "HTTP")
   public final HttpOptions http = new HttpOptions();
 
   @Mixin(name = "Consul")
-  public final ConsulOptions consul = new ConsulOptions(secrets);
+  public final ConsulOptions consul =
+      new ConsulOptions(secrets, files -> certificates.put("consul", files));
 
   @Mixin(name = "Other datacenters")
   final WanOptions wan = new WanOptions();
@@ -120,7 +130,8 @@ public final class AgentOptions {
 
   GossipConfig gossip() throws IOException {
     InetSocketAddress bind = cluster.bind();
-    GossipConfig.Builder gossip = cluster.gossip().bind(bind).wan(wan.config(bind.getAddress()));
+    GossipConfig.Builder gossip =
+        cluster.gossip().bind(bind).wan(wan.config(bind.getAddress(), cluster.datacenter()));
     security.protect(gossip, bind.getAddress());
     files.dataDirectory().ifPresent(gossip::dataDirectory);
     if (consul.joinsLanPool()) {
@@ -131,7 +142,24 @@ public final class AgentOptions {
 
   /** The tokens and the certificate of the HTTP server on this address. */
   public HttpSecurity httpSecurity(InetAddress ip) throws IOException {
-    return security.http(ip, http.tls());
+    HttpSecurity read = security.http(ip, http.tls());
+    read.tls().ifPresent(files -> certificates.put("http", files));
+    return read;
+  }
+
+  /**
+   * Rejects a certificate that is not valid now, and warns of one that expires soon. Call it last.
+   */
+  public void checkCertificateDates() throws KeyFileException {
+    Instant now = Instant.now();
+    for (PemTls files :
+        Stream.concat(certificates.values().stream(), wan.tls().stream()).toList()) {
+      Optional<String> invalid = files.invalidDates(now);
+      if (invalid.isPresent()) {
+        throw new KeyFileException(invalid.get());
+      }
+      files.warnOfExpiry(now);
+    }
   }
 
   private String helpText(Help help) {

@@ -7,7 +7,6 @@ import io.paceline.AgentlessConfig;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
-import io.paceline.consul.config.ConsulTls;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.ReadConsistency;
 import io.paceline.consul.config.SharedServices;
@@ -15,6 +14,7 @@ import io.paceline.files.FileProblem;
 import io.paceline.sidecar.options.OptionValues.Time;
 import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
 import io.paceline.sidecar.secrets.FollowedSecrets;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -125,8 +126,10 @@ public final class ConsulOptions {
   @Spec private CommandSpec spec = CommandSpec.create(); // replaced by picocli
 
   private final FollowedSecrets secrets;
+  private final Consumer<PemTls> onTlsFiles;
 
-  ConsulOptions(FollowedSecrets secrets) {
+  ConsulOptions(FollowedSecrets secrets, Consumer<PemTls> onTlsFiles) {
+    this.onTlsFiles = onTlsFiles;
     this.secrets = secrets;
   }
 
@@ -162,8 +165,11 @@ public final class ConsulOptions {
   }
 
   private ConsulConfig servers(ConsulToken token) {
-    Optional<ConsulTls> files = tlsFiles();
-    boolean tls = files.isPresent() || tlsServerName != null;
+    if ((certificateFile == null) != (keyFile == null)) {
+      throw new IllegalArgumentException(
+          "--consul-cert-file and --consul-key-file must be given together");
+    }
+    boolean tls = caFile != null || certificateFile != null || tlsServerName != null;
     // With TLS options, "host:port" means HTTPS.
     String[] addresses =
         servers.stream()
@@ -175,26 +181,24 @@ public final class ConsulOptions {
     }
     ConsulConfig.Builder config = plain.toBuilder().token(token);
     ifGiven(tlsServerName, config::tlsServerName);
-    try {
-      return (files.isPresent() ? config.tls(files.get().context()) : config).build();
-    } catch (IOException e) {
-      throw new IllegalArgumentException("Consul's TLS files: " + reason(e), e);
-    }
+    Optional<PemTls> files = tlsFiles();
+    files.ifPresent(onTlsFiles);
+    files.map(PemTls::context).ifPresent(config::tls);
+    return config.build();
   }
 
-  private Optional<ConsulTls> tlsFiles() {
-    if ((certificateFile == null) != (keyFile == null)) {
-      throw new IllegalArgumentException(
-          "--consul-cert-file and --consul-key-file must be given together");
-    }
+  private Optional<PemTls> tlsFiles() {
     if (caFile == null && certificateFile == null) {
       return Optional.empty();
     }
-    ConsulTls.Builder files = ConsulTls.builder();
-    ifGiven(caFile, files::caFile);
-    ifGiven(certificateFile, files::certificateFile);
-    ifGiven(keyFile, files::keyFile);
-    return Optional.of(files.build());
+    try {
+      return Optional.of(
+          certificateFile == null || keyFile == null
+              ? PemTls.client(caFile)
+              : PemTls.mutual(caFile, certificateFile, keyFile));
+    } catch (IOException e) {
+      throw new IllegalArgumentException("Consul's TLS files: " + reason(e), e);
+    }
   }
 
   private ConsulToken token(Map<String, String> environment) {

@@ -23,6 +23,7 @@ import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
 import io.paceline.sidecar.secrets.FollowedSecrets;
 import io.paceline.sidecar.secrets.TlsFiles;
 import io.paceline.sidecar.secrets.UpdateKeyFile;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -194,8 +196,10 @@ public final class DnsOptions {
   @Mixin final MdnsOptions mdns = new MdnsOptions();
 
   private final FollowedSecrets secrets;
+  private final Consumer<PemTls> onTlsFiles;
 
-  DnsOptions(FollowedSecrets secrets) {
+  DnsOptions(FollowedSecrets secrets, Consumer<PemTls> onTlsFiles) {
+    this.onTlsFiles = onTlsFiles;
     this.secrets = secrets;
   }
 
@@ -253,7 +257,7 @@ public final class DnsOptions {
           "--dns-tls, --dns-tls-cert and --dns-tls-key must be given together");
     }
     InetSocketAddress address = localAddress("--dns-tls", tlsBind, DnsTlsConfig.DEFAULT_PORT);
-    new TlsFiles(certificateFile, keyFile).read(); // before any port is bound
+    onTlsFiles.accept(new TlsFiles(certificateFile, keyFile).read()); // before any port is bound
     return Optional.of(DnsTlsConfig.builder(certificateFile, keyFile).bind(address).build());
   }
 

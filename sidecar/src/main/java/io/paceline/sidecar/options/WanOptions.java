@@ -6,7 +6,9 @@ import static io.paceline.sidecar.options.OptionValues.naming;
 
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.sidecar.options.OptionValues.Time;
+import io.paceline.sidecar.secrets.KeyFileException;
 import io.paceline.sidecar.secrets.TlsFiles;
+import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -104,8 +106,15 @@ final class WanOptions {
           "the only datacenters to fail over to, in order (default: the gateway's, else all by round trip)")
   private List<String> failoverOrder = List.of();
 
+  private Optional<PemTls> tls = Optional.empty();
+
+  /** The files that {@link #config} has read. */
+  Optional<PemTls> tls() {
+    return tls;
+  }
+
   /** The configuration of a member that gossips on this address. */
-  WanConfig config(InetAddress gossip) throws IOException {
+  WanConfig config(InetAddress gossip, String datacenter) throws IOException {
     WanConfig.Builder wan = WanConfig.builder().joinOnly(joinOnly);
     set("--join-wan", join, wan::join);
     set("--wan-unlink", unlink, wan::unlink);
@@ -121,7 +130,9 @@ final class WanOptions {
       ip = address.getAddress();
     }
     if (caFile != null && certificateFile != null && keyFile != null) {
-      new TlsFiles(certificateFile, keyFile).read(Optional.of(caFile)); // before any port is bound
+      PemTls files = new TlsFiles(certificateFile, keyFile).read(Optional.of(caFile));
+      requireFit(files, datacenter); // before any port is bound
+      tls = Optional.of(files);
       wan.caFile(caFile).certificateFile(certificateFile).keyFile(keyFile);
       return wan.verifyNames(verifyNames).build();
     }
@@ -129,6 +140,17 @@ final class WanOptions {
     // For trying it out: the datacenter that is joined needs no further option.
     boolean shares = !exports.isEmpty() || !imports.isEmpty();
     return (ip.isLoopbackAddress() ? wan.candidate(shares) : wan).build();
+  }
+
+  private void requireFit(PemTls files, String datacenter) throws KeyFileException {
+    Optional<String> unfit =
+        files.unfitness(
+            verifyNames ? Optional.of(WanConfig.certificateName(datacenter)) : Optional.empty());
+    if (unfit.isPresent()) {
+      throw new KeyFileException(
+          "--wan-cert-file: %s; 'paceline tls %s' creates a certificate"
+              .formatted(unfit.get(), datacenter));
+    }
   }
 
   private void requireSafeWithoutTls(InetAddress ip) {

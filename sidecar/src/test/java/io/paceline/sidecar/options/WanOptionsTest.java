@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class WanOptionsTest {
   private static WanConfig settings(String gossip, String options) throws IOException {
-    return Agents.options(options).wan.config(InetAddress.getByName(gossip));
+    return Agents.options(options).wan.config(InetAddress.getByName(gossip), "dc1");
   }
 
   @Test
@@ -45,7 +45,7 @@ class WanOptionsTest {
   @Test
   void gateway_options_reach_the_configuration(@TempDir Path directory) throws IOException {
     TestCa ca = new TestCa(directory, "ca");
-    TestCa.Issued issued = ca.issue("gateway");
+    TestCa.Issued issued = ca.issue("gateway.dc1.paceline");
     String tls =
         "--wan-ca-file %s --wan-cert-file %s --wan-key-file %s"
             .formatted(ca.file(), issued.certificate(), issued.key());

@@ -114,6 +114,10 @@ public final class LanPool {
   private final long localId;
   private final List<Member> all;
   private final Totals totals;
+
+  /** The datacenter of each candidate that has not left, also if it is not the local one. */
+  private final Multiset<String> candidateDatacenters;
+
   private final List<Candidate> elected;
   private final boolean leaving;
   private final List<HostAndPort> joins;
@@ -127,20 +131,29 @@ public final class LanPool {
    * @param all immutable, and ordered by name
    */
   public LanPool(Member local, List<Member> all) {
-    this(local, all, List.of(), Totals.ZERO);
+    this(local, all, List.of(), Totals.ZERO, Multiset.empty());
   }
 
-  private LanPool(Member local, List<Member> all, List<Member> allBefore, Totals before) {
+  private LanPool(
+      Member local,
+      List<Member> all,
+      List<Member> allBefore,
+      Totals before,
+      Multiset<String> datacentersBefore) {
     datacenter = datacenter(local);
     localName = local.name();
     localId = id(local);
     leaving = isLeaving(local);
     this.all = all;
     Totals sum = before;
+    Multiset<String> datacenters = datacentersBefore;
     for (Difference<Member> change : Members.differences(allBefore, all)) {
       sum = plusIfLocal(sum, change.before(), -1);
       sum = plusIfLocal(sum, change.after(), 1);
+      datacenters = plusIfCandidate(datacenters, change.before(), -1);
+      datacenters = plusIfCandidate(datacenters, change.after(), 1);
     }
+    candidateDatacenters = datacenters;
     totals = sum;
     elected = sum.elect();
     joins = addresses(sum.joins());
@@ -158,10 +171,17 @@ public final class LanPool {
     return member != null && datacenter(member).equals(datacenter) ? sum.plus(member, sign) : sum;
   }
 
+  private static Multiset<String> plusIfCandidate(
+      Multiset<String> datacenters, @Nullable Member member, int sign) {
+    return member != null && isCandidate(member) && member.status() != MemberStatus.LEFT
+        ? datacenters.plus(datacenter(member), sign)
+        : datacenters;
+  }
+
   /** The pool of a later member list, in O(log n) for each member that has changed. */
   public LanPool next(Member local, List<Member> latest) {
     return datacenter(local).equals(datacenter)
-        ? new LanPool(local, latest, all, totals)
+        ? new LanPool(local, latest, all, totals, candidateDatacenters)
         : new LanPool(local, latest);
   }
 
@@ -263,6 +283,19 @@ public final class LanPool {
   /** Whether a member that has not left is a candidate. */
   boolean hasCandidate() {
     return totals.candidates() > 0;
+  }
+
+  /** Why the local member cannot use the gateways of its gossip pool, if it cannot. */
+  Optional<String> misconfiguration() {
+    return hasCandidate()
+        ? Optional.empty()
+        : candidateDatacenters.elements().stream()
+            .findFirst()
+            .map(
+                other ->
+                    ("this member neither exports nor imports services: it is in datacenter %s, but"
+                            + " the gateways of its pool are in %s; set --dc, or the member tag dc")
+                        .formatted(datacenter, other));
   }
 
   List<Candidate> elected() {

@@ -29,10 +29,6 @@ final class LinkDialer {
   /** For a join address in the local pool; its name may resolve differently later. */
   private static final long OWN_POOL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private static final String JOIN_HINT =
-      " (a join address needs the WAN port, not the gossip port, of a member that logs"
-          + " \"listening for other datacenters\")";
-
   record Target(HostAndPort address, boolean inPool) {}
 
   private static final class Attempt {
@@ -234,17 +230,15 @@ final class LinkDialer {
           if (link.equals(attempt.link)) {
             attempt.link = null;
             if (failure != null && !link.isOpen() && isNeeded(target, attempt)) {
-              report(target, attempt, failure);
+              report(target, failure);
             }
           }
         });
   }
 
-  private void report(Target target, Attempt attempt, String failure) {
+  private void report(Target target, String failure) {
     String what = target.inPool() ? "local gateway " : "WAN address ";
-    boolean isWanPort = attempt.response != null || failure.contains("certificat");
-    String hint = isJoin(target) && !isWanPort ? JOIN_HINT : "";
-    state.problem("could not link to " + what + target.address() + "; retrying: " + failure + hint);
+    state.problem("could not link to " + what + target.address() + "; retrying: " + failure);
   }
 
   /** A learned address may be behind a firewall. That matters only if there is no other route. */

@@ -130,6 +130,14 @@ public final class WanEngine {
     input(nowNanos, () -> changes.forEach(imports::select));
   }
 
+  /**
+   * The driver has found a problem, such as an expired certificate. It repeats this while that
+   * lasts.
+   */
+  public void onProblem(long nowNanos, String text) {
+    input(nowNanos, () -> state.problem(text));
+  }
+
   /** Runs the timers that are due. */
   public void onDeadline(long nowNanos) {
     input(nowNanos, () -> timers.run(nowNanos));
@@ -374,6 +382,7 @@ public final class WanEngine {
     routes.onTick();
     topics.onTick();
     imports.onTick();
+    state.pool.misconfiguration().ifPresent(state::problem);
     if (!state.knowsDatacenters && hasFoundDatacenters()) {
       onDatacentersKnown();
     }

@@ -52,7 +52,9 @@ final class WanState {
   /** How often a limit has kept something from being imported or exported. */
   long limitsReached;
 
-  private final Map<String, Long> problemLoggedNanos = new LinkedHashMap<>();
+  private record Problem(long loggedNanos, long seenNanos) {}
+
+  private final Map<String, Problem> problems = new LinkedHashMap<>();
 
   WanState(WanConfig config, LanPool pool, RandomGenerator random, WanOutbox out) {
     this.config = config;
@@ -66,11 +68,16 @@ final class WanState {
     return nowNanos - thenNanos;
   }
 
-  /** Logs a problem, at most once a minute. */
+  /**
+   * Logs a problem at most once a minute, and lists it until a minute after its last occurrence.
+   */
   void problem(String text) {
     String line = DisplayText.line(text);
-    if (problems().size() < PROBLEMS_MAX
-        && problemLoggedNanos.putIfAbsent(line, nowNanos) == null) {
+    Problem last = problems.get(line);
+    if (last != null && since(last.loggedNanos()) <= PROBLEM_NANOS) {
+      problems.put(line, new Problem(last.loggedNanos(), nowNanos));
+    } else if (last != null || problems().size() < PROBLEMS_MAX) {
+      problems.put(line, new Problem(nowNanos, nowNanos));
       out.warn(line);
     }
   }
@@ -82,7 +89,7 @@ final class WanState {
   }
 
   List<String> problems() {
-    problemLoggedNanos.values().removeIf(logged -> since(logged) > PROBLEM_NANOS);
-    return List.copyOf(problemLoggedNanos.keySet());
+    problems.values().removeIf(problem -> since(problem.seenNanos()) > PROBLEM_NANOS);
+    return List.copyOf(problems.keySet());
   }
 }

@@ -12,6 +12,7 @@ import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.engine.EngineEvent;
 import io.paceline.gossip.node.NodeEvents;
 import io.paceline.gossip.storage.NodeStore;
@@ -24,7 +25,7 @@ import io.paceline.gossip.wan.WanStatus;
 import io.paceline.gossip.wan.engine.LanPool;
 import io.paceline.gossip.wan.engine.WanEngine;
 import io.paceline.gossip.wan.transport.WanDriver;
-import io.paceline.tls.PemTls;
+import io.paceline.gossip.wan.transport.WanTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -91,20 +92,12 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
   }
 
   /** Binds the WAN port of a candidate. Call it before the gossip engine starts. */
-  public void bind() throws IOException {
+  public void bind(String datacenter) throws IOException {
     events.feed(this);
     if (!config.isCandidate()) {
       return;
     }
-
-    Optional<PemTls> tls =
-        config.caFile().isEmpty()
-            ? Optional.empty()
-            : Optional.of(
-                PemTls.mutual(
-                    config.caFile().get(),
-                    config.certificateFile().orElseThrow(),
-                    config.keyFile().orElseThrow()));
+    Optional<WanTls> tls = WanTls.read(config, datacenter);
     WanDriver created = new WanDriver(node, tls, this::publish);
     driver = created;
     InetAddress ip = node.address().getAddress();
@@ -330,6 +323,12 @@ public final class NodeWan implements Wan, EngineOwner, AutoCloseable {
         : running
             .status()
             .thenApplyAsync(status -> status.orElseGet(this::idleStatus), SharedThreads.EXECUTOR);
+  }
+
+  /** When the WAN certificates expire. */
+  List<Metric> certificateMetrics() {
+    WanDriver running = driver;
+    return running == null ? List.of() : running.metrics();
   }
 
   private WanStatus idleStatus() {

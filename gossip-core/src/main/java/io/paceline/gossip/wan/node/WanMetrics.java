@@ -21,22 +21,26 @@ public final class WanMetrics {
 
   /** The node's other metrics, followed by these. */
   public static CompletableFuture<List<Metric>> after(
-      CompletableFuture<List<Metric>> others, Wan wan) {
+      CompletableFuture<List<Metric>> others, NodeWan wan) {
     return others.thenCombine(
         wan.status(),
-        (first, status) -> Stream.concat(first.stream(), of(status, wan).stream()).toList());
+        (first, status) ->
+            Stream.of(first, of(status, wan), wan.certificateMetrics())
+                .flatMap(List::stream)
+                .toList());
   }
 
-  /** None while the node knows neither a gateway nor another datacenter. */
+  /** None while the node knows no gateway, no other datacenter and no problem. */
   private static List<Metric> of(WanStatus status, Wan wan) {
     boolean known = wan.freshness().isCurrent();
     List<RemoteDatacenter> remotes = wan.datacenters();
-    if (known && status.gateways().isEmpty() && remotes.isEmpty()) {
+    if (known && status.gateways().isEmpty() && remotes.isEmpty() && status.problems().isEmpty()) {
       return List.of();
     }
     WanMetrics gathered = new WanMetrics();
     gathered.gauge("gateway", Map.of(), status.isGateway() ? 1 : 0);
     gathered.gauge("subscribers", Map.of(), status.subscribers());
+    gathered.gauge("problems", Map.of(), status.problems().size());
     gathered.gauge("datacenters.unknown", Map.of(), known ? 0 : 1);
     gathered.metrics.add(
         Metric.of(WAN + "limits.reached", Map.of(), Metric.Kind.COUNTER, status.limitsReached()));

@@ -11,17 +11,13 @@ import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.engine.WanStream;
 import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireFormatException.Reason;
-import io.paceline.validation.Names;
+import io.paceline.tls.PemTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.security.cert.CertificateParsingException;
-import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +35,6 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private static final int REMOTE = 'W';
   private static final int HEADER_BYTES = 3;
 
-  /** The type of a subject alternative name (RFC 5280, section 4.2.1.6). */
-  private static final Integer DNS_NAME = 2;
-
   /** About what Netty keeps for each queued write. */
   private static final int WRITE_OVERHEAD_BYTES = 200;
 
@@ -57,6 +50,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private boolean admitted;
 
   private @Nullable SSLEngine tlsEngine;
+  private String closedReason = LinkFailure.CLOSED;
   private boolean flushing;
   private boolean closed;
   private long queuedBytes;
@@ -78,6 +72,9 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
     WanChannel dialled = new WanChannel(transport, address.toString());
     dialled.inPool = inPool;
     dialled.admitted = true;
+    if (!inPool && transport.isUsualGossipPort(address.port())) {
+      dialled.closedReason = LinkFailure.WRONG_PORT; // a pool with a label does not respond
+    }
     return dialled;
   }
 
@@ -103,24 +100,23 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
 
   private void secure(Channel plain, SSLEngine engine) {
     tlsEngine = engine;
-    plain.pipeline().addFirst(new SslHandler(engine));
+    SslHandler handler = new SslHandler(engine);
+    // A resumed session skips the verification, and its certificate may have expired since.
+    handler.handshakeFuture().addListener(done -> verifyPeer(Instant.now()));
+    plain.pipeline().addFirst(handler);
+    transport.onSecured(this);
   }
 
   @Override
   public boolean isCertifiedAs(String name) {
-    if (tlsEngine == null) {
-      return false;
-    }
-    try {
-      var certificate = (X509Certificate) tlsEngine.getSession().getPeerCertificates()[0];
-      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-      return names != null
-          && names.stream()
-              .filter(each -> DNS_NAME.equals(each.get(0)))
-              .anyMatch(
-                  each -> Names.lowerCase((String) each.get(1)).equals(Names.lowerCase(name)));
-    } catch (SSLException | CertificateParsingException e) {
-      return false;
+    return tlsEngine != null && PemTls.isCertifiedAs(tlsEngine, name);
+  }
+
+  /** Fails the connection if its peer is no longer trusted. */
+  void verifyPeer(Instant now) {
+    SSLEngine engine = tlsEngine;
+    if (engine != null) {
+      transport.tls().flatMap(tls -> tls.distrust(engine, now)).ifPresent(this::fail);
     }
   }
 
@@ -157,7 +153,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
       inPool = kind == POOL;
       requireAllowed(kind, ip(context.channel()));
     }
-    require(kind == kind(), "not Paceline's WAN protocol");
+    require(kind == kind(), LinkFailure.WRONG_PORT);
     if (in.readableBytes() >= HEADER_BYTES
         && in.readableBytes() >= HEADER_BYTES + in.getUnsignedShort(in.readerIndex() + 1)) {
       byte[] body = new byte[in.skipBytes(1).readUnsignedShort()];
@@ -202,6 +198,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
       admitted = true;
       transport.onAdmitted(this, inPool);
     }
+    closedReason = LinkFailure.CLOSED;
     transport.onMessage(this, message);
   }
 
@@ -259,7 +256,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   public void channelInactive(ChannelHandlerContext context) throws Exception {
     super.channelInactive(context);
     if (admitted) {
-      fail("closed by the peer; its log may have the reason");
+      fail(closedReason);
     } else {
       close(); // such as the health check of a load balancer
     }
@@ -274,9 +271,7 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   }
 
   void fail(Throwable cause) {
-    fail(
-        (cause instanceof SSLException ? "TLS: " : "")
-            + Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+    fail(LinkFailure.describe(cause));
   }
 
   void fail(String reason) {

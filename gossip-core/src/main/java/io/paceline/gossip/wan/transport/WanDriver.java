@@ -6,7 +6,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.ListenException;
+import io.paceline.concurrent.LoggedTask;
+import io.paceline.gossip.cluster.Metric;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.transport.CertificateMetrics;
 import io.paceline.gossip.transport.EngineTimer;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.gossip.transport.NettyDriver;
@@ -17,16 +20,17 @@ import io.paceline.gossip.wan.engine.WanEngine;
 import io.paceline.gossip.wan.engine.WanMemory;
 import io.paceline.gossip.wan.engine.WanOutbox;
 import io.paceline.gossip.wan.engine.WanStream;
-import io.paceline.tls.PemTls;
 import io.paceline.validation.DisplayText;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
@@ -46,6 +50,7 @@ public final class WanDriver implements Executor, AutoCloseable {
   private final EventLoop loop;
   private final Faults faults;
   private final WanTransport transport;
+  private final Optional<WanTls> tls;
   private final EngineTimer timer;
   private final Consumer<WanEngine> afterBatch;
 
@@ -59,12 +64,13 @@ public final class WanDriver implements Executor, AutoCloseable {
    *
    * @param afterBatch reads the engine's results
    */
-  public WanDriver(NettyDriver node, Optional<PemTls> tls, Consumer<WanEngine> afterBatch) {
+  public WanDriver(NettyDriver node, Optional<WanTls> tls, Consumer<WanEngine> afterBatch) {
     NettyDriver.Shared shared = node.shared();
     this.loop = shared.loops().streams();
     this.faults = shared.faults();
     this.afterBatch = afterBatch;
-    this.transport = new WanTransport(shared, this, tls);
+    this.transport = new WanTransport(shared, this, tls.map(WanTls::files));
+    this.tls = tls;
     this.timer =
         new EngineTimer(
             loop, () -> requireNonNull(engine).nextDeadline(), () -> input(WanEngine::onDeadline));
@@ -100,10 +106,28 @@ public final class WanDriver implements Executor, AutoCloseable {
     WanMemory memory = WanMemory.restore(stored, System.currentTimeMillis(), random);
     engine = new WanEngine(System.nanoTime(), config, pool, memory, random, new Output(store));
     timer.arm();
+    tls.ifPresent(
+        own ->
+            loop.scheduleWithFixedDelay(
+                LoggedTask.of(() -> checkCertificates(own)), 0, 1, TimeUnit.SECONDS));
     Channel bound = server;
     if (bound != null) {
       bound.config().setAutoRead(true);
     }
+  }
+
+  private void checkCertificates(WanTls own) {
+    Instant time = Instant.now();
+    own.problem(time)
+        .ifPresentOrElse(
+            text -> input((running, now) -> running.onProblem(now, text)),
+            () -> own.files().warnOfExpiry(time));
+    transport.verifyPeers(time);
+  }
+
+  /** When the certificates expire. From any thread. */
+  public List<Metric> metrics() {
+    return tls.map(own -> CertificateMetrics.of("wan", own.files())).orElse(List.of());
   }
 
   /** Gives the engine one input with the time. An exception is a bug, and is logged. */

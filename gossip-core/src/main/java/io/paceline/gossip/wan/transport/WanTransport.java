@@ -23,6 +23,7 @@ import io.paceline.gossip.wire.WireOptions;
 import io.paceline.tls.PemTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -56,6 +57,7 @@ final class WanTransport {
   private final SeedResolver resolver;
   private final Set<WanChannel> connections = new HashSet<>();
   private final Set<WanChannel> unverified = new LinkedHashSet<>();
+  private final Set<WanChannel> secured = new HashSet<>();
   private long queuedBytes;
 
   WanTransport(NettyDriver.Shared node, WanDriver driver, Optional<PemTls> tls) {
@@ -178,10 +180,20 @@ final class WanTransport {
     return sameFamily && !ip.isAnyLocalAddress() ? new InetSocketAddress(ip, 0) : null;
   }
 
+  /** Pools tend to use the same port. */
+  boolean isUsualGossipPort(int port) {
+    return port == node.bound().get().getPort();
+  }
+
   // Authentication.
 
   Optional<PemTls> tls() {
     return tls;
+  }
+
+  /** Closes the connections whose certificates have expired, or whose CA was removed. */
+  void verifyPeers(Instant now) {
+    List.copyOf(secured).forEach(connection -> connection.verifyPeer(now));
   }
 
   boolean allowsPlaintext(InetAddress peer) {
@@ -200,6 +212,10 @@ final class WanTransport {
   }
 
   // Events of connections.
+
+  void onSecured(WanChannel connection) {
+    secured.add(connection);
+  }
 
   void onAdmitted(WanChannel connection, boolean inPool) {
     unverified.remove(connection);
@@ -243,6 +259,7 @@ final class WanTransport {
 
   void forget(WanChannel connection) {
     connections.remove(connection);
+    secured.remove(connection);
     unverified.remove(connection);
   }
 

@@ -1,0 +1,68 @@
+package io.paceline.gossip.wan.transport;
+
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.validation.DisplayText;
+import java.net.NoRouteToHostException;
+import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import javax.net.ssl.SSLException;
+
+/**
+ * Says why a connection failed, in an operator's terms. The same cause always gives the same text,
+ * so that repetitions are logged once.
+ */
+final class LinkFailure {
+  /** For a peer that responds in another protocol. */
+  static final String WRONG_PORT =
+      "the peer speaks another protocol; a link needs the WAN port (default %d), not the gossip port"
+          .formatted(WanConfig.DEFAULT_PORT);
+
+  static final String CLOSED = "closed by the peer; its log may have the reason";
+
+  private LinkFailure() {}
+
+  static String describe(Throwable failure) {
+    if (failure instanceof NotSslRecordException) {
+      return WRONG_PORT; // its message is a hex dump
+    } else if (failure instanceof ConnectTimeoutException) {
+      return "timed out";
+    } else if (failure instanceof NoRouteToHostException) {
+      return "no route to host"; // Netty's message begins with "null"
+    } else if (failure instanceof ClosedChannelException) {
+      return CLOSED;
+    }
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    String message =
+        root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
+    return failure instanceof SSLException ? tls(root, message) : withoutSystemCall(message);
+  }
+
+  /** The JDK has no types for alerts. */
+  private static String tls(Throwable root, String message) {
+    if (root instanceof CertificateExpiredException) {
+      return "the peer's certificate has expired; renew it there";
+    } else if (root instanceof CertificateNotYetValidException) {
+      return "the peer's certificate is not valid yet; check the clocks of both hosts";
+    } else if (root instanceof CertPathBuilderException
+        || root instanceof CertPathValidatorException
+        || message.matches("(?i).*empty client certificate.*")) {
+      return "the peer has no valid certificate of a CA in this node's CA file";
+    } else if (message.matches(".*Received fatal alert: (.*certificate.*|unknown_ca)")) {
+      return "the peer rejected this node's certificate; its log has the reason";
+    }
+    return "TLS: " + DisplayText.excerpt(message);
+  }
+
+  /** Netty's native transport writes {@code finishConnect(..) failed: Connection refused}. */
+  private static String withoutSystemCall(String message) {
+    return DisplayText.excerpt(message.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", ""));
+  }
+}

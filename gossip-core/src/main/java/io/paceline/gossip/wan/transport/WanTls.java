@@ -1,0 +1,48 @@
+package io.paceline.gossip.wan.transport;
+
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.tls.PemTls;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The TLS files of a candidate for gateway, and whether peers would accept its certificate.
+ * Thread-safe.
+ *
+ * @param name the DNS name that the certificate needs, if names are verified
+ */
+public record WanTls(PemTls files, Optional<String> name) {
+  /**
+   * Reads the files, if the configuration has them. Wrong dates do not prevent a start: the node is
+   * still needed in its pool, and a renewal needs no restart.
+   *
+   * @throws IOException if the files are unusable, or the certificate is unfit for links
+   */
+  public static Optional<WanTls> read(WanConfig config, String datacenter) throws IOException {
+    if (config.caFile().isEmpty()) {
+      return Optional.empty();
+    }
+    PemTls files =
+        PemTls.mutual(
+            config.caFile().get(),
+            config.certificateFile().orElseThrow(),
+            config.keyFile().orElseThrow());
+    Optional<String> name =
+        Optional.of(WanConfig.certificateName(datacenter)).filter(any -> config.verifyNames());
+    Optional<String> unfit = files.unfitness(name);
+    if (unfit.isPresent()) {
+      throw new IOException(rejected(unfit.get()));
+    }
+    return Optional.of(new WanTls(files, name));
+  }
+
+  /** Why peers would reject the current certificate, if they would. */
+  Optional<String> problem(Instant now) {
+    return files.invalidDates(now).or(() -> files.unfitness(name)).map(WanTls::rejected);
+  }
+
+  private static String rejected(String reason) {
+    return "cannot link to other datacenters: " + reason;
+  }
+}

@@ -1,0 +1,42 @@
+package io.paceline.sidecar.agent;
+
+import io.paceline.concurrent.LoggingScheduler;
+import io.paceline.concurrent.OwnedThreads;
+import io.paceline.gossip.cluster.Metric;
+import io.paceline.gossip.transport.CertificateMetrics;
+import io.paceline.tls.PemTls;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Warns before a certificate of HTTP, DNS or Consul expires, also while no connection uses it. The
+ * node watches its WAN certificate itself. Thread-safe.
+ */
+final class CertificateMonitor implements AutoCloseable {
+  private final Map<String, PemTls> byUse;
+  private final OwnedThreads thread = new OwnedThreads("paceline-certificates");
+  private final LoggingScheduler executor = new LoggingScheduler(thread);
+
+  CertificateMonitor(Map<String, PemTls> byUse) {
+    this.byUse = byUse;
+    for (PemTls files : byUse.values()) {
+      executor.scheduleWithFixedDelay(
+          () -> files.warnOfExpiry(Instant.now()), 0, 1, TimeUnit.MINUTES);
+    }
+  }
+
+  List<Metric> metrics() {
+    return byUse.entrySet().stream()
+        .flatMap(each -> CertificateMetrics.of(each.getKey(), each.getValue()).stream())
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    executor.shutdownNow();
+    thread.join(Duration.ofSeconds(5));
+  }
+}

@@ -1,0 +1,118 @@
+package io.paceline.sidecar.agent;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.temporal.ChronoUnit.DAYS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.netty.pkitesting.CertificateBuilder.KeyUsage;
+import io.paceline.sidecar.cli.Agents;
+import io.paceline.testing.TestCa;
+import io.paceline.testing.TestCa.Issued;
+import io.paceline.tls.PemTls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.HttpsURLConnection;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+class AgentCertificatesTest {
+  private static final String WAN =
+      "--wan-bind 127.0.0.1:0 --wan-ca-file %1$s --wan-cert-file %2$s --wan-key-file %3$s";
+  private static final String HTTP = "--http-cert %2$s --http-key %3$s";
+  private static final String DNS = "--dns-tls 127.0.0.1:0 --dns-tls-cert %2$s --dns-tls-key %3$s";
+  private static final String CONSUL =
+      "--consul 127.0.0.1:1 --consul-ca-file %1$s --consul-cert-file %2$s --consul-key-file %3$s";
+
+  @TempDir Path directory;
+  private TestCa ca;
+
+  @BeforeEach
+  void createCa() throws IOException {
+    ca = new TestCa(directory, "ca");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {WAN, HTTP, DNS, CONSUL})
+  void validate_rejects_a_certificate_that_is_not_valid_now(String use) throws IOException {
+    assertThat(Agents.error(4, options(use, valid("old", -9, -1)))).contains("old.pem expired at");
+    assertThat(Agents.error(4, options(use, valid("early", 1, 9))))
+        .contains("early.pem is not valid before");
+  }
+
+  @Test
+  void validate_rejects_a_certificate_that_peers_would_reject() throws IOException {
+    assertThat(wanError(new TestCa(directory, "other").issue("foreign"), ""))
+        .contains("foreign.pem is issued by \"CN=other\"", ca.file().toString());
+    assertThat(wanError(ca.issue("server", it -> it.addExtendedKeyUsageServerAuth()), ""))
+        .contains("TLS client authentication");
+    assertThat(wanError(ca.issue("client", it -> it.addExtendedKeyUsageClientAuth()), ""))
+        .contains("TLS server authentication");
+    assertThat(wanError(ca.issue("crl", it -> it.setKeyUsage(true, KeyUsage.cRLSign)), ""))
+        .contains("digital signatures");
+    assertThat(wanError(ca.issue("gateway.berlin.paceline"), " --dc paris --wan-verify-names"))
+        .contains("lacks the DNS name gateway.paris.paceline");
+  }
+
+  @Test
+  void every_certificate_has_a_metric_and_a_warning_before_it_expires() throws IOException {
+    String all = String.join(" ", WAN, HTTP, DNS, CONSUL);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(PemTls.class);
+    logger.addAppender(log);
+    try (Agent agent = Agents.start("a", options(all, valid("soon", -300, 20)))) {
+      String metrics = metrics(agent);
+      for (String use : List.of("wan", "http", "dns", "consul")) {
+        assertThat(metrics)
+            .containsPattern("paceline_tls_expiry_timestamp_seconds.*\"own\".*use=\"" + use + '"');
+      }
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () ->
+                  assertThat(log.list)
+                      .filteredOn(line -> line.getFormattedMessage().contains("soon.pem expires"))
+                      .hasSize(4));
+    } finally {
+      logger.detachAppender(log);
+    }
+  }
+
+  private String metrics(Agent agent) throws IOException {
+    URI uri = URI.create("https://127.0.0.1:" + agent.httpAddress().getPort() + "/metrics");
+    HttpsURLConnection connection = (HttpsURLConnection) uri.toURL().openConnection();
+    connection.setSSLSocketFactory(PemTls.client(ca.file()).context().getSocketFactory());
+    try (InputStream in = connection.getInputStream()) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+
+  private Issued valid(String name, int firstDay, int lastDay) throws IOException {
+    Instant now = Instant.now();
+    return ca.issue(
+        name, it -> it.notBefore(now.plus(firstDay, DAYS)).notAfter(now.plus(lastDay, DAYS)));
+  }
+
+  private String wanError(Issued files, String more) {
+    return Agents.error(4, options(WAN, files) + more);
+  }
+
+  private String options(String use, Issued files) {
+    return use.formatted(ca.file(), files.certificate(), files.key());
+  }
+}

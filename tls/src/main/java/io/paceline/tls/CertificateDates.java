@@ -1,0 +1,48 @@
+package io.paceline.tls;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The time in which a certificate is valid, both ends included (RFC 5280, section 4.1.2.5).
+ *
+ * @param name the certificate in a sentence, such as {@code the certificate in cert.pem}
+ */
+record CertificateDates(String name, Instant notBefore, Instant notAfter) {
+  private static final Duration NOTICE_MAX = Duration.ofDays(30);
+
+  /** A chain is valid while all its certificates are. */
+  static CertificateDates ofChain(String name, List<X509Certificate> chain) {
+    return new CertificateDates(
+        name,
+        Collections.max(chain.stream().map(each -> each.getNotBefore().toInstant()).toList()),
+        Collections.min(chain.stream().map(each -> each.getNotAfter().toInstant()).toList()));
+  }
+
+  /** Why it is not valid at this time, if it is not. */
+  Optional<String> problem(Instant now) {
+    if (now.isAfter(notAfter)) {
+      return Optional.of(name + " expired at " + notAfter + "; renew it");
+    }
+    if (now.isBefore(notBefore)) {
+      return Optional.of(name + " is not valid before " + notBefore + "; check the clocks");
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * The problem, or a notice in the last 30 days. For a short lifetime the notice is its last
+   * quarter, because cert-manager and ACME clients renew when a third is left.
+   */
+  Optional<String> warning(Instant now) {
+    Duration quarter = Duration.between(notBefore, notAfter).dividedBy(4);
+    Instant notice = notAfter.minus(Collections.min(List.of(quarter, NOTICE_MAX)));
+    return now.isBefore(notice) || now.isAfter(notAfter)
+        ? problem(now)
+        : Optional.of(name + " expires at " + notAfter + "; renew it");
+  }
+}
