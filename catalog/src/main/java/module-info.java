@@ -59,7 +59,12 @@ module io.paceline.catalog {
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip;
+  exports io.paceline.memory to
+      io.paceline.dns,
+      io.paceline.gossip,
+      io.paceline.http;
   exports io.paceline.ratelimit to
+      io.paceline.sidecar,
       io.paceline.consul,
       io.paceline.dns,
       io.paceline.gossip,

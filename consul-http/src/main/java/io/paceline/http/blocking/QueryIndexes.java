@@ -2,6 +2,7 @@ package io.paceline.http.blocking;
 
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.memory.HeapShare;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.Map;
 public final class QueryIndexes {
   public static final String HEADER = "X-Consul-Index";
 
-  private static final int BYTES_MAX = 8 << 20; // about 10,000 reads
+  private static final long BYTES_MAX = HeapShare.HTTP_INDEXES.bytesUpTo(8 << 20); // 10,000 reads
 
   private record Indexed(String contentHash, long index) {}
 

@@ -143,7 +143,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         ctx.read(); // NIO notices a closed connection only while it reads
       }
     }
-    Pending asked = new Pending(next.call().body().size(), next.keepAlive());
+    Pending asked = new Pending(RequestReader.heapBytes(next.call().body()), next.keepAlive());
     reply.whenComplete((made, failure) -> answered(ctx, made, failure, asked));
   }
 

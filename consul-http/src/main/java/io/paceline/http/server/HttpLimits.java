@@ -1,5 +1,6 @@
 package io.paceline.http.server;
 
+import io.paceline.memory.HeapShare;
 import java.time.Duration;
 
 /** The limits on all resources that a client can consume in the HTTP server. */
@@ -7,8 +8,12 @@ final class HttpLimits {
   /** A registration is a few KiB; anything near this is a mistake or an attack. */
   static final int BODY_BYTES_MAX = 1 << 20;
 
-  /** The total for the bodies of all requests in progress. One body takes at most a quarter. */
-  static final long BODIES_BYTES_MAX = share(32 << 20, 16, 4 * BODY_BYTES_MAX);
+  /** The memory of all requests in progress. Half of it holds the largest one. */
+  static final long REQUESTS_BYTES_MAX =
+      Math.max(5 << 20, HeapShare.HTTP_REQUESTS.bytesUpTo(64 << 20));
+
+  /** The part of a request's head that its connection pays for. */
+  static final int HEAD_BYTES_FREE = 1 << 10;
 
   static final int HEADER_BYTES_MAX = 16 << 10;
 
@@ -19,11 +24,9 @@ final class HttpLimits {
 
   static final int QUERY_PARAMETERS_MAX = 64;
 
-  /**
-   * Each costs a file descriptor and a few KiB, but may hold 64 KiB while it sends the head of a
-   * request, for which it needs no credentials. One source address gets half of them.
-   */
-  static final int CONNECTIONS_MAX = (int) share(10_240, 64 << 10, 256);
+  /** Each costs a file descriptor and 5 KiB. One source address gets half of them. */
+  static final int CONNECTIONS_MAX =
+      (int) Math.max(256, Math.min(10_240, HeapShare.HTTP_CONNECTIONS.bytes() / (5 << 10)));
 
   /** From the first byte of a request (of a connection, for its first request) to its last. */
   static final Duration READ_DEADLINE = Duration.ofSeconds(10);
@@ -38,9 +41,4 @@ final class HttpLimits {
   static final int STREAMS_MAX = 256;
 
   private HttpLimits() {}
-
-  /** A part of the heap, within bounds. */
-  private static long share(long max, int ofHeap, long min) {
-    return Math.max(min, Math.min(max, Runtime.getRuntime().maxMemory() / ofHeap));
-  }
 }

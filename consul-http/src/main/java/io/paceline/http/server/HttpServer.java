@@ -28,6 +28,7 @@ import io.paceline.catalog.ListenException;
 import io.paceline.catalog.Transport;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpHandler;
+import io.paceline.memory.FairBudget;
 import io.paceline.ratelimit.ConnectionSlots;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
@@ -162,7 +163,8 @@ public final class HttpServer implements AutoCloseable {
     private final ChannelGroup connections;
     private final ConnectionSlots slots =
         ConnectionSlots.withFairShares(HttpLimits.CONNECTIONS_MAX);
-    private final MemoryBudget bodies = new MemoryBudget(HttpLimits.BODIES_BYTES_MAX);
+    private final FairBudget<InetAddress> requests =
+        new FairBudget<>(HttpLimits.REQUESTS_BYTES_MAX);
     private final AtomicInteger streams = new AtomicInteger();
     private final Faults faults;
     private final Duration readDeadline;
@@ -201,10 +203,13 @@ public final class HttpServer implements AutoCloseable {
       channel.closeFuture().addListener(closed -> slots.release(deadline));
       connections.add(channel);
 
-      RequestReader reader = new RequestReader(guard, new ClientAuditLog(client, faults), bodies);
+      RequestReader reader =
+          new RequestReader(
+              guard, new ClientAuditLog(client, faults), requests, client.getAddress());
       ChannelPipeline pipeline = channel.pipeline();
       tls.ifPresent(files -> pipeline.addLast(new SslHandler(files.serverEngine())));
       pipeline.addLast(deadline);
+      pipeline.addLast(new HeadMeter(reader, faults));
       pipeline.addLast(new HttpServerCodec(decoderConfig()));
       pipeline.addLast(new HttpConnection(handler, reader, deadline, streams, faults));
     }

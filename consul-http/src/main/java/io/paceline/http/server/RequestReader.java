@@ -11,10 +11,13 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.paceline.catalog.Bytes;
+import io.paceline.consul.json.ConsulJson;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpCaller;
+import io.paceline.memory.FairBudget;
 import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
@@ -37,29 +40,47 @@ final class RequestReader {
    */
   record Received(HttpCall call, Optional<Rejection> rejection, boolean keepAlive) {}
 
+  /** A value of a parsed body, such as a tag, until the request is answered. */
+  private static final int VALUE_HEAP_BYTES = 64;
+
   private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?#]*)");
   private static final HttpCall UNREADABLE = HttpCall.of("", "", "", Map.of(), Bytes.EMPTY);
 
   private final AccessGuard guard;
   private final AuditLog audit;
-  private final MemoryBudget bodies;
+  private final FairBudget<InetAddress> memory;
+  private final InetAddress client;
 
   private @Nullable HttpCall call; // without its body, while that is read
   private boolean keepAlive;
   private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private int taken; // bytes of the budget, for all requests of this connection
 
+  // Bytes that were read and belong to no body: since the latest head, and before it.
+  private long headBytes;
+  private long earlierHeadBytes;
+  private int takenForHeads;
+
   private boolean rejected;
   private boolean ended = true;
 
-  RequestReader(AccessGuard guard, AuditLog audit, MemoryBudget bodies) {
+  RequestReader(
+      AccessGuard guard, AuditLog audit, FairBudget<InetAddress> memory, InetAddress client) {
     this.guard = guard;
     this.audit = audit;
-    this.bodies = bodies;
+    this.memory = memory;
+    this.client = client;
   }
 
   /** Takes one part; returns a request when it is whole, or as soon as it is rejected. */
   @Nullable Received read(HttpObject part) {
+    if (part instanceof HttpRequest) {
+      earlierHeadBytes = headBytes;
+      headBytes = 0;
+    }
+    if (part instanceof HttpContent content) {
+      headBytes -= content.content().readableBytes();
+    }
     if (rejected) {
       ended |= part instanceof LastHttpContent;
       return null; // the connection is closed after the reply
@@ -105,10 +126,9 @@ final class RequestReader {
     if (body.size() + bytes > HttpLimits.BODY_BYTES_MAX) {
       return Optional.of(Rejection.BODY_TOO_LONG);
     }
-    if (!bodies.take(bytes)) {
+    if (!take(bytes)) {
       return Optional.of(Rejection.BODIES_TOO_LONG);
     }
-    taken += bytes;
     byte[] copy = new byte[bytes];
     part.readBytes(copy);
     body.writeBytes(copy);
@@ -121,6 +141,9 @@ final class RequestReader {
       return null; // no request is in progress
     }
     Bytes whole = Bytes.wrap(body.toByteArray());
+    if (!take(heapBytes(whole) - whole.size())) {
+      return reject(Rejection.BODIES_TOO_LONG);
+    }
     call = null;
     body = new ByteArrayOutputStream(0);
     return new Received(begun.withBody(whole), Optional.empty(), keepAlive);
@@ -144,21 +167,54 @@ final class RequestReader {
         : Rejection.MALFORMED;
   }
 
+  private boolean take(int bytes) {
+    boolean fits = memory.take(client, bytes);
+    taken += fits ? bytes : 0;
+    return fits;
+  }
+
+  /** What a body takes with the objects that parsing makes of it. */
+  static int heapBytes(Bytes body) {
+    int values = 0;
+    for (int i = 0; i < body.size() && values < ConsulJson.REQUEST_VALUES_MAX; i++) {
+      values += body.at(i) == ',' ? 1 : 0;
+    }
+    return body.size() + VALUE_HEAP_BYTES * values;
+  }
+
+  /**
+   * Charges what the codec and a waiting request hold of heads, after the codec has had a read.
+   *
+   * @return false if there is too little memory
+   */
+  boolean chargeHeads(int bytesRead) {
+    headBytes += bytesRead;
+    long held =
+        Math.min(
+            earlierHeadBytes + headBytes,
+            HttpLimits.REQUEST_LINE_BYTES_MAX + HttpLimits.HEADER_BYTES_MAX);
+    int more = 2 * (int) Math.max(0, held - HttpLimits.HEAD_BYTES_FREE) - takenForHeads;
+    boolean fits = more == 0 || take(more);
+    takenForHeads += fits ? more : 0;
+    return fits;
+  }
+
   /** Whether the client is still sending a request, as far as the codec can tell. */
   boolean isInsideRequest() {
     return !ended;
   }
 
-  /** Returns the bytes of a body that is no longer needed to the budget. */
+  /** Returns the {@link #heapBytes} of a body that is no longer needed to the budget. */
   void release(int bodyBytes) {
     int bytes = Math.min(taken, bodyBytes); // nothing after the connection was closed
     taken -= bytes;
-    bodies.release(bytes);
+    memory.release(client, bytes);
   }
 
   /** The connection is closed. */
   void close() {
     release(taken);
+    takenForHeads = 0;
   }
 
   /**

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.paceline.http.access.AuditLog;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.server.RequestReader.Received;
+import io.paceline.memory.FairBudget;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -24,13 +25,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RequestReaderTest {
   private static final int BUDGET = 100;
 
-  private final MemoryBudget bodies = new MemoryBudget(BUDGET);
+  private static final InetAddress CLIENT = InetAddress.getLoopbackAddress();
+
+  private final FairBudget<InetAddress> bodies = new FairBudget<>(2 * BUDGET);
   private final RequestReader first = reader();
   private final RequestReader second = reader();
 
   private RequestReader reader() {
     var own = new InetSocketAddress(InetAddress.getLoopbackAddress(), 8500);
-    return new RequestReader(new AccessGuard(own, HttpSecurity.NONE), AuditLog.NONE, bodies);
+    return new RequestReader(
+        new AccessGuard(own, HttpSecurity.NONE), AuditLog.NONE, bodies, CLIENT);
   }
 
   private static HttpRequest head(String host) {
@@ -48,11 +52,7 @@ class RequestReaderTest {
   }
 
   private boolean isFree(int bytes) {
-    boolean free = bodies.take(bytes);
-    if (free) {
-      bodies.release(bytes);
-    }
-    return free;
+    return bodies.room(CLIENT) >= bytes;
   }
 
   @Test
@@ -126,5 +126,28 @@ class RequestReaderTest {
     assertThat(first.read(new DefaultHttpRequest(HttpVersion.HTTP_1_0, HttpMethod.GET, "/healthz")))
         .isNull();
     assertThat(received(first, LastHttpContent.EMPTY_LAST_CONTENT).rejection()).isEmpty();
+  }
+
+  @Test
+  void a_body_is_charged_for_its_values() {
+    first.read(head("localhost"));
+    first.read(
+        new DefaultHttpContent(Unpooled.wrappedBuffer(new byte[] {'1', ',', '2', ',', '3'})));
+
+    assertThat(received(first, LastHttpContent.EMPTY_LAST_CONTENT).rejection())
+        .contains(Rejection.BODIES_TOO_LONG);
+    assertThat(isFree(BUDGET)).isTrue();
+  }
+
+  @Test
+  void only_a_large_head_is_charged_and_until_later_heads_replace_it() {
+    assertThat(first.chargeHeads(HttpLimits.HEAD_BYTES_FREE + BUDGET / 2)).isTrue();
+    assertThat(second.chargeHeads(HttpLimits.HEAD_BYTES_FREE)).isTrue();
+    assertThat(second.chargeHeads(1)).isFalse();
+
+    first.read(head("localhost"));
+    first.read(head("localhost"));
+    first.chargeHeads(100);
+    assertThat(isFree(BUDGET)).isTrue();
   }
 }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * the zero value: "", 0, false, an empty collection, or a record of those.
  */
 public final class ConsulJson {
+  /** Values in a request. Parsed, a megabyte of the shortest ones would take 30 MB. */
+  public static final int REQUEST_VALUES_MAX = 20_000;
+
   private static final int NESTING_MAX = 32;
 
   private static final Gson COMPACT =
@@ -102,6 +105,9 @@ public final class ConsulJson {
     if (text.isBlank()) {
       throw Normalizer.invalid("EOF");
     }
+    if (hasTooManyValues(text)) {
+      throw Normalizer.invalid("more than " + REQUEST_VALUES_MAX + " values");
+    }
     try (JsonReader reader = new JsonReader(new StringReader(text))) {
       reader.setStrictness(Strictness.STRICT);
       reader.setNestingLimit(NESTING_MAX);
@@ -114,6 +120,20 @@ public final class ConsulJson {
       boolean cutOff = e instanceof EOFException || e.getCause() instanceof EOFException;
       throw Normalizer.invalid(cutOff ? "unexpected EOF" : "malformed JSON");
     }
+  }
+
+  /** Counts the commas and opening brackets outside of strings. */
+  private static boolean hasTooManyValues(String json) {
+    int values = 0;
+    boolean quoted = false;
+    boolean escaped = false;
+    for (int i = 0; i < json.length(); i++) {
+      char c = json.charAt(i);
+      quoted ^= c == '"' && !escaped;
+      escaped = c == '\\' && !escaped;
+      values += !quoted && (c == ',' || c == '[' || c == '{') ? 1 : 0;
+    }
+    return values > REQUEST_VALUES_MAX;
   }
 
   static JsonObject toTree(Record value) {

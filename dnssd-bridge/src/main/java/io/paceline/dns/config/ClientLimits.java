@@ -1,6 +1,7 @@
 package io.paceline.dns.config;
 
 import com.google.auto.value.AutoValue;
+import io.paceline.memory.HeapShare;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -13,8 +14,8 @@ import java.util.OptionalInt;
  */
 @AutoValue
 public abstract class ClientLimits {
-  /** The memory that a client can hold by not reading its responses. */
-  private static final int CONNECTION_BYTES = 256 << 10;
+  /** A connection with a small query. Its backlog is charged separately. */
+  private static final int CONNECTION_BYTES = 7_680;
 
   ClientLimits() {}
 
@@ -56,7 +57,8 @@ public abstract class ClientLimits {
   abstract OptionalInt configuredPerAddressMax();
 
   static int connectionsForHeap() {
-    return (int) Math.max(64, Math.min(4_096, Runtime.getRuntime().maxMemory() / CONNECTION_BYTES));
+    return (int)
+        Math.max(64, Math.min(4_096, HeapShare.DNS_CONNECTIONS.bytes() / CONNECTION_BYTES));
   }
 
   /** The rules for connections with and without TLS. */

@@ -6,6 +6,7 @@ import io.paceline.dns.records.DnsResponse;
 import io.paceline.dns.wire.DnsQuery;
 import io.paceline.dns.wire.ResponseBlocks;
 import io.paceline.dns.wire.ResponseTemplate;
+import io.paceline.memory.HeapShare;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -107,9 +108,9 @@ public final class ResponseCache {
     this.bytesMax = bytesMax;
   }
 
-  /** An eighth of the heap, and not more than 64 MiB. */
+  /** Its share of the heap, and not more than 64 MiB. */
   public static ResponseCache ofHeap() {
-    return new ResponseCache(Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8));
+    return new ResponseCache(HeapShare.DNS_CACHE.bytesUpTo(64L << 20));
   }
 
   /** The cached response to a question of class IN, if still valid. Allocates nothing. */

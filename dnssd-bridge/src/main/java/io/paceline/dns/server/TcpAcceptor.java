@@ -15,6 +15,8 @@ import io.netty.util.concurrent.Future;
 import io.paceline.concurrent.Futures;
 import io.paceline.dns.config.ClientLimits;
 import io.paceline.dns.query.DnsCounters;
+import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapShare;
 import io.paceline.ratelimit.ConnectionSlots;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,6 +38,10 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
   private static final WriteBufferWaterMark UNREAD_RESPONSES =
       new WriteBufferWaterMark(32 * 1024, 128 * 1024);
   private static final int RECEIVE_BUFFER_BYTES = 64 * 1024;
+
+  /** Half of the share: a server has one acceptor for TCP and one for TLS. */
+  private final FairBudget<InetAddress> backlogs =
+      new FairBudget<>(HeapShare.DNS_BACKLOGS.bytes() / 2);
 
   private final List<ServerLoop> loops;
   private final ClientLimits settings;
@@ -70,7 +76,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
     InetAddress address = client.getAddress();
     ServerLoop loop = loops.get(next);
     next = (next + 1) % loops.size();
-    var connection = new TcpConnection(loop, channel, address, settings, counters);
+    var connection = new TcpConnection(loop, channel, address, settings, counters, backlogs);
     if (!slots.take(address, connection)) {
       if (counters.mayLogConnectionLimit(System.nanoTime())) {
         log.warn(

@@ -18,6 +18,7 @@ import io.paceline.dns.query.QueryOutcome;
 import io.paceline.dns.query.QueryOutcome.Answered;
 import io.paceline.dns.query.QueryOutcome.Deferred;
 import io.paceline.dns.wire.WireBuffer;
+import io.paceline.memory.FairBudget;
 import io.paceline.ratelimit.ConnectionSlots;
 import java.net.InetAddress;
 import java.util.OptionalLong;
@@ -49,6 +50,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
   private final InetAddress client;
   private final long idleNanosMax;
   private final DnsCounters counters;
+  private final FairBudget<InetAddress> backlogs;
 
   private ByteBuf received = Unpooled.EMPTY_BUFFER;
   private @Nullable ByteBuf batch;
@@ -56,6 +58,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
 
   private boolean responding;
   private boolean halfClosed;
+  private long backlogBytes;
 
   /** The number of deferred queries that have no response yet. */
   private int waiting;
@@ -69,7 +72,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
       Channel channel,
       InetAddress client,
       ClientLimits settings,
-      DnsCounters counters) {
+      DnsCounters counters,
+      FairBudget<InetAddress> backlogs) {
+    this.backlogs = backlogs;
     this.loop = loop;
     this.channel = channel;
     this.client = client;
@@ -124,6 +129,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     batch = null;
     received.release();
     received = Unpooled.EMPTY_BUFFER;
+    backlogs.release(client, backlogBytes);
+    backlogBytes = 0;
     if (idleness != null) {
       idleness.cancel(false);
     }
@@ -155,11 +162,37 @@ final class TcpConnection extends ChannelInboundHandlerAdapter
     if (!more && isTooLong()) {
       counters.dropped.increment();
       ctx.close();
+    } else if (!chargeBacklog()) {
+      counters.connectionsEvicted.increment();
+      if (counters.mayLogConnectionLimit(System.nanoTime())) {
+        log.warn(
+            "too many unread DNS responses; closed a connection of {}", client.getHostAddress());
+      }
+      ctx.close();
     } else if (halfClosed && !more && waiting == 0) {
       ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     } else {
       ctx.channel().config().setAutoRead(!more);
     }
+  }
+
+  /** Charges what is held beyond one batch; false if there is too little memory. */
+  private boolean chargeBacklog() {
+    if (!received.isReadable()) {
+      received.release();
+      received = Unpooled.EMPTY_BUFFER;
+    }
+    if (!channel.isActive()) {
+      return true;
+    }
+    long unsent =
+        channel.isWritable()
+            ? channel.config().getWriteBufferHighWaterMark() - channel.bytesBeforeUnwritable()
+            : channel.config().getWriteBufferLowWaterMark() + channel.bytesBeforeWritable();
+    long more = Math.max(0, received.capacity() + unsent - BATCH_BYTES) - backlogBytes;
+    boolean fits = more == 0 || backlogs.take(client, more);
+    backlogBytes += fits ? more : 0;
+    return fits;
   }
 
   /** No real query is that long. A client that announces 64 KiB would only tie up memory. */

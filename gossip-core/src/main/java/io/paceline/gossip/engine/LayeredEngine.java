@@ -493,6 +493,12 @@ public final class LayeredEngine implements GossipEngine {
     }
 
     @Override
+    public void onMemberRefused(long nowNanos, String name, PeerAddress address) {
+      out.fault("member limit reached", address, "rejected " + name + "; the catalog is stale");
+      catalog.onMemberRefused(nowNanos);
+    }
+
+    @Override
     public void onTransportBlocked(long nowNanos, SwimMember member, Transport transport) {
       reportBlocked(nowNanos, member.name(), member.address(), transport);
       if (transport == Transport.TCP) {

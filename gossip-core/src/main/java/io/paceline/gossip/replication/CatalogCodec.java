@@ -184,6 +184,7 @@ final class CatalogCodec {
     }
     byte[] bytes = body.toByteArray();
     MsgpackReader in = new MsgpackReader(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
+    in.limitElements(CatalogLimits.ELEMENTS);
     return kind >= Fragment.KIND
         ? readFragment(in, kind)
         : new Parts().read(in, kind).message(kind);

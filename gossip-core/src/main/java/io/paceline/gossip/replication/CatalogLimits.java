@@ -37,6 +37,9 @@ final class CatalogLimits {
   /** Response bytes per request, and in total per second. The next digest fetches the rest. */
   static final int ANSWER_BYTES = 32 << 20;
 
+  /** Array elements in one message: 60,000 records, which take 8 MB while it is handled. */
+  static final int ELEMENTS = 240_000;
+
   /** Owners in a bucket beyond which it is folded again instead of listed. */
   static final int LISTED_OWNERS = 64;
 
@@ -55,7 +58,7 @@ final class CatalogLimits {
   /** Messages that are sent in fragments at once, and as many that are received. */
   static final int TRANSFERS = 64;
 
-  /** Their bytes, in each direction: enough for the largest log. */
+  /** The bytes of one of them: enough for the largest log. */
   static final int TRANSFER_BYTES = 20 << 20;
 
   private CatalogLimits() {}

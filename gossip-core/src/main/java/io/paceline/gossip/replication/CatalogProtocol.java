@@ -58,6 +58,7 @@ public final class CatalogProtocol {
 
   private final Counters<CatalogCounter> counters = new Counters<>(CatalogCounter.class);
   private final CatalogView view;
+  private final RefusedMembers refusedMembers;
   private final PeerTable peers;
   private final Replicas replicas;
   private final RefusedLogs refused;
@@ -86,6 +87,7 @@ public final class CatalogProtocol {
     CatalogTransmitter transmitter = new CatalogTransmitter(config, outbox, counters, fragments);
 
     view = new CatalogView(peers);
+    refusedMembers = new RefusedMembers(view, timers);
     replicas = new Replicas(config, peers, view, counters);
     refused = new RefusedLogs(view, outbox);
     local = new LocalLog(config, localName);
@@ -177,6 +179,11 @@ public final class CatalogProtocol {
     if (peer != null) {
       fragments.send(peer, antiEntropy.digestOfAll());
     }
+  }
+
+  /** A member was rejected at a limit, so its services are missing. */
+  public void onMemberRefused(long nowNanos) {
+    refusedMembers.onRefused(nowNanos);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.paceline.gossip.replication;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.memory.HeapSize;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     shown
  */
 record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInstance instance) {
+  private static final int PLACES_BYTES = 150;
+
   static CatalogRecord tombstone(String id, long version) {
     return new CatalogRecord(id, version, Bytes.EMPTY, null);
   }
@@ -24,7 +27,7 @@ record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInsta
   /** Only a record that is merged is decoded: a member receives each broadcast about nine times. */
   CatalogRecord decoded(String owner) {
     try {
-      return isTombstone()
+      return isTombstone() || instance != null
           ? this
           : new CatalogRecord(id, version, body, RecordCodec.decode(owner, id, body));
     } catch (WireFormatException e) {
@@ -36,8 +39,14 @@ record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInsta
     return body.isEmpty();
   }
 
-  /** What it counts against the limits: about what it takes on the wire. */
+  /** About what it takes on the wire. */
   int bytes() {
     return id.length() + body.size() + 16;
+  }
+
+  /** What it takes in memory: in the log's two maps and, once decoded, in the visible catalog. */
+  long heapBytes() {
+    long bytes = PLACES_BYTES + HeapSize.of(body);
+    return bytes + (instance == null ? HeapSize.of(id) : HeapSize.of(instance));
   }
 }

@@ -27,6 +27,7 @@ final class CatalogView {
 
   private Freshness replicated = Freshness.CURRENT;
   private Freshness limited = Freshness.CURRENT;
+  private Freshness members = Freshness.CURRENT;
 
   CatalogView(PeerTable peers) {
     this.peers = peers;
@@ -86,13 +87,23 @@ final class CatalogView {
   /** How current the catalog is, apart from its limits. */
   void freshness(Freshness value) {
     replicated = value;
-    builder.freshness(replicated.and(limited));
+    showFreshness();
   }
 
   /** Not current while records are missing because of a limit. */
   void limitedFreshness(Freshness value) {
     limited = value;
-    builder.freshness(replicated.and(limited));
+    showFreshness();
+  }
+
+  /** Not current while members are missing because of a limit. */
+  void membersFreshness(Freshness value) {
+    members = value;
+    showFreshness();
+  }
+
+  private void showFreshness() {
+    builder.freshness(replicated.and(limited).and(members));
   }
 
   CatalogSnapshot snapshot() {

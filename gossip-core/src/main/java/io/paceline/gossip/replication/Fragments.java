@@ -4,7 +4,10 @@ import io.paceline.catalog.Bytes;
 import io.paceline.gossip.replication.CatalogMessage.Fragment;
 import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
 import io.paceline.gossip.swim.Counters;
-import java.io.ByteArrayOutputStream;
+import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapShare;
+import io.paceline.memory.HeapSize;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -58,14 +61,15 @@ final class Fragments {
   private final String localName;
   private final int fragmentBytes;
   private final Map<Long, Outgoing> sending = new LinkedHashMap<>();
-  private long bytesSending;
+
+  /** Both directions, by peer. */
+  private final FairBudget<String> memory =
+      new FairBudget<>(HeapShare.FRAGMENTS.bytesUpTo(4L * CatalogLimits.TRANSFER_BYTES));
 
   /**
    * Completed transfers are kept briefly, without their bytes, because the last ack may be lost.
    */
   private final Map<Key, Incoming> receiving = new LinkedHashMap<>();
-
-  private long bytesReceiving;
 
   Fragments(
       ReplicationConfig config,
@@ -87,7 +91,8 @@ final class Fragments {
   /** Begins to send a message; beyond the limits it is dropped, and a digest repairs that. */
   void send(CatalogPeer to, Bytes message) {
     if (sending.size() >= CatalogLimits.TRANSFERS
-        || bytesSending + message.size() > CatalogLimits.TRANSFER_BYTES) {
+        || message.size() > CatalogLimits.TRANSFER_BYTES
+        || !memory.take(to.name(), message.size())) {
       counters.increment(CatalogCounter.TRANSFERS_DROPPED);
       outbox.limitReached(
           to, "too many transfers in fragments; dropping one until the next digest");
@@ -96,7 +101,7 @@ final class Fragments {
     long id = random.nextLong() >>> 2; // a number of the protocol has 62 bits
     Outgoing transfer = new Outgoing(to, split(id, message.toByteArray()), message.size());
     sending.put(id, transfer);
-    bytesSending += transfer.bytes;
+
     sendWindow(transfer);
   }
 
@@ -153,7 +158,7 @@ final class Fragments {
 
   private void end(long id, Outgoing transfer) {
     sending.remove(id);
-    bytesSending -= transfer.bytes;
+    memory.release(transfer.to.name(), transfer.bytes);
   }
 
   /**
@@ -180,13 +185,19 @@ final class Fragments {
   private record Key(String sender, long transfer) {}
 
   private static final class Incoming {
-    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+    private final CatalogPeer from;
+    private List<Bytes> received = new ArrayList<>();
 
     /** Fragments that overtook others: less than a window. */
     private final Map<Integer, Bytes> early = new HashMap<>(); // its order never matters
 
     private int next;
     private int idle;
+    private long heapBytes;
+
+    Incoming(CatalogPeer from) {
+      this.from = from;
+    }
   }
 
   /** Takes a fragment; returns the message once it is complete. */
@@ -197,7 +208,7 @@ final class Fragments {
       if (fragment.index() >= WINDOW || receiving.size() >= CatalogLimits.TRANSFERS) {
         return null;
       }
-      transfer = new Incoming();
+      transfer = new Incoming(sender);
       receiving.put(key, transfer);
     }
     Bytes message = take(transfer, fragment);
@@ -210,30 +221,38 @@ final class Fragments {
         fragment.index() >= transfer.next
             && fragment.index() < transfer.next + WINDOW
             && !transfer.early.containsKey(fragment.index());
-    if (!wanted || bytesReceiving + fragment.bytes().size() > CatalogLimits.TRANSFER_BYTES) {
+    if (!wanted) {
       return null;
     }
-    bytesReceiving += fragment.bytes().size();
+    long heapBytes = HeapSize.of(fragment.bytes()) + Long.BYTES;
+    if (!memory.take(transfer.from.name(), heapBytes)) {
+      counters.increment(CatalogCounter.TRANSFERS_DROPPED);
+      outbox.limitReached(transfer.from, "too little memory for a transfer in fragments");
+      return null;
+    }
+    transfer.heapBytes += heapBytes;
     transfer.idle = 0;
     transfer.early.put(fragment.index(), fragment.bytes());
     Bytes next = transfer.early.remove(transfer.next);
     while (next != null) {
-      transfer.received.writeBytes(next.toByteArray());
+      transfer.received.add(next);
       transfer.next++;
       next = transfer.early.remove(transfer.next);
     }
     if (transfer.next < fragment.count()) {
       return null;
     }
-    Bytes message = Bytes.wrap(transfer.received.toByteArray());
+    ByteBuffer message =
+        ByteBuffer.allocate(transfer.received.stream().mapToInt(Bytes::size).sum());
+    transfer.received.forEach(piece -> message.put(piece.asByteBuffer()));
     drop(transfer);
-    return message;
+    return Bytes.wrap(message.array());
   }
 
   private void drop(Incoming transfer) {
-    bytesReceiving -= transfer.received.size();
-    transfer.early.values().forEach(fragment -> bytesReceiving -= fragment.size());
-    transfer.received.reset();
+    memory.release(transfer.from.name(), transfer.heapBytes);
+    transfer.heapBytes = 0;
+    transfer.received = new ArrayList<>();
     transfer.early.clear();
   }
 

@@ -155,12 +155,14 @@ final class LocalLog {
   private final class ProjectedSize {
     private int services = log.services();
     private long bytes = log.bytes();
+    private long heapBytes = log.heapBytes();
 
     void remove(String id) {
       CatalogRecord held = log.record(id);
       if (held != null && !held.isTombstone()) {
         services--;
         bytes -= held.body().size();
+        heapBytes -= held.heapBytes();
       }
     }
 
@@ -171,6 +173,8 @@ final class LocalLog {
      */
     Encoded put(ServiceInstance instance) {
       ServiceInstance own = instance.toBuilder().node(node).build();
+      // A change of status needs no memory, and must pass even if the log is above its limit.
+      long heapMax = Math.max(config.localHeapMax(), heapBytes);
       remove(own.id());
       services++;
       if (log.record(own.id()) == null) {
@@ -178,14 +182,26 @@ final class LocalLog {
       }
       Bytes body = RecordCodec.encode(own);
       long free = config.ownerBytesMax() - bytes - reserved.bytes;
-      if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, free)) {
+      if (body.size() > Math.min(CatalogLimits.RECORD_BYTES, free)
+          || heapBytes + heapBytes(own, body) > heapMax) {
         List<CheckReport> silent =
             own.checks().stream().map(check -> check.toBuilder().output("").build()).toList();
         body = RecordCodec.encode(own.toBuilder().checks(silent).build());
       }
       bytes += body.size();
       requireLimits(own.id(), body);
-      return new Encoded(instance, body, asReplicated(own, body));
+      ServiceInstance replicated = asReplicated(own, body);
+      heapBytes += heapBytes(replicated, body);
+      if (heapBytes > heapMax) {
+        throw new IllegalArgumentException(
+            "the services of this node would take %d bytes of memory, its heap allows %d"
+                .formatted(heapBytes, config.localHeapMax()));
+      }
+      return new Encoded(instance, body, replicated);
+    }
+
+    private static long heapBytes(ServiceInstance instance, Bytes body) {
+      return new CatalogRecord(instance.id(), 0, body, instance).heapBytes();
     }
 
     private void requireLimits(String id, Bytes body) {

@@ -18,4 +18,8 @@ record LogBlock(
     long from,
     long to,
     boolean whole,
-    List<CatalogRecord> records) {}
+    List<CatalogRecord> records) {
+  LogBlock withRecords(List<CatalogRecord> others) {
+    return new LogBlock(owner, logId, floor, from, to, whole, others);
+  }
+}

@@ -10,8 +10,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,10 @@ final class OwnerLog {
     void onChange(@Nullable ServiceInstance before, @Nullable ServiceInstance after);
   }
 
+  /** A block whose new records are decoded, and what merging it adds to {@link #heapBytes}. */
+  record Decoded(LogBlock block, long heapGrowth) {}
+
+  private static final int EMPTY_HEAP_BYTES = 600;
   private static final ChangeListener NO_LISTENER = (before, after) -> {};
 
   private final String owner;
@@ -48,6 +54,7 @@ final class OwnerLog {
   private VersionRanges seen = new VersionRanges();
   private long floor;
   private long bytes;
+  private long heapBytes = EMPTY_HEAP_BYTES;
   private int tombstones;
 
   /** Cached for digests. It changes only with the log id, the floor or the seen versions. */
@@ -95,7 +102,12 @@ final class OwnerLog {
     return seen.upTo() < floor;
   }
 
-  /** What the records count against the limits. */
+  /** What the log takes in memory. */
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /** What the records take on the wire. */
   long bytes() {
     return bytes;
   }
@@ -287,6 +299,48 @@ final class OwnerLog {
     }
   }
 
+  /**
+   * Decodes the records that a block of the same generation would add. A record can take 25 times
+   * its encoded size, so this stops at a limit.
+   *
+   * @return null if they take more than {@code heapBytesMax}
+   */
+  @Nullable Decoded decode(LogBlock block, long heapBytesMax) {
+    long floorAfter = Math.max(floor, block.floor());
+    if (block.whole() && (block.to() < floor || block.to() <= upTo())) {
+      return new Decoded(block, 0); // none of its records is merged
+    }
+    List<CatalogRecord> records = new ArrayList<>(block.records());
+    Set<String> replaced = new HashSet<>();
+    long added = 0;
+    for (int i = 0; i < records.size(); i++) {
+      CatalogRecord record = records.get(i);
+      boolean counts = record.version() > floorAfter || (block.whole() && !record.isTombstone());
+      if (counts && isNewer(record)) {
+        records.set(i, record.decoded(owner));
+        replaced.add(record.id());
+        added += records.get(i).heapBytes();
+        if (added > heapBytesMax) {
+          return null;
+        }
+      }
+    }
+    if (block.whole()) {
+      Set<String> listed = records.stream().map(CatalogRecord::id).collect(Collectors.toSet());
+      byVersion.headMap(block.to(), true).values().stream()
+          .map(CatalogRecord::id)
+          .filter(id -> !listed.contains(id))
+          .forEach(replaced::add);
+    }
+    long freed =
+        replaced.stream()
+            .map(byId::get)
+            .filter(Objects::nonNull)
+            .mapToLong(CatalogRecord::heapBytes)
+            .sum();
+    return new Decoded(block.withRecords(records), added - freed);
+  }
+
   /** How many bytes a block of the same generation would add. */
   long growth(LogBlock block) {
     long growth = block.whole() ? -bytes : 0;
@@ -318,6 +372,7 @@ final class OwnerLog {
     if (before != null) {
       byVersion.remove(before.version());
       bytes -= before.bytes();
+      heapBytes -= before.heapBytes();
       if (before.isTombstone()) {
         tombstones--;
         byId.remove(record.id()); // so that a new registration comes last in their order
@@ -326,6 +381,7 @@ final class OwnerLog {
     byId.put(record.id(), record);
     byVersion.put(record.version(), record);
     bytes += record.bytes();
+    heapBytes += record.heapBytes();
     tombstones += record.isTombstone() ? 1 : 0;
     listener.onChange(before == null ? null : before.instance(), record.instance());
   }
@@ -334,6 +390,7 @@ final class OwnerLog {
     byId.remove(record.id());
     byVersion.remove(record.version());
     bytes -= record.bytes();
+    heapBytes -= record.heapBytes();
     tombstones -= record.isTombstone() ? 1 : 0;
     listener.onChange(record.instance(), null);
   }

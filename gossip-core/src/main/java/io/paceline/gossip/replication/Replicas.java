@@ -2,6 +2,7 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.swim.Counters;
+import io.paceline.memory.FairBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -52,7 +53,8 @@ final class Replicas {
   /** Dead or left owners and when they became so, oldest first. */
   private final Map<String, Long> downSince = new LinkedHashMap<>();
 
-  private long bytes;
+  /** Of all logs but the local one. */
+  private long heapBytes;
 
   private final RunningFolds folds = new RunningFolds();
 
@@ -191,7 +193,7 @@ final class Replicas {
   }
 
   private void forget(OwnerLog log) {
-    bytes -= log.bytes();
+    heapBytes -= log.heapBytes();
     logs.remove(log.owner());
     hide(log);
     downSince.remove(log.owner());
@@ -211,20 +213,18 @@ final class Replicas {
     if (begins && log != null && !block.whole() && log.size() > 0) {
       return Outcome.NEEDS_WHOLE; // otherwise surviving services would briefly disappear
     }
-    if (!hasRoomFor(log, begins, block)) {
-      return Outcome.REFUSED;
-    }
-    return merge(log == null ? newLog(block) : log, block);
+    LogBlock decoded = decodeIfRoom(log, begins, block);
+    return decoded == null ? Outcome.REFUSED : merge(log == null ? newLog(block) : log, decoded);
   }
 
   private Outcome merge(OwnerLog log, LogBlock block) {
-    long before = log.bytes();
+    long before = log.heapBytes();
     boolean restarts = block.logId().isAfter(log.logId());
     if (restarts) {
       log.restart(block.logId());
     }
     boolean changed = log.merge(block) || restarts;
-    bytes += log.bytes() - before;
+    heapBytes += log.heapBytes() - before;
     countNotUnderstood(log, block);
     return changed ? Outcome.CHANGED : Outcome.KNOWN;
   }
@@ -234,27 +234,37 @@ final class Replicas {
     OwnerLog log = new OwnerLog(owner, new LogId(-1, 0)); // precedes every generation
     log.listener((before, after) -> view.change(owner, before, after));
     add(log);
+    heapBytes += log.heapBytes();
     return log;
   }
 
-  private boolean hasRoomFor(@Nullable OwnerLog log, boolean begins, LogBlock block) {
+  /** The block with its new records decoded; null if it would exceed a limit. */
+  private @Nullable LogBlock decodeIfRoom(@Nullable OwnerLog log, boolean begins, LogBlock block) {
     OwnerLog base = log == null || begins ? new OwnerLog(block.owner(), block.logId()) : log;
     long ownerBytes = base.bytes() + base.growth(block);
-    long heldBytes = log == null ? 0 : log.bytes();
-    if (ownerBytes <= heldBytes) {
-      return true; // an owner above its limit may still remove services
+    // An owner above a limit may still remove services.
+    if (ownerBytes > (log == null ? 0 : log.bytes())
+        && (ownerBytes > config.ownerBytesMax()
+            || base.sizeWith(block) > config.ownerRecordsMax() + CatalogLimits.TOMBSTONES)) {
+      return null;
     }
-    return ownerBytes <= config.ownerBytesMax()
-        && base.sizeWith(block) <= config.ownerRecordsMax() + CatalogLimits.TOMBSTONES
-        && hasTotalRoomFor(ownerBytes - heldBytes);
+    OwnerLog.Decoded decoded = base.decode(block, FairBudget.room(0, 0, config.replicasHeapMax()));
+    if (decoded == null) {
+      return null;
+    }
+    long held = log == null ? 0 : log.heapBytes();
+    return makeRoom(held, base.heapBytes() + decoded.heapGrowth() - held) ? decoded.block() : null;
   }
 
-  /** Makes room at the cost of logs that are hidden anyway. */
-  private boolean hasTotalRoomFor(long more) {
-    while (bytes + more > config.totalBytesMax() && !downSince.isEmpty()) {
+  /** Makes room for an owner at the cost of logs that are hidden anyway. */
+  private boolean makeRoom(long held, long more) {
+    while (more > FairBudget.room(held, heapBytes, config.replicasHeapMax())) {
+      if (downSince.isEmpty()) {
+        return false;
+      }
       forgetLongestDown();
     }
-    return bytes + more <= config.totalBytesMax();
+    return true;
   }
 
   private void countNotUnderstood(OwnerLog log, LogBlock block) {

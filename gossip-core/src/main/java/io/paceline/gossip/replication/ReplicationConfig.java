@@ -1,5 +1,6 @@
 package io.paceline.gossip.replication;
 
+import io.paceline.memory.HeapShare;
 import io.paceline.validation.Arguments;
 import java.time.Duration;
 
@@ -24,8 +25,9 @@ import java.time.Duration;
  * @param downKeep for how long the log of a dead or left member is kept, hidden, so that a healed
  *     partition needs no transfer
  * @param ownerRecordsMax services that one member may own
- * @param ownerBytesMax bytes that the records of one member may take
- * @param totalBytesMax bytes that the records of all members may take
+ * @param ownerBytesMax bytes that the records of one member may take on the wire
+ * @param replicasHeapMax memory for the logs of all other members; one gets at most half of it
+ * @param localHeapMax memory for the local log
  */
 public record ReplicationConfig(
     Duration digestInterval,
@@ -39,7 +41,8 @@ public record ReplicationConfig(
     Duration downKeep,
     int ownerRecordsMax,
     int ownerBytesMax,
-    long totalBytesMax) {
+    long replicasHeapMax,
+    long localHeapMax) {
   private static final Duration DIGEST_INTERVAL_MIN = Duration.ofSeconds(1);
   private static final Duration DIGEST_INTERVAL_MAX = Duration.ofSeconds(5);
 
@@ -57,7 +60,8 @@ public record ReplicationConfig(
           Duration.ofHours(1),
           10_000,
           16 << 20,
-          256L << 20);
+          HeapShare.REPLICAS.bytes(),
+          HeapShare.REGISTRATIONS.bytes() / 2); // the registry has a copy
 
   public ReplicationConfig {
     if (digestInterval.compareTo(DIGEST_INTERVAL_MIN) < 0
@@ -72,7 +76,8 @@ public record ReplicationConfig(
     require("records per owner", ownerRecordsMax, 1, 1_000_000);
     // a whole log travels as one reliable user message, of which memberlist takes 20 MiB
     require("bytes per owner", ownerBytesMax, 8 << 10, 16 << 20);
-    require("bytes of all owners", totalBytesMax, ownerBytesMax, Long.MAX_VALUE);
+    require("memory of replicas", replicasHeapMax, 1, Long.MAX_VALUE);
+    require("memory of the local log", localHeapMax, 1, Long.MAX_VALUE);
     Arguments.positive("retransmit interval", retransmitInterval);
     Arguments.positive("epoch hold", epochHold);
     Arguments.positive("tombstone retention", tombstoneKeep);

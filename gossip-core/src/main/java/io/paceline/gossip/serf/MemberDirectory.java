@@ -5,6 +5,7 @@ import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.serf.SerfProtocol.FormerMember;
+import io.paceline.gossip.swim.MemberSize;
 import io.paceline.gossip.swim.SwimMember;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,10 +35,12 @@ final class MemberDirectory {
 
   private @Nullable List<Member> view;
   private long changes;
+  private long heapBytes;
 
   /** Fills the empty directory. */
   void preload(PreloadedEntries entries) {
     byName = entries.byName;
+    heapBytes = entries().stream().mapToLong(entry -> MemberSize.of(entry.swim())).sum();
     changed();
   }
 
@@ -47,8 +50,9 @@ final class MemberDirectory {
 
   /** Adds an entry, or replaces the one of its name. */
   void put(MemberEntry entry) {
-    forgetDeparture(entry.name());
+    uncount(entry.name());
     byName = byName.with(entry.name(), entry);
+    heapBytes += MemberSize.of(entry.swim());
     if (entry.isFailedOrLeft()) {
       departed(entry.status()).add(entry);
     }
@@ -56,13 +60,14 @@ final class MemberDirectory {
   }
 
   void remove(String name) {
-    forgetDeparture(name);
+    uncount(name);
     byName = byName.without(name);
     changed();
   }
 
-  private void forgetDeparture(String name) {
+  private void uncount(String name) {
     MemberEntry old = get(name);
+    heapBytes -= old == null ? 0 : MemberSize.of(old.swim());
     if (old != null && old.isFailedOrLeft()) {
       departed(old.status()).remove(old);
     }
@@ -84,6 +89,10 @@ final class MemberDirectory {
 
   int size() {
     return byName.size();
+  }
+
+  long heapBytes() {
+    return heapBytes;
   }
 
   List<MemberEntry> entries() {

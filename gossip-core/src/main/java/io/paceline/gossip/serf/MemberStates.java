@@ -11,6 +11,7 @@ import io.paceline.gossip.cluster.MembershipEvent.Updated;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.serf.RecentIntents.Recent;
 import io.paceline.gossip.swim.SwimMember;
+import io.paceline.memory.HeapShare;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -169,8 +170,9 @@ final class MemberStates {
    * At the limit, evicts the member that failed or left first. The SWIM layer limits alive members.
    */
   private void makeRoom() {
-    if (directory.size() >= membersMax) {
-      directory.firstDeparted().ifPresent(this::forget);
+    while (directory.up() < directory.size()
+        && (directory.size() >= membersMax || directory.heapBytes() > HeapShare.MEMBERS.bytes())) {
+      forget(directory.firstDeparted().orElseThrow());
     }
   }
 }

@@ -67,6 +67,8 @@ final class MemberTable {
    */
   private int probed;
 
+  private long heapBytes;
+
   MemberTable(RandomGenerator random) {
     this.random = random;
     this.probed = random.nextInt(PROBES_PER_TURN);
@@ -78,6 +80,7 @@ final class MemberTable {
     grow(size());
     for (Slot slot : members.byName.values()) {
       bySlot[slot.number()] = slot.member();
+      heapBytes += MemberSize.of(slot.member());
     }
     for (int slot = 0; slot < size(); slot++) {
       ring.insertBefore(random.nextInt(SlotOrder.END, slot), slot);
@@ -123,6 +126,11 @@ final class MemberTable {
     return index.byName.size();
   }
 
+  /** What the members in any state take in memory. */
+  long heapBytes() {
+    return heapBytes;
+  }
+
   /** Members that are alive or suspect. */
   int up() {
     return size() - down.size();
@@ -133,6 +141,7 @@ final class MemberTable {
     Slot old = index.byName.get(member.name());
     Slot slot = new Slot(old == null ? newSlot() : old.number(), member);
     index = index.with(slot, old);
+    heapBytes += MemberSize.of(member) - (old == null ? 0 : MemberSize.of(old.member()));
     bySlot[slot.number()] = member;
     if (member.state().isUp()) {
       down.remove(member.name());
@@ -220,6 +229,7 @@ final class MemberTable {
   private SwimMember remove(Slot slot) {
     int number = slot.number();
     index = index.without(slot);
+    heapBytes -= MemberSize.of(slot.member());
     down.remove(slot.member().name());
     gossipRound.beforeRemoval(number);
     probes.beforeRemoval(number);

@@ -154,8 +154,8 @@ final class Membership {
   }
 
   private void onNewMember(long nowNanos, Alive alive, boolean trusted) {
-    if (!hasRoom(nowNanos)) {
-      core.counters.increment(SwimCounter.MEMBERS_REFUSED);
+    if (!makeRoom(nowNanos, alive)) {
+      refuse(nowNanos, alive);
     } else if (trusted) {
       accept(nowNanos, null, alive);
     } else {
@@ -168,15 +168,28 @@ final class Membership {
   }
 
   /** Former members make room: the limit is one on members that are alive or suspect. */
-  private boolean hasRoom(long nowNanos) {
-    if (core.table.size() < core.config.admission().membersMax()) {
-      return true;
-    }
-    SwimMember purged = core.table.purgeLongestDown();
-    if (purged != null) {
+  private boolean makeRoom(long nowNanos, Alive alive) {
+    // The last eighth is kept for known members whose tags grow.
+    long heapMax = SwimLimits.MEMBERS_HEAP_MAX / 8 * 7 - MemberSize.of(alive.node(), alive.meta());
+    while (core.table.size() >= core.config.admission().membersMax()
+        || core.table.heapBytes() > heapMax) {
+      SwimMember purged = core.table.purgeLongestDown();
+      if (purged == null) {
+        return false;
+      }
       core.delegate.onPurged(nowNanos, purged);
     }
-    return purged != null;
+    return true;
+  }
+
+  private boolean hasRoomToChange(SwimMember known, Alive alive) {
+    long growth = MemberSize.of(alive.node(), alive.meta()) - MemberSize.of(known);
+    return growth <= Math.max(0, SwimLimits.MEMBERS_HEAP_MAX - core.table.heapBytes());
+  }
+
+  private void refuse(long nowNanos, Alive alive) {
+    core.counters.increment(SwimCounter.MEMBERS_REFUSED);
+    core.delegate.onMemberRefused(nowNanos, alive.node(), alive.address());
   }
 
   /** It is certain that the claim is true, but the table may have changed since it was made. */
@@ -192,6 +205,10 @@ final class Membership {
   }
 
   private void accept(long nowNanos, @Nullable SwimMember known, Alive claim) {
+    if (known != null && !hasRoomToChange(known, claim)) {
+      refuse(nowNanos, claim);
+      return;
+    }
     Alive alive = known == null ? claim : atLeast(known.incarnation(), claim);
     suspicions.drop(alive.node());
     if (core.clusterSize() == 1) {

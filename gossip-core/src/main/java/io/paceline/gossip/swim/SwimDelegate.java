@@ -78,4 +78,7 @@ public interface SwimDelegate {
    * @param error empty if it was merged, else why not
    */
   void onPushPullDone(long nowNanos, PeerAddress peer, boolean join, String error);
+
+  /** A new member, or larger tags of a known one, were rejected at a limit. */
+  default void onMemberRefused(long nowNanos, String name, PeerAddress address) {}
 }

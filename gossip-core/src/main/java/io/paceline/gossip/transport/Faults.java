@@ -81,12 +81,12 @@ public final class Faults {
     Kind counted = kinds.computeIfAbsent("bug: " + where, k -> new Kind());
     counted.increment();
     long since = counted.toReport(System.nanoTime());
-    if (since > 0) {
+    if (since > 0 || thrown instanceof OutOfMemoryError) {
       log.error(
           "internal error in the {} ({} times); dropping the input and continuing",
           where,
           since,
-          new EscapedThrowable(thrown));
+          thrown instanceof OutOfMemoryError ? thrown : new EscapedThrowable(thrown));
     }
   }
 

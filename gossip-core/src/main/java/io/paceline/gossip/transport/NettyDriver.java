@@ -100,8 +100,7 @@ public final class NettyDriver implements AutoCloseable {
     this.engineLoop = new EngineLoop(loops.engine(), owner, faults);
     this.packetCodec = new PacketCodec(settings.wire());
     this.sources = new SourceFilter(settings.allowed(), faults);
-    long bytesMax = StreamLimits.bytesMax(Runtime.getRuntime().maxMemory());
-    this.limits = new StreamLimits(this::isKnown, bytesMax);
+    this.limits = new StreamLimits(this::isKnown, StreamLimits.BYTES_MAX);
     StreamCodec streamCodec = new StreamCodec(settings.wire());
     this.streams =
         new PeerStreams(

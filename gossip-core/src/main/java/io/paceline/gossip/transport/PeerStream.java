@@ -173,17 +173,17 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
     }
     byte[] bytes = new byte[count];
     in.readBytes(bytes);
-    Message message = decoder.feed(bytes, shared.limits().bytesLeft());
+    Message message = decoder.feed(bytes, shared.limits().bytesLeft(peer));
     if (message != null) {
       complete = true;
-      hold(decoder.bodyBytes()); // never refused: the decoder was told how much is left
+      hold(decoder.heapBytes()); // never refused: the decoder was told how much is left
       listener.onMessage(this, message);
     }
   }
 
   /** Takes or gives back memory until this much is held; false if there is too little. */
   private boolean hold(long bytes) {
-    boolean taken = shared.limits().takeBytes(bytes - bytesHeld);
+    boolean taken = shared.limits().takeBytes(peer, bytes - bytesHeld);
     if (taken) {
       bytesHeld = bytes;
     }
@@ -237,14 +237,14 @@ final class PeerStream extends ChannelInboundHandlerAdapter {
   }
 
   private ChannelFuture write(ChannelHandlerContext ctx, byte[] encoded) {
-    if (!shared.limits().takeBytes(encoded.length)) {
+    if (!shared.limits().takeBytes(peer, encoded.length)) {
       shared.faults().count("stream closed: too little memory to send", peer, "");
       reason = CloseReason.IO_ERROR;
       return ctx.newFailedFuture(new IOException("too little memory"));
     }
     shared.traffic().sent().stream(encoded.length);
     return ctx.writeAndFlush(Unpooled.wrappedBuffer(encoded))
-        .addListener(written -> shared.limits().returnBytes(encoded.length));
+        .addListener(written -> shared.limits().returnBytes(peer, encoded.length));
   }
 
   private static void closeAfter(ChannelFuture written) {

@@ -1,9 +1,11 @@
 package io.paceline.gossip.transport;
 
 import io.paceline.collect.Multiset;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapShare;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -24,11 +26,12 @@ final class StreamLimits {
   /** The slots reserved for members and this host. */
   static final int STREAMS_RESERVED = 32;
 
-  private static final long BYTES_MAX = 64L << 20;
+  /** Half of it holds the largest message while it is decompressed. */
+  static final long BYTES_MAX = HeapShare.GOSSIP_STREAMS.bytesUpTo(128L << 20);
 
   private final Predicate<InetAddress> known;
-  private final long bytesMax;
-  private final AtomicLong bytes = new AtomicLong();
+
+  private final FairBudget<String> memory; // by host
   private volatile Multiset<ByteBuffer> streams = Multiset.empty();
 
   /**
@@ -38,12 +41,7 @@ final class StreamLimits {
    */
   StreamLimits(Predicate<InetAddress> known, long bytesMax) {
     this.known = known;
-    this.bytesMax = bytesMax;
-  }
-
-  /** 64 MiB, but never more than a quarter of the heap. */
-  static long bytesMax(long heapBytesMax) {
-    return Math.min(BYTES_MAX, heapBytesMax / 4);
+    this.memory = new FairBudget<>(bytesMax);
   }
 
   /** Acquires a slot for an incoming stream; false if none is available. */
@@ -65,25 +63,21 @@ final class StreamLimits {
   }
 
   /** Takes memory; false, and nothing taken, if there is too little left. */
-  boolean takeBytes(long count) {
-    if (count > bytesLeft()) {
-      return false;
-    }
-    bytes.addAndGet(count);
-    return true;
+  boolean takeBytes(PeerAddress peer, long count) {
+    return memory.take(peer.host(), count);
   }
 
-  long bytesLeft() {
-    return bytesMax - bytes.get();
+  long bytesLeft(PeerAddress peer) {
+    return memory.room(peer.host());
   }
 
   /** Memory that is taken. */
   long bytes() {
-    return bytes.get();
+    return memory.total();
   }
 
-  void returnBytes(long count) {
-    bytes.addAndGet(-count);
+  void returnBytes(PeerAddress peer, long count) {
+    memory.release(peer.host(), count);
   }
 
   /** Streams of peers that are open. */

@@ -21,6 +21,7 @@ public final class MsgpackReader {
   private final int end;
   private int at;
   private long missingBytes;
+  private int elementsLeft = Integer.MAX_VALUE;
 
   public MsgpackReader(byte[] in) {
     this(in, 0, in.length);
@@ -220,7 +221,14 @@ public final class MsgpackReader {
     if (first == NIL) {
       return 0;
     }
-    return count(arraySize(first), 1);
+    int count = bounded(count(arraySize(first), 1), elementsLeft);
+    elementsLeft -= count;
+    return count;
+  }
+
+  /** Limits the elements of all arrays that are read from now on. Each may become an object. */
+  public void limitElements(int max) {
+    elementsLeft = max;
   }
 
   /** Skips one value of any type. */

@@ -17,6 +17,9 @@ public final class StreamDecoder {
   private static final int FRAMING_BYTES =
       2 + WireLimits.LABEL_BYTES + StreamCodec.SEALED_HEADER_BYTES;
 
+  /** The objects of a member in a push/pull. */
+  private static final int NODE_HEAP_BYTES = 150;
+
   private final StreamCodec codec;
   private final Label label;
   private final Consumer<WireFormatException> problems;
@@ -32,7 +35,7 @@ public final class StreamDecoder {
 
   private boolean sealed;
   private boolean done;
-  private int bodyBytes;
+  private int heapBytes;
 
   StreamDecoder(StreamCodec codec, Label label, Consumer<WireFormatException> problems) {
     this.codec = codec;
@@ -82,9 +85,9 @@ public final class StreamDecoder {
     return needed <= buffer.length ? buffer.length : Math.max(needed, 2L * buffer.length);
   }
 
-  /** The size of the message, without label, encryption and compression; 0 until it is read. */
-  public int bodyBytes() {
-    return bodyBytes;
+  /** About what the message takes in memory; 0 until it is read. */
+  public int heapBytes() {
+    return heapBytes;
   }
 
   private void append(byte[] bytes) throws WireFormatException {
@@ -150,8 +153,24 @@ public final class StreamDecoder {
   private Message readBody(byte[] in, int offset, int length, int limit)
       throws WireFormatException {
     MsgpackReader body = codec.decompressed(in, offset, length, limit);
-    bodyBytes = body.remaining();
+    long needed = body.remaining() + (long) NODE_HEAP_BYTES * nodes(body);
+    if (needed > limit) {
+      throw new WireFormatException(
+          Reason.TOO_LARGE, "message takes " + needed + " bytes of memory, " + limit + " are left");
+    }
+    heapBytes = (int) needed;
     return StreamMessageCodec.read(body, problems);
+  }
+
+  /** The members that a message announces. The reader stays where it is. */
+  private static int nodes(MsgpackReader body) throws WireFormatException {
+    int start = body.position();
+    int nodes =
+        body.rawByte() == MessageType.PUSH_PULL.code()
+            ? StreamMessageCodec.readPushPullHeader(body).nodes()
+            : 0;
+    body.rewind(start);
+    return nodes;
   }
 
   private static WireFormatException tooLarge() {

@@ -8,6 +8,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,9 @@ class CatalogBoundsTest {
 
   /** Three records of {@link #padded} fit, and a fourth does not. */
   private static final int THREE = 20_000;
+
+  /** One owner can have three such records in memory. Beside two, another owner can have two. */
+  private static final int HEAP_FOR_THREE = 84_000;
 
   private final VirtualCatalogs cluster = new VirtualCatalogs(7);
 
@@ -215,25 +219,26 @@ class CatalogBoundsTest {
   @Test
   void logs_beyond_the_total_limit_are_rejected_and_counted_until_there_is_room() {
     cluster.startMany(2);
-    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, THREE));
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, HEAP_FOR_THREE));
     cluster.announce(small);
     registerBig(node("n1"), 2);
     cluster.runFor(SETTLED);
     assertThat(refused(small)).isZero();
-    registerBig(node("n2"), 2);
+    registerBig(node("n2"), 3);
     cluster.runFor(SETTLED);
-    assertThat(small.shown()).contains("n1-0/n1/n1-0:0", "n1-1/n1/n1-1:0").hasSizeLessThan(4);
+    assertThat(small.shown()).contains("n1-0/n1/n1-0:0", "n1-1/n1/n1-1:0").hasSizeLessThan(5);
     assertThat(refused(small)).isPositive();
-    assertThat(node("n1").showing()).as("which has room").isEqualTo(4);
+    assertThat(node("n1").showing()).as("which has room").isEqualTo(5);
     node("n1").deregister("n1-0");
+    node("n1").deregister("n1-1");
     cluster.runFor(Duration.ofMinutes(3));
-    assertThat(small.shown()).containsExactly("n1-1/n1/n1-1:0", "n2-0/n2/n2-0:0", "n2-1/n2/n2-1:0");
+    assertThat(small.shown()).containsExactly("n2-0/n2/n2-0:0", "n2-1/n2/n2-1:0", "n2-2/n2/n2-2:0");
   }
 
   @Test
   void local_services_do_not_count_against_the_total_limit() {
     cluster.startMany(1);
-    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, THREE));
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, HEAP_FOR_THREE));
     cluster.announce(small);
     registerBig(node("n1"), 3);
     cluster.runFor(SETTLED);
@@ -246,7 +251,7 @@ class CatalogBoundsTest {
   @Test
   void a_hidden_log_is_evicted_for_a_visible_one() {
     cluster.startMany(2);
-    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, THREE));
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, HEAP_FOR_THREE));
     cluster.announce(small);
     registerBig(node("n1"), 3);
     cluster.runFor(SETTLED);
@@ -255,6 +260,56 @@ class CatalogBoundsTest {
     cluster.runFor(SETTLED);
     assertThat(refused(small)).isZero();
     assertThat(small.showing()).isEqualTo(3);
+  }
+
+  @Test
+  void small_records_are_charged_by_their_decoded_size_and_leave_room_for_other_owners() {
+    cluster.startMany(2);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, 16 << 20, 1_000_000));
+    cluster.announce(small);
+    for (int i = 0; i < 20; i++) {
+      node("n1")
+          .register(ServiceInstance.builder("s" + i).tags(Collections.nCopies(1_000, "a")).build());
+      cluster.runFor(Duration.ofSeconds(1));
+    }
+    node("n2").register("web", "w1");
+    cluster.runFor(SETTLED);
+
+    assertThat(small.showing()).isBetween(8, 10);
+    assertThat(small.catalog.snapshot().service("web").entries()).hasSize(1);
+    assertThat(small.catalog.snapshot().freshness().isStale()).isTrue();
+  }
+
+  @Test
+  void a_node_whose_memory_is_full_rejects_services_but_publishes_a_failed_check() {
+    Node full = cluster.start("owner", 0, true, limited(ENOUGH, 16 << 20, 256L << 20, 10_000));
+    full.register(checked("web", HealthStatus.PASSING, ""));
+    assertThatThrownBy(
+            () -> {
+              for (int bytes = 1; bytes < 10_000; bytes += 50) {
+                full.register(padded("big", bytes));
+              }
+            })
+        .hasMessageContaining("bytes of memory");
+
+    full.register(checked("web", HealthStatus.CRITICAL, "x".repeat(500)));
+
+    assertThat(full.registrations()).contains(checked("web", HealthStatus.CRITICAL, ""));
+  }
+
+  @Test
+  void the_catalog_is_stale_while_members_are_rejected() {
+    cluster.startMany(1);
+    CatalogProtocol catalog = node("n1").catalog;
+    Duration most = Duration.ofNanos(RefusedMembers.QUIET_NANOS).minusSeconds(1);
+    for (int i = 0; i < 2; i++) {
+      catalog.onMemberRefused(cluster.now);
+      cluster.runFor(most);
+      assertThat(catalog.snapshot().freshness().isStale()).isTrue();
+    }
+
+    cluster.runFor(SETTLED);
+    assertThat(catalog.snapshot().freshness().isCurrent()).isTrue();
   }
 
   private Node node(String name) {
@@ -280,6 +335,11 @@ class CatalogBoundsTest {
   }
 
   private static ReplicationConfig limited(int records, int bytes, long totalBytes) {
+    return limited(records, bytes, totalBytes, VirtualCatalogs.CONFIG.localHeapMax());
+  }
+
+  private static ReplicationConfig limited(
+      int records, int bytes, long totalBytes, long localHeap) {
     ReplicationConfig c = VirtualCatalogs.CONFIG;
     return new ReplicationConfig(
         c.digestInterval(),
@@ -293,6 +353,7 @@ class CatalogBoundsTest {
         c.downKeep(),
         records,
         bytes,
-        totalBytes);
+        totalBytes,
+        localHeap);
   }
 }

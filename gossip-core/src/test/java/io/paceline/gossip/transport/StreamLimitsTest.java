@@ -2,6 +2,7 @@ package io.paceline.gossip.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.paceline.gossip.message.PeerAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.stream.IntStream;
@@ -62,20 +63,14 @@ final class StreamLimitsTest {
   }
 
   @Test
-  void bytes_are_taken_as_a_whole_or_not_at_all() {
-    assertThat(limits.takeBytes(1_000)).isTrue();
-    assertThat(limits.takeBytes(1)).isFalse();
-    assertThat(limits.bytes()).isEqualTo(1_000);
+  void a_host_gets_as_much_memory_as_it_leaves_to_others() {
+    PeerAddress greedy = new PeerAddress(nonMember, 1);
+    assertThat(limits.takeBytes(greedy, 500)).isTrue();
+    assertThat(limits.takeBytes(new PeerAddress(nonMember, 2), 1)).isFalse();
+    assertThat(limits.bytesLeft(new PeerAddress(member, 1))).isEqualTo(250);
 
-    limits.returnBytes(1);
+    limits.returnBytes(greedy, 1);
 
-    assertThat(limits.takeBytes(1)).isTrue();
-  }
-
-  @Test
-  void all_streams_together_get_64_mebibytes_or_a_quarter_of_a_smaller_heap() {
-    assertThat(StreamLimits.bytesMax(Long.MAX_VALUE)).isEqualTo(64L << 20);
-    assertThat(StreamLimits.bytesMax(256L << 20)).isEqualTo(64L << 20);
-    assertThat(StreamLimits.bytesMax(100L << 20)).isEqualTo(25L << 20);
+    assertThat(limits.takeBytes(greedy, 1)).isTrue();
   }
 }

@@ -25,7 +25,7 @@ final class StreamMemoryTest {
   private static final int SHARED = 100_000;
   private static final PeerAddress PEER = new PeerAddress(InetAddress.getLoopbackAddress(), 1);
 
-  private final StreamLimits limits = new StreamLimits(ip -> true, SHARED);
+  private final StreamLimits limits = new StreamLimits(ip -> true, 2 * SHARED);
   private final Faults faults = new Faults(NettyDriver.class);
   private final StreamCodec codec = new StreamCodec(WireOptions.plain());
   private final PeerStream.Shared shared =
@@ -73,7 +73,7 @@ final class StreamMemoryTest {
     EmbeddedChannel second = new EmbeddedChannel(stream(2));
     feed(first, Arrays.copyOf(message, 50_000));
     feed(second, Arrays.copyOf(message, 50_000));
-    assertThat(limits.bytesLeft()).isZero();
+    assertThat(limits.bytesLeft(PEER)).isZero();
 
     feed(second, new byte[] {1});
 

@@ -60,6 +60,7 @@ final class AgentCommand implements Callable<Integer> {
     options.complete(System.getenv());
     awaitPreloading(); // until then, SLF4J would hand out substitutes for Logback's loggers
     options.files.configureLog();
+    OutOfMemoryExit.install();
     ShutdownSignal signal =
         new ShutdownSignal(
             options.cluster.leavesOnInterrupt(), options.cluster.leavesOnTerminate());

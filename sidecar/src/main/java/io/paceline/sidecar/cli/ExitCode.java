@@ -10,7 +10,7 @@ enum ExitCode {
   USAGE(2),
   /**
    * Something is not available at the moment, and another attempt may succeed: a port or the data
-   * directory is in use, or this host does not have the address.
+   * directory is in use, this host does not have the address, or the agent ran out of memory.
    */
   UNAVAILABLE(3),
   /** A key, token or TLS file is missing, readable by other users, or invalid. */

@@ -6,9 +6,11 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.filter.ThresholdFilter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
@@ -50,9 +52,22 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     stderr.setTarget("System.err");
     stderr.setEncoder(encoder);
     stderr.addFilter(new StderrFilter());
+    stderr.addFilter(
+        new LogFloodFilter(
+            System::nanoTime, (logger, lines) -> reportDropped(encoder, context, logger, lines)));
     stderr.start();
     root.addAppender(stderr);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /** Past the appender, which ignores an event that is logged while it handles another. */
+  private static void reportDropped(
+      Encoder<ILoggingEvent> encoder, LoggerContext context, String logger, long lines) {
+    String text = "too many log lines from this source; dropped " + lines + " so far";
+    System.err.writeBytes(
+        encoder.encode(
+            new LoggingEvent(
+                Logger.FQCN, context.getLogger(logger), Level.WARN, text, null, null)));
   }
 
   /** The level of this name, in any case. */

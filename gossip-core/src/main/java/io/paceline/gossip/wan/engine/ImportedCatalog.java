@@ -189,7 +189,7 @@ final class ImportedCatalog {
     if (one != null) {
       setFreshness(one, freshnessOf(one));
     }
-    if (listed || (one != null && one.topic.entries.bytes() > 0)) {
+    if (listed || (one != null && one.topic.entries.heapBytes() > 0)) {
       offered = offered.get(service) == null ? offered.with(service, true) : offered;
       unlisted.remove(service);
     } else {

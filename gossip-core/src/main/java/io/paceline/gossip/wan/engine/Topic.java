@@ -7,6 +7,7 @@ import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.memory.FairBudget;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,14 +31,14 @@ final class Topic {
   private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   final TopicName name;
-  final TopicContent entries = new TopicContent();
+  final TopicContent entries;
   final Subscribers subscribers;
 
   /** Gets the changes, also none if only the age has changed; null unless imported here. */
   @Nullable Consumer<Map<String, Bytes>> importer;
 
   private final WanState state;
-  private final ImportBudget budget;
+  private final FairBudget<String> budget;
 
   private @Nullable Link upstream;
   private long serial;
@@ -49,6 +50,8 @@ final class Topic {
 
   private long stagedBytes;
   private long chargedBytes;
+  private String opener = "";
+  private long openerBytes;
 
   private boolean hadCopy;
 
@@ -57,8 +60,9 @@ final class Topic {
 
   private long currentUntilNanos;
 
-  Topic(TopicName name, WanState state, ImportBudget budget) {
+  Topic(TopicName name, WanState state, FairBudget<String> budget) {
     this.name = name;
+    this.entries = new TopicContent(name);
     this.state = state;
     this.budget = budget;
     this.subscribers = new Subscribers(name, entries);
@@ -74,7 +78,7 @@ final class Topic {
     return ageNanos() < WanLimits.AGE_NANOS;
   }
 
-  /** Whether the copy would exceed the {@link ImportBudget}. */
+  /** Whether the copy would exceed the memory for its datacenter. */
   boolean isRejected() {
     return rejectedNanos.isPresent();
   }
@@ -144,7 +148,7 @@ final class Topic {
       return;
     }
     staged.putAll(update.entries());
-    update.entries().forEach((key, value) -> stagedBytes += TopicContent.bytes(key, value));
+    update.entries().forEach((key, value) -> stagedBytes += entries.heapBytes(key, value));
     if (!charge()) {
       reject();
     } else if (!update.more()) {
@@ -185,8 +189,8 @@ final class Topic {
 
   private void reject() {
     state.limitReached(
-        "could not import %s from %s; retrying in a minute: %s"
-            .formatted(name.service(), name.datacenter(), ImportBudget.RULE));
+        "could not import %s from %s; retrying in a minute: too little memory"
+            .formatted(name.service(), name.datacenter()));
     rejectedNanos = OptionalLong.of(state.nowNanos);
     unsubscribe();
     request();
@@ -208,7 +212,7 @@ final class Topic {
   private void expire() {
     if (!current
         && !name.isDirectory()
-        && entries.bytes() > 0
+        && entries.heapBytes() > 0
         && state.policy.expires(ageNanos())) {
       subscribers.suspend();
       apply(entries.changesTo(Map.of()), ageNanos());
@@ -219,7 +223,8 @@ final class Topic {
   /** Ends the subscription of an unused topic. */
   void close() {
     unsubscribe();
-    budget.charge(name.datacenter(), -chargedBytes);
+    budget.release(name.datacenter(), chargedBytes);
+    budget.release(opener, openerBytes);
   }
 
   private void unstage() {
@@ -229,9 +234,18 @@ final class Topic {
   }
 
   private boolean charge() {
-    long added = entries.bytes() + stagedBytes - chargedBytes;
-    chargedBytes += added;
-    return budget.charge(name.datacenter(), added);
+    long added = entries.heapBytes() + stagedBytes - chargedBytes;
+    boolean fits = budget.take(name.datacenter(), added);
+    chargedBytes += fits ? added : 0;
+    return fits;
+  }
+
+  /** Charges the peer for which the topic was opened, until it is closed; false without room. */
+  boolean chargeOpener(String peer, long bytes) {
+    boolean fits = budget.take(peer, bytes);
+    opener = peer;
+    openerBytes += fits ? bytes : 0;
+    return fits;
   }
 
   /** The peers that subscribe to one topic, and what each of them waits for. */

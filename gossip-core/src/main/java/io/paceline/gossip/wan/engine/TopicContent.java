@@ -1,8 +1,11 @@
 package io.paceline.gossip.wan.engine;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.hash.StableHash;
+import io.paceline.memory.HeapSize;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -15,17 +18,37 @@ final class TopicContent {
   /** About what a map entry with its objects takes. */
   private static final int OVERHEAD_BYTES = 128;
 
+  private final TopicName topic;
   private final Map<String, Bytes> values = new TreeMap<>();
   private long digest;
-  private long bytes;
+  private long heapBytes;
 
-  /** What an entry counts against the limits; more than it takes in a message. */
+  TopicContent(TopicName topic) {
+    this.topic = topic;
+  }
+
+  /** What an entry counts against the size of a message; more than it takes in a message. */
   static int bytes(String key, Bytes value) {
     return Bytes.utf8(key).size() + value.size() + OVERHEAD_BYTES;
   }
 
-  long bytes() {
-    return bytes;
+  /** What the content takes in memory, here and decoded in an imported catalog. */
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /** The same for one entry. */
+  long heapBytes(String key, Bytes value) {
+    long encoded = 2 * HeapSize.of(key) + HeapSize.of(value) + OVERHEAD_BYTES;
+    if (topic.isDirectory() || value.isEmpty()) {
+      return encoded;
+    }
+    try {
+      ServiceEntry entry = EntryCodec.decode(topic, key, value);
+      return encoded + HeapSize.of(entry.instance()) + HeapSize.of(entry.node());
+    } catch (WireFormatException e) {
+      return encoded; // an importer ignores it
+    }
   }
 
   /** Splits entries into parts that fit a message; at least one part. */
@@ -42,6 +65,13 @@ final class TopicContent {
       parts.get(parts.size() - 1).put(entry.getKey(), entry.getValue());
     }
     return parts;
+  }
+
+  /** What the content takes in memory at its origin, where it is not decoded. */
+  long encodedBytes() {
+    return values.entrySet().stream()
+        .mapToLong(each -> bytes(each.getKey(), each.getValue()))
+        .sum();
   }
 
   Map<String, Bytes> values() {
@@ -77,6 +107,6 @@ final class TopicContent {
 
   private void count(String key, Bytes value, long sign) {
     digest += sign * StableHash.with(StableHash.of(key), StableHash.of(value.toByteArray()));
-    bytes += sign * bytes(key, value);
+    heapBytes += sign * heapBytes(key, value);
   }
 }

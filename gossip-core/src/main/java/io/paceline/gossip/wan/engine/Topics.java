@@ -3,6 +3,9 @@ package io.paceline.gossip.wan.engine;
 import io.paceline.gossip.wan.engine.WanMessage.Subscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
+import io.paceline.memory.FairBudget;
+import io.paceline.memory.HeapSize;
+import io.paceline.validation.Names;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,12 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /** All topics that the local member or one of its subscribers uses. An unused one is dropped. */
 final class Topics {
+  private static final int TOPIC_HEAP_BYTES = 500;
+  private static final int SUBSCRIBER_HEAP_BYTES = 130;
+
+  /** What the local member's own imports are charged to; no peer has this name. */
+  private static final String LOCAL = "";
+
   private final WanState state;
   private final Routes routes;
   private final Exports exports;
-  private final ImportBudget budget = new ImportBudget();
+  private final FairBudget<String> budget = new FairBudget<>(WanLimits.TOPICS_HEAP);
   private final Map<TopicName, Topic> topics = new LinkedHashMap<>();
-  private int subscribers;
 
   Topics(WanState state, Routes routes, Exports exports) {
     this.state = state;
@@ -25,16 +33,28 @@ final class Topics {
 
   /** The topic, which the caller must use or {@link #release}; null at the limit. */
   @Nullable Topic open(TopicName name) {
-    if (!hasRoom() && !topics.containsKey(name)) {
-      state.limitReached(
-          "ignoring further imports: the limit is " + WanLimits.TOPICS + " services");
-      return null;
-    }
-    return topics.computeIfAbsent(name, key -> new Topic(name, state, budget));
+    return open(name, LOCAL);
   }
 
+  private @Nullable Topic open(TopicName name, String peer) {
+    Topic topic = topics.get(name);
+    if (topic != null) {
+      return topic;
+    }
+    topic = new Topic(name, state, budget);
+    long names =
+        HeapSize.of(name.datacenter()) + HeapSize.of(name.service()) + HeapSize.of(name.reader());
+    if (!topic.chargeOpener(peer, TOPIC_HEAP_BYTES + names)) {
+      reportLimit(peer);
+      return null;
+    }
+    topics.put(name, topic);
+    return topic;
+  }
+
+  /** Whether the local member can open a topic, whatever its name. */
   boolean hasRoom() {
-    return topics.size() < WanLimits.TOPICS;
+    return budget.room(LOCAL) >= TOPIC_HEAP_BYTES + 8 * Names.BYTES_MAX;
   }
 
   void release(Topic topic) {
@@ -46,8 +66,13 @@ final class Topics {
   }
 
   void onSubscribe(Link link, Subscribe request) {
-    Topic topic = open(request.topic());
-    if (topic == null || !admit(link, topic)) {
+    Topic topic = open(request.topic(), peer(link));
+    if (topic == null) {
+      return;
+    }
+    if (!admit(link, topic)) {
+      reportLimit(peer(link));
+      release(topic);
       return;
     }
     topic.subscribers.add(link, request);
@@ -61,20 +86,35 @@ final class Topics {
   }
 
   private boolean admit(Link link, Topic topic) {
-    if (subscribers < WanLimits.SUBSCRIBERS && link.subscriptions.add(topic)) {
-      subscribers++;
-    } else if (!link.subscriptions.contains(topic)) {
-      state.limitReached("ignoring further subscriptions: the limit is " + WanLimits.SUBSCRIBERS);
-      release(topic);
-      return false;
+    if (link.subscriptions.contains(topic)) {
+      return true;
     }
-    return true;
+    if (isLocal(topic) && topic.isUnused()) {
+      exports.add(topic);
+      if (!topic.chargeOpener(peer(link), topic.entries.encodedBytes())) {
+        return false;
+      }
+    }
+    return budget.take(peer(link), SUBSCRIBER_HEAP_BYTES) && link.subscriptions.add(topic);
+  }
+
+  /** The gateways of another datacenter count as one peer. */
+  private String peer(Link link) {
+    String datacenter = link.peer().datacenter();
+    return datacenter.equals(state.pool.datacenter()) ? link.peer().name() : datacenter;
+  }
+
+  private void reportLimit(String peer) {
+    state.limitReached(
+        peer.equals(LOCAL)
+            ? "ignoring further imports: too little memory"
+            : "ignoring further subscriptions of " + peer + ": too little memory");
   }
 
   void onUnsubscribe(Link link, TopicName name) {
     Topic topic = topics.get(name);
     if (topic != null && link.subscriptions.remove(topic)) {
-      subscribers--;
+      budget.release(peer(link), SUBSCRIBER_HEAP_BYTES);
       topic.subscribers.remove(link);
       release(topic);
     }

@@ -1,5 +1,7 @@
 package io.paceline.gossip.wan.limits;
 
+import io.paceline.memory.HeapShare;
+
 /** The fixed times of the links, and the limits on all that a peer can make grow. */
 public final class WanLimits {
   private static final long SECOND = 1_000_000_000L;
@@ -42,17 +44,8 @@ public final class WanLimits {
   /** One instance with its node. A larger one is not exported. */
   public static final int ENTRY_BYTES = 48 << 10;
 
-  /** Pairs of datacenter and service at one member; further subscriptions get no response. */
-  public static final int TOPICS = 100_000;
-
-  /** Subscriptions that one gateway serves; further ones get no response. */
-  public static final int SUBSCRIBERS = 1_000_000;
-
-  /** The encoded instances that a member holds of one remote datacenter. */
-  public static final int DATACENTER_BYTES = 16 << 20;
-
-  /** The same for all remote datacenters together. */
-  public static final int IMPORTED_BYTES = 64 << 20;
+  /** Memory for imported instances, topics and subscriptions. One peer gets at most half. */
+  public static final long TOPICS_HEAP = HeapShare.WAN_TOPICS.bytesUpTo(256 << 20);
 
   private WanLimits() {}
 }

@@ -20,6 +20,7 @@ import io.paceline.gossip.wan.engine.WanStream;
 import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.WireOptions;
+import io.paceline.memory.HeapShare;
 import io.paceline.tls.PemTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,7 +46,7 @@ final class WanTransport {
   private static final int UNVERIFIED_MAX = 256;
 
   /** Unsent bytes of all connections; beyond it, the one with the most is closed. */
-  private static final long QUEUED_BYTES_MAX = 64 << 20;
+  private static final long QUEUED_BYTES_MAX = HeapShare.WAN_QUEUES.bytesUpTo(64 << 20);
 
   /** All members of a failed gateway connect at once. */
   private static final int BACKLOG = 4_096;

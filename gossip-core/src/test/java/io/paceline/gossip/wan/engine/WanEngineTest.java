@@ -164,7 +164,7 @@ final class WanEngineTest {
     sendEndlessUpdate();
 
     assertThat(west.received(Unsubscribe.class)).hasSize(1);
-    assertThat(gateway.warnings).singleElement().asString().contains("16 MiB per datacenter");
+    assertThat(gateway.warnings).singleElement().asString().contains("too little memory");
     assertThat(shown()).containsExactly("a");
 
     for (int second = 0; second < 60; second++) {
@@ -177,30 +177,32 @@ final class WanEngineTest {
 
   @Test
   void datacenters_links_and_topics_are_limited() {
+    int tooMany = (int) (WanLimits.TOPICS_HEAP / 2 / 700);
     for (int i = 0; i < WanLimits.GATEWAY_LINKS; i++) {
       gateway.linkTo("dc" + i);
     }
-    for (int i = 0; i < WanLimits.TOPICS; i++) {
+    for (int i = 0; i < tooMany; i++) {
       west.deliver(new Subscribe(new TopicName("unknown", "s" + i, "east"), i, false, 0));
     }
 
     assertThat(gateway.engine.datacenters()).hasSize(WanLimits.DATACENTERS);
     assertThat(gateway.engine.status().links()).hasSize(WanLimits.GATEWAY_LINKS);
-    assertThat(west.received(Update.class).size())
-        .isEqualTo(WanLimits.TOPICS - WanLimits.DATACENTERS - 1); // the directories and "web"
+    assertThat(west.received(Update.class).size()).isBetween(tooMany / 2, tooMany - 1);
 
     assertThat(gateway.warnings).hasSize(3);
   }
 
   @Test
-  void the_imports_of_all_datacenters_together_are_limited() {
-    ImportBudget budget = new ImportBudget();
-    for (int i = 0; i < WanLimits.IMPORTED_BYTES / WanLimits.DATACENTER_BYTES; i++) {
-      assertThat(budget.charge("dc" + i, WanLimits.DATACENTER_BYTES)).isTrue();
+  void imports_are_charged_by_their_decoded_size() {
+    NodeEntry node = NodeEntry.builder("n", "10.0.0.1", "west").build();
+    ServiceInstance tagged =
+        ServiceInstance.builder("web").node("n").tags(Collections.nCopies(15_000, "a")).build();
+    Bytes value = EntryCodec.encode(ServiceEntry.of(tagged, node));
+    for (int i = 0; i <= WanLimits.TOPICS_HEAP / 2 / (20L * value.size()); i++) {
+      west.update(WEB, true, Map.of("n\n" + i, value));
     }
 
-    assertThat(budget.charge("another", 1)).isFalse();
-    assertThat(budget.charge("dc0", -1)).isTrue();
+    assertThat(gateway.warnings).singleElement().asString().contains("too little memory");
   }
 
   @Test
@@ -289,7 +291,7 @@ final class WanEngineTest {
 
   private void sendEndlessUpdate() {
     Bytes large = Bytes.wrap(new byte[40_000]);
-    for (int i = 0; i <= WanLimits.DATACENTER_BYTES / large.size(); i++) {
+    for (int i = 0; i <= WanLimits.TOPICS_HEAP / 2 / large.size(); i++) {
       west.update(WEB, true, Map.of("key" + i, large));
     }
   }

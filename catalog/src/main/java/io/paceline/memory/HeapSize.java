@@ -1,0 +1,100 @@
+package io.paceline.memory;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TxtAttributes.Attribute;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Estimates the bytes that values take in a heap with compressed references. A tag of one letter
+ * takes 2 bytes on the wire and 52 here. {@code HeapEstimateTest} compares with a measurement.
+ */
+public final class HeapSize {
+  /** An entry of a map with its two texts, apart from their characters. */
+  public static final int PAIR = 168;
+
+  /** The object, and its array with header and padding. */
+  private static final int TEXT = 48;
+
+  private static final int REFERENCE = 4;
+  private static final int OPTIONAL = 16;
+  private static final int ATTRIBUTE = 44;
+  private static final int CHECK = 48;
+  private static final int TAGGED_ADDRESS = 24;
+  private static final int NODE = 300;
+
+  /** The object, and its places in a snapshot if it is the only instance of its service. */
+  private static final int INSTANCE = 560;
+
+  private HeapSize() {}
+
+  /** An instance that a catalog shows. */
+  public static long of(ServiceInstance instance) {
+    long bytes = INSTANCE + of(instance.service()) + of(instance.id()) + of(instance.meta());
+    bytes += of(instance.address()) + of(instance.zone()) + of(instance.checks());
+    bytes += instance.externalNode().map(HeapSize::of).orElse(0L);
+    for (String tag : instance.tags()) {
+      bytes += REFERENCE + of(tag);
+    }
+    for (Attribute attribute : instance.attributes().entries()) {
+      bytes += ATTRIBUTE + of(attribute.key()) + attribute.value().map(HeapSize::of).orElse(0L);
+    }
+    for (var tagged : instance.taggedAddresses().entrySet()) {
+      bytes += TAGGED_ADDRESS + pair(tagged.getKey(), tagged.getValue().address());
+    }
+    return bytes;
+  }
+
+  /** A node that a catalog shows. */
+  public static long of(NodeEntry node) {
+    long texts = of(node.name()) + of(node.address()) + of(node.datacenter()) + of(node.id());
+    return NODE + texts + of(node.meta()) + of(node.taggedAddresses()) + of(node.checks());
+  }
+
+  public static long of(String text) {
+    return TEXT + characters(text);
+  }
+
+  public static long of(Bytes bytes) {
+    return (long) TEXT + bytes.size();
+  }
+
+  private static long of(Optional<String> text) {
+    return text.isEmpty() ? 0 : OPTIONAL + of(text.get());
+  }
+
+  private static long of(Map<String, String> map) {
+    long bytes = 0;
+    for (Map.Entry<String, String> entry : map.entrySet()) {
+      bytes += pair(entry.getKey(), entry.getValue());
+    }
+    return bytes;
+  }
+
+  private static long of(List<CheckReport> checks) {
+    long bytes = 0;
+    for (CheckReport check : checks) {
+      bytes += CHECK + of(check.id()) + of(check.name()) + of(check.type());
+      bytes += of(check.notes()) + of(check.output()) + of(check.definition());
+    }
+    return bytes;
+  }
+
+  private static long pair(String key, String value) {
+    return PAIR + characters(key) + characters(value);
+  }
+
+  /** One character beyond Latin-1 makes the JVM store all of them in two bytes. */
+  private static long characters(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > 0xff) {
+        return 2L * text.length();
+      }
+    }
+    return text.length();
+  }
+}

@@ -1,0 +1,39 @@
+package io.paceline.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+class HeapShareTest {
+  @Test
+  void the_shares_leave_a_sixth_of_the_heap_free() {
+    assertThat(Arrays.stream(HeapShare.values()).mapToInt(HeapShare::percent).sum())
+        .isLessThanOrEqualTo(83);
+  }
+
+  @Test
+  void the_documentation_lists_every_share() throws IOException {
+    String page = Files.readString(Path.of("../docs/security.md"));
+    for (HeapShare share : HeapShare.values()) {
+      assertThat(page).contains("| `" + share + "` | " + share.percent() + " % |");
+    }
+  }
+
+  @Test
+  void one_sender_gets_half_of_a_budget_and_many_get_nearly_all() {
+    FairBudget<Integer> budget = new FairBudget<>(1_000);
+    assertThat(budget.take(0, 501)).isFalse();
+    assertThat(budget.take(0, 500)).isTrue();
+    assertThat(budget.take(0, 1)).isFalse();
+
+    for (int sender = 1; sender < 100; sender++) {
+      budget.take(sender, 10);
+    }
+    assertThat(budget.total()).isEqualTo(990);
+    assertThat(budget.take(0, -1)).as("a sender above its part may shrink").isTrue();
+  }
+}

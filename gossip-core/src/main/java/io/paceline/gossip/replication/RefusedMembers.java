@@ -1,0 +1,43 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.gossip.swim.DeadlineQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the catalog stale while members are rejected at a limit, because any service may be theirs.
+ * There is no room to remember them, but each push/pull offers them again.
+ */
+final class RefusedMembers {
+  /** Longer than the push/pull interval of the largest cluster. */
+  static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(6);
+
+  private final CatalogView view;
+  private final DeadlineQueue timers;
+
+  private boolean stale;
+  private long lastNanos;
+
+  RefusedMembers(CatalogView view, DeadlineQueue timers) {
+    this.view = view;
+    this.timers = timers;
+  }
+
+  void onRefused(long nowNanos) {
+    lastNanos = nowNanos;
+    if (!stale) {
+      stale = true;
+      view.membersFreshness(Freshness.stale(nowNanos, "the members exceed a limit of this node"));
+      onTimer(nowNanos);
+    }
+  }
+
+  private void onTimer(long nowNanos) {
+    if (nowNanos - lastNanos < QUIET_NANOS) {
+      timers.at(lastNanos + QUIET_NANOS, this::onTimer);
+    } else {
+      stale = false;
+      view.membersFreshness(Freshness.CURRENT);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.paceline.gossip.swim;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.memory.HeapSize;
+
+/** Estimates the heap that a member takes in all layers, before its tags are decoded. */
+public final class MemberSize {
+  /** Measured with 10,000 members that share their tags; see docs/scale.md. */
+  private static final int MEMBER = 700;
+
+  private static final int FIXMAP = 0x80;
+  private static final int FIXMAP_ENTRIES = 0x0f;
+  private static final int TAG_BYTES_MIN = 3;
+
+  private MemberSize() {}
+
+  public static long of(String name, Bytes meta) {
+    return MEMBER + 2L * name.length() + 3L * meta.size() + (long) HeapSize.PAIR * tags(meta);
+  }
+
+  public static long of(SwimMember member) {
+    return of(member.name(), member.meta());
+  }
+
+  /** Serf's tags are a marker byte and a msgpack map. Only a small map's size is read. */
+  private static int tags(Bytes meta) {
+    boolean small = meta.size() > 1 && (meta.at(1) & ~FIXMAP_ENTRIES) == FIXMAP;
+    if (small) {
+      return meta.at(1) & FIXMAP_ENTRIES;
+    }
+    boolean map16 = meta.size() > 3 && meta.at(1) == 0xde;
+    int most = meta.size() / TAG_BYTES_MIN;
+    return map16 ? Math.min(most, meta.at(2) << 8 | meta.at(3)) : most;
+  }
+}

@@ -1,0 +1,76 @@
+package io.paceline.gossip.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.CheckReport;
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.snapshot.SnapshotBuilder;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Compares what a replica is charged with what the garbage collector finds. */
+class HeapEstimateTest {
+  private static final long FILLED_BYTES = 30 << 20;
+  private static final NodeEntry NODE = NodeEntry.builder("owner", "10.0.0.1", "dc1").build();
+
+  static Stream<Named<ServiceInstance.Builder>> shapes() {
+    Map<String, String> pairs =
+        IntStream.range(0, 500).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "v"));
+    CheckReport check = CheckReport.builder("up", HealthStatus.PASSING).type("http").build();
+    return Stream.of(
+        Named.of(
+            "usual",
+            service()
+                .address("10.1.2.3")
+                .tags("v1", "blue")
+                .meta(Map.of("a", "b"))
+                .putCheck(check)),
+        Named.of("external", service().externalNode(NODE.toBuilder().meta(pairs).build())),
+        Named.of("tags", service().tags(Collections.nCopies(15_000, "a"))),
+        Named.of("attributes", service().attributes(pairs)),
+        Named.of("checks", service().checks(Collections.nCopies(500, check))),
+        Named.of("wide text", service().tags("€" + "x".repeat(10_000))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("shapes")
+  void the_estimate_is_close_to_the_measured_size(ServiceInstance.Builder shape) {
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    OwnerLog log = new OwnerLog(NODE.name(), new LogId(1, 1));
+    long before = usedBytes();
+
+    while (log.heapBytes() < FILLED_BYTES) {
+      String id = "service-" + log.size();
+      Bytes body = RecordCodec.encode(shape.service(id).build());
+      long version = log.size() + 1L;
+      List<CatalogRecord> record = List.of(new CatalogRecord(id, version, body, null));
+      log.merge(new LogBlock(log.owner(), log.logId(), 0, version - 1, version, false, record));
+    }
+    log.instances().forEach(instance -> catalog.put(ServiceEntry.of(instance, NODE)));
+    catalog.snapshot();
+
+    double measured = usedBytes() - before;
+    assertThat(measured / log.heapBytes()).isBetween(0.5, 1.1);
+    assertThat(catalog.snapshot().services()).hasSize(log.size()); // and keeps both reachable
+  }
+
+  private static ServiceInstance.Builder service() {
+    return ServiceInstance.builder("web");
+  }
+
+  private static long usedBytes() {
+    System.gc();
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+}

@@ -1,0 +1,101 @@
+package io.paceline.sidecar.cli;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.core.AppenderBase;
+import io.paceline.sidecar.log.AgentLog;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.SoftReference;
+import java.util.Arrays;
+
+/**
+ * Ends an agent that has run out of memory, so that its supervisor restarts it. Otherwise it would
+ * stay a member, and answer from state that an error has left half changed.
+ */
+final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
+  /*
+   * The launcher passes -XX:+ExitOnOutOfMemoryError, but "java -jar" does not, and a running JVM
+   * cannot set it. Event loops and futures catch errors, so there are two signs:
+   *
+   * 1. The error is logged. That is the usual case when one large allocation fails.
+   * 2. The heap is so full that logging fails too. The JVM clears all soft references before it
+   *    throws, which wakes a thread; that thread then tests whether memory is left.
+   */
+
+  private static final byte[] MESSAGE =
+      "out of memory; exiting. Give the agent a larger heap.\n".getBytes(US_ASCII);
+  private static final int STATUS = ExitCode.UNAVAILABLE.status(); // the same as the JVM's
+  private static final int PROBE_PIECES = 32;
+  private static final int PROBE_PIECE_BYTES = 64 << 10;
+
+  private static boolean installed; // guarded by the class
+
+  private OutOfMemoryExit() {}
+
+  static synchronized void install() {
+    if (!installed) {
+      installed = true;
+      // Initializes the classes of halt(), which needs memory.
+      Runtime.getRuntime().removeShutdownHook(new Thread());
+      AgentLog.follow(new OutOfMemoryExit(), Level.WARN);
+      Thread watcher = new Thread(OutOfMemoryExit::watch, "paceline-memory");
+      watcher.setDaemon(true);
+      watcher.start();
+    }
+  }
+
+  @Override
+  protected void append(ILoggingEvent event) {
+    for (IThrowableProxy thrown = event.getThrowableProxy();
+        thrown != null;
+        thrown = thrown.getCause()) {
+      if (thrown.getClassName().equals(OutOfMemoryError.class.getName())) {
+        exit();
+      }
+    }
+  }
+
+  private static void watch() {
+    ReferenceQueue<Object> cleared = new ReferenceQueue<>();
+    try {
+      while (true) {
+        Reference<Object> canary = new SoftReference<>(new Object(), cleared);
+        try {
+          probe();
+          cleared.remove();
+        } finally {
+          Reference.reachabilityFence(canary);
+        }
+      }
+    } catch (OutOfMemoryError e) {
+      exit();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The JVM also clears soft references for their age, so only a failed allocation is proof. */
+  private static void probe() {
+    Runtime runtime = Runtime.getRuntime();
+    if (runtime.totalMemory() - runtime.freeMemory() > runtime.maxMemory() / 4 * 3) {
+      byte[][] pieces = new byte[PROBE_PIECES][];
+      try {
+        Arrays.setAll(pieces, i -> new byte[PROBE_PIECE_BYTES]);
+      } finally {
+        Reference.reachabilityFence(pieces);
+      }
+    }
+  }
+
+  private static void exit() {
+    try {
+      System.err.write(MESSAGE, 0, MESSAGE.length);
+    } finally {
+      Runtime.getRuntime().halt(STATUS);
+    }
+  }
+}

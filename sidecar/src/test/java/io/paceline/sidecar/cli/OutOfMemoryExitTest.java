@@ -1,0 +1,34 @@
+package io.paceline.sidecar.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OutOfMemoryExitTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"one large allocation", "a full heap"})
+  void the_process_exits_although_the_error_is_caught(String cause) throws Exception {
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx24m",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                MemoryHog.class.getName(),
+                cause)
+            .start();
+    try {
+      assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("has ended").isTrue();
+      assertThat(new String(process.getErrorStream().readAllBytes(), UTF_8))
+          .contains("out of memory; exiting");
+      assertThat(process.exitValue()).isEqualTo(ExitCode.UNAVAILABLE.status());
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}

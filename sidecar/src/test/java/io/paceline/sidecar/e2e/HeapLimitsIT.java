@@ -1,0 +1,251 @@
+package io.paceline.sidecar.e2e;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.message.Versions;
+import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wire.Keyring;
+import io.paceline.gossip.wire.PacketCodec;
+import io.paceline.gossip.wire.SerfCodec;
+import io.paceline.gossip.wire.WireOptions;
+import io.paceline.sidecar.cli.PacelineCommand;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
+
+/** Offers an agent with 128 MiB of heap more than it can hold, by every input at the same time. */
+final class HeapLimitsIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** 6 kB on the wire, 160 kB in memory. */
+  private static final List<String> TAGS = Collections.nCopies(3_000, "a");
+
+  @TempDir Path directory;
+
+  private final List<AutoCloseable> held = new ArrayList<>();
+  private RunningAgent agent;
+  private String keyring;
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable one : held) {
+      one.close();
+    }
+  }
+
+  @Test
+  void an_agent_whose_inputs_are_all_full_refuses_the_excess_and_answers() throws Exception {
+    register("web", List.of());
+
+    fillRegistrations();
+    fillReplicas();
+    fillImports();
+    fillCaches();
+    fillMembers();
+    fillConnections();
+
+    assertThat(DnsClient.UDP.answer(agent, "web.service.consul", Type.A)).hasSize(1);
+    HttpExchange health = get("/v1/health/service/web");
+    assertThat(health.content().getAsJsonArray()).hasSize(1);
+    assertThat(get("/v1/health/service/absent").status()).as("not current").isEqualTo(500);
+    assertThat(agent.log()).doesNotContain("OutOfMemory", "out of memory");
+  }
+
+  @BeforeEach
+  void startAgent() throws IOException {
+    Path key = directory.resolve("keyring");
+    assertThat(PacelineCommand.run(List.of("keygen", "--file", key.toString()))).isZero();
+    keyring = Files.readString(key);
+    agent =
+        RunningAgent.start(
+            PacelineJar.byJava(PacelineJar.path(), "-Xmx128m", "-XX:+ExitOnOutOfMemoryError"),
+            directory,
+            "agent",
+            "--key-file=" + key,
+            "--wan-bind=127.0.0.1:0",
+            "--import=*");
+    held.add(agent);
+    agent.awaitReady();
+  }
+
+  private void fillRegistrations() throws IOException {
+    int accepted = 0;
+    while (register("local-" + accepted, TAGS).status() == 200) {
+      accepted++;
+    }
+    awaitLog("bytes of memory");
+    assertThat(accepted).isBetween(10, 100);
+  }
+
+  /** Each owner gets half of what the others have left. */
+  private void fillReplicas() throws IOException {
+    for (int owner = 0, services = 70; owner < 5; owner++, services = services / 2 + 3) {
+      String name = "owner-" + owner;
+      GossipNode peer = start(GossipConfig.local(name).keyring(keyring).seeds(agent.gossip()));
+      offer(peer, services);
+      await()
+          .atMost(PATIENCE)
+          .until(() -> get("/v1/catalog/nodes").content().toString().contains(name));
+    }
+    awaitLog("catalog limit reached");
+  }
+
+  private void fillImports() throws IOException {
+    for (String datacenter : List.of("east", "west")) {
+      WanConfig wan =
+          WanConfig.builder()
+              .bind("127.0.0.1", 0)
+              .join(List.of(agent.wan()))
+              .exports(List.of("*"))
+              .build();
+      offer(start(GossipConfig.local(datacenter).tag("dc", datacenter).wan(wan)), 40);
+    }
+    awaitLog("could not import");
+  }
+
+  /** Each read has an index, and each name a cached response. */
+  private void fillCaches() throws IOException {
+    String padding = "x".repeat(7_000);
+    for (int i = 0; i < 400; i++) {
+      get("/v1/health/service/web?tag=" + padding + i);
+    }
+    try (DatagramSocket socket = new DatagramSocket()) {
+      for (int i = 0; i < 20_000; i++) {
+        byte[] query = query("t" + i + ".web.service.consul.");
+        socket.send(new DatagramPacket(query, query.length, address(dnsAddress())));
+        if (i % 200 == 0) { // waits until the agent has read the datagrams before
+          DnsClient.UDP.query(agent, "web.service.consul", Type.A);
+        }
+      }
+    }
+  }
+
+  /** Announces members whose tags take 30 times their encoded size. */
+  private void fillMembers() throws IOException {
+    byte[] key = Base64.getDecoder().decode(keyring.replaceAll("[\\[\\]\"\\s]", ""));
+    PacketCodec codec =
+        new PacketCodec(WireOptions.plain().withKeyring(Keyring.of(List.of(Bytes.wrap(key)))));
+    try (DatagramSocket socket = new DatagramSocket()) {
+      for (int i = 0; i < 20_000 && !(i % 100 == 0 && hasLogged("member limit reached")); i++) {
+        Map<String, String> tags = new HashMap<>();
+        for (int tag = 0; tag < 95; tag++) {
+          tags.put(Integer.toString(tag), tag == 0 ? Integer.toString(i) : "v");
+        }
+        PeerAddress nowhere = new PeerAddress(InetAddress.getLoopbackAddress(), 1 + i % 1_000);
+        Alive alive = new Alive(1, "m" + i, nowhere, SerfCodec.encodeTags(tags), Versions.SERF);
+        byte[] packet = codec.encode(List.of(alive), false);
+        socket.send(new DatagramPacket(packet, packet.length, address(agent.gossip())));
+      }
+    }
+    awaitLog("member limit reached");
+  }
+
+  /** Leaves requests unfinished and responses unread. */
+  private void fillConnections() throws IOException {
+    byte[] query = query("web.service.consul.");
+    ByteBuffer queries = ByteBuffer.allocate(60_000);
+    while (queries.remaining() >= query.length + 2) {
+      queries.putShort((short) query.length).put(query);
+    }
+    String head = "PUT /v1/agent/service/register HTTP/1.1\r\nHost: localhost\r\n";
+    String body = head + "Content-Length: 1000000\r\n\r\n" + "x".repeat(900_000);
+    byte[] sealed = ByteBuffer.allocate(1_000_000).put((byte) 10).putInt(2_000_000).array();
+    for (int i = 0; i < 12; i++) {
+      stall(agent.gossip(), sealed);
+      stall(agent.http(), body.getBytes(US_ASCII));
+    }
+    for (int i = 0; i < 100; i++) {
+      stall(dnsAddress(), queries.array());
+      stall(agent.http(), (head + "Padding: " + "x".repeat(15_000)).getBytes(US_ASCII));
+    }
+    awaitLog("stream closed: too little memory");
+    awaitLog("connection closed: too little memory");
+  }
+
+  private void stall(String server, byte[] bytes) throws IOException {
+    Socket socket = new Socket();
+    held.add(socket);
+    socket.setReceiveBufferSize(1_024);
+    socket.connect(address(server));
+    try {
+      socket.getOutputStream().write(bytes);
+    } catch (IOException e) {
+      socket.close(); // the agent has refused it
+    }
+  }
+
+  private GossipNode start(GossipConfig.Builder config) throws IOException {
+    GossipNode node = GossipNode.start(config.bind("127.0.0.1", 0).build());
+    held.add(node::shutdown);
+    return node;
+  }
+
+  private static void offer(GossipNode node, int services) {
+    for (int i = 0; i < services; i++) {
+      node.catalog().register(ServiceInstance.builder(node.name() + i).tags(TAGS).build()).join();
+    }
+  }
+
+  private HttpExchange register(String service, List<String> tags) throws IOException {
+    List<String> quoted = tags.stream().map(tag -> '"' + tag + '"').toList();
+    String body = "{\"Name\": \"%s\", \"Tags\": %s}".formatted(service, quoted);
+    return HttpExchange.ask(agent.http(), "PUT /v1/agent/service/register", body);
+  }
+
+  private HttpExchange get(String path) throws IOException {
+    return HttpExchange.ask(agent.http(), "GET " + path, "");
+  }
+
+  private static byte[] query(String name) {
+    Record question = Record.newRecord(Name.fromConstantString(name), Type.SRV, DClass.IN);
+    return Message.newQuery(question).toWire();
+  }
+
+  private boolean hasLogged(String text) {
+    return agent.log().contains(text);
+  }
+
+  private void awaitLog(String text) {
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(agent.log()).contains(text));
+  }
+
+  private String dnsAddress() {
+    return String.join(":", agent.dns());
+  }
+
+  private static InetSocketAddress address(String text) {
+    int colon = text.lastIndexOf(':');
+    return new InetSocketAddress(
+        text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
+  }
+}
