@@ -9,6 +9,7 @@ import io.paceline.consul.json.RegisterJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.consul.proxy.AclAuthorizer.Permission;
 import io.paceline.http.routing.HttpCall;
+import io.paceline.validation.Names;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -104,8 +105,7 @@ record RoutePermissions(ServiceRegistry registry) {
     ServiceInstance instance = definition.toInstance();
     return Stream.concat(
             Stream.of(instance),
-            registry.registrations().stream()
-                .filter(old -> old.id().equalsIgnoreCase(instance.id())))
+            registry.registrations().stream().filter(old -> Names.equal(old.id(), instance.id())))
         .map(service -> writeService(service.service()));
   }
 
