@@ -67,6 +67,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>testkit-fakes</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- For io.paceline.testing.ConsulProcess, when Consul runs in a container. -->
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>

@@ -27,12 +27,24 @@ public interface CatalogSnapshot {
    * Only if it is current may a reader say that the service has no instance anywhere.
    */
   default Freshness freshness(String service) {
-    Freshness all = service(service).freshness().and(remotesFreshness());
+    Freshness local = service(service).freshness();
     List<RemoteDatacenter> remotes = remotes();
+    if (remotes.isEmpty() && remotesFreshness().isCurrent()) {
+      return local;
+    }
+    Failover.Permission permission = failover(service);
+    if (permission == Failover.Permission.DENIED) {
+      return local;
+    }
+    Freshness all = local.and(remotesFreshness());
     for (int i = 0; i < remotes.size(); i++) { // an iterator would be a lookup's only allocation
       RemoteDatacenter remote = remotes.get(i);
       if (remote.allowsFailover() && remote.mayHave(service)) {
-        all = all.and(remote.catalog().service(service).freshness());
+        all =
+            all.and(
+                permission == Failover.Permission.ALLOWED
+                    ? remote.catalog().service(service).freshness()
+                    : Freshness.unknown("it is not known whether the service may fail over"));
       }
     }
     return all;
@@ -77,6 +89,19 @@ public interface CatalogSnapshot {
     return Freshness.CURRENT;
   }
 
+  /** Whether a service may fail over. One that Consul's ACLs protect may not. */
+  default Failover.Permission failover(String service) {
+    return Failover.Permission.ALLOWED;
+  }
+
+  /** The {@link #remotes} if the service may fail over, and otherwise none. */
+  default List<RemoteDatacenter> failoverOrder(String service) {
+    List<RemoteDatacenter> remotes = remotes();
+    return remotes.isEmpty() || failover(service) == Failover.Permission.ALLOWED
+        ? remotes
+        : List.of();
+  }
+
   /** A linked datacenter by its name. */
   default Optional<RemoteDatacenter> remote(String datacenter) {
     return remotes().stream().filter(one -> Names.equal(one.name(), datacenter)).findFirst();
@@ -92,7 +117,7 @@ public interface CatalogSnapshot {
    */
   default ServiceView preferred(String name, Predicate<? super ServiceEntry> filter) {
     ServiceView local = service(name);
-    RemoteDatacenter target = Failover.target(local.entries(), remotes(), name, filter);
+    RemoteDatacenter target = Failover.target(local.entries(), failoverOrder(name), name, filter);
     if (target != null) {
       return target.catalog().service(name);
     }

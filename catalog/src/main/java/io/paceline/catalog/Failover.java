@@ -14,6 +14,16 @@ public final class Failover {
   /** The filter that lets every instance count. */
   public static final Predicate<ServiceEntry> ANY = entry -> true;
 
+  /** Whether other datacenters may stand in for the local one, for one service. */
+  public enum Permission {
+    /** They may. */
+    ALLOWED,
+    /** They may not: the local source protects the service against instances from elsewhere. */
+    DENIED,
+    /** It is not known whether the service is protected, so they may not yet. */
+    UNKNOWN
+  }
+
   /** How suitable an instance is for new work, the best first. */
   private enum Grade {
     PASSING,
@@ -43,7 +53,7 @@ public final class Failover {
   /**
    * The datacenter that should get the traffic of a service; null for the local one.
    *
-   * @param remotes in failover order
+   * @param remotes the service's {@link CatalogSnapshot#failoverOrder}
    * @param filter the instances that count, in every datacenter
    */
   public static @Nullable RemoteDatacenter target(

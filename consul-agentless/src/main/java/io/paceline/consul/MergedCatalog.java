@@ -3,6 +3,7 @@ package io.paceline.consul;
 import static java.util.stream.Collectors.toSet;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.HealthStatus;
@@ -47,6 +48,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -61,6 +63,8 @@ import java.util.function.Predicate;
  *       current.
  *   <li>A service unknown to Consul comes from gossip.
  * </ol>
+ *
+ * <p>Any member can link another datacenter, so only the services of rules 1 and 3 fail over.
  *
  * <p>Consul's instances of a dead or left member are omitted while Consul has them as healthy:
  * gossip detects the failure first, and the peers may lack the right to report it.
@@ -259,6 +263,7 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
             ours,
             theirs,
             sources,
+            this::admitsOthers,
             peers.localName()));
     mergedVersions = ours.version() + theirs.version();
   }
@@ -330,20 +335,36 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       names.add(service); // sooner than the next list
     }
     Freshness ofBoth = ours.freshness().and(theirs.freshness());
+    Failover.Permission others = admitsOthers(service);
     if (shared.contains(service)) {
       List<ServiceEntry> both = new ArrayList<>(ours.entries());
       both.addAll(added(theirs, ours));
       builder.replace(service, both);
       builder.freshness(service, ofBoth);
-    } else if (!showsGossip || names.contains(service)) {
+    } else if (others == Failover.Permission.DENIED) {
       follow(service, withoutGone(theirs));
       builder.freshness(service, theirs.freshness());
-    } else if (names.isComplete()) {
+    } else if (others == Failover.Permission.ALLOWED) {
       follow(service, ours);
       builder.freshness(service, ofBoth);
     } else {
       builder.freshness(service, OWNER_UNKNOWN);
     }
+  }
+
+  /**
+   * Whether a service may have instances that Consul's ACLs have not admitted: those of gossip,
+   * which include imports from multicast DNS, and those of other datacenters. From any thread.
+   */
+  private Failover.Permission admitsOthers(String service) {
+    if (shared.contains(service)) {
+      return Failover.Permission.ALLOWED;
+    }
+    boolean complete = names.isComplete(); // first: the list may arrive between the two reads
+    if (!showsGossip || names.contains(service)) {
+      return Failover.Permission.DENIED;
+    }
+    return complete ? Failover.Permission.ALLOWED : Failover.Permission.UNKNOWN;
   }
 
   /** Applies what has changed in the only source of a service. */
@@ -390,8 +411,14 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
       CatalogSnapshot ours,
       CatalogSnapshot theirs,
       Freshness sourceFreshness,
+      Function<String, Failover.Permission> admitsOthers,
       String self)
       implements CatalogSnapshot {
+    @Override
+    public Failover.Permission failover(String service) {
+      return admitsOthers.apply(service);
+    }
+
     @Override
     public Freshness freshness() {
       return ours.freshness().and(theirs.freshness());

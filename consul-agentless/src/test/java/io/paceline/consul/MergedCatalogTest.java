@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.failover.LinkedCatalog;
 import io.paceline.consul.ScriptedCatalog.Fault;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
@@ -14,6 +16,7 @@ import io.paceline.consul.config.SharedServices;
 import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.testing.fakes.FakeDatacenters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -150,6 +153,51 @@ final class MergedCatalogTest {
     merge(Set.of());
     awaitPorts("web", 80);
     assertThat(shown().service("db").isUnknown()).as("the token may not see it").isTrue();
+  }
+
+  @Test
+  void service_of_consul_does_not_fail_over_unless_it_is_shared() {
+    server.put("db", 80);
+    server.put("shared", 80);
+    merge(Set.of(), "shared");
+    awaitPorts("db", 80);
+    awaitPorts("shared", 80);
+    awaitPorts("only-gossip", 666);
+    server.remove("db");
+    server.remove("shared");
+    awaitPorts("db");
+    awaitPorts("shared");
+
+    try (LinkedCatalog linked = linkedTo("db", "shared", "only-remote")) {
+      CatalogSnapshot snapshot = linked.snapshot();
+      assertThat(snapshot.preferred("DB", Failover.ANY).isAbsent()).isTrue();
+      assertThat(snapshot.preferred("shared", Failover.ANY).entries()).hasSize(1);
+      assertThat(snapshot.preferred("only-remote", Failover.ANY).entries()).hasSize(1);
+      assertThat(snapshot.remote("dc2").orElseThrow().catalog().service("db").entries()).hasSize(1);
+    }
+  }
+
+  @Test
+  void name_that_may_be_consuls_neither_fails_over_nor_is_denied() {
+    server.put("hidden", 80);
+    server.deny("hidden");
+    server.put("web", 80);
+    merge(Set.of());
+    awaitPorts("web", 80);
+    Objects.requireNonNull(merged).retain("only-remote");
+    await().atMost(PATIENCE).until(() -> shown().service("only-remote").isAbsent());
+
+    try (LinkedCatalog linked = linkedTo("only-remote")) {
+      assertThat(linked.snapshot().preferred("only-remote", Failover.ANY).isUnknown()).isTrue();
+    }
+  }
+
+  private LinkedCatalog linkedTo(String... exports) {
+    FakeDatacenters remotes = new FakeDatacenters();
+    for (String service : exports) {
+      remotes.put("dc2", ServiceInstance.builder(service).port(666));
+    }
+    return LinkedCatalog.of(Objects.requireNonNull(merged), remotes);
   }
 
   @Test

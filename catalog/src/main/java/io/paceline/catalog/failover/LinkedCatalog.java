@@ -1,6 +1,7 @@
 package io.paceline.catalog.failover;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.ForwardedLookups;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
@@ -153,6 +154,11 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
     @Override
     public Freshness sourceFreshness() {
       return local.sourceFreshness();
+    }
+
+    @Override
+    public Failover.Permission failover(String service) {
+      return local.failover(service);
     }
 
     @Override

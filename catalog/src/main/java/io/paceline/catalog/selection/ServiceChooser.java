@@ -164,7 +164,11 @@ public final class ServiceChooser {
       Predicate<ServiceEntry> wanted =
           ServiceFilter.atLeast(settings.policy.worstHealth()).and(settings.filter);
       RemoteDatacenter target =
-          Failover.target(snapshot.service(service).entries(), snapshot.remotes(), service, wanted);
+          Failover.target(
+              snapshot.service(service).entries(),
+              snapshot.failoverOrder(service),
+              service,
+              wanted);
       Origin remote =
           target == null ? null : new Origin(target.name(), target.catalog().service(service));
       last = new Routed(snapshot.version(), remote, snapshot.freshness(service));

@@ -1,6 +1,7 @@
 package io.paceline.catalog.snapshot;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.Failover;
 import io.paceline.catalog.ServiceView;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -31,14 +32,19 @@ public final class ChangeToken extends WeakReference<Object> {
 
   /** A token of all that the linked datacenters contribute to a response about a service. */
   public static Object ofRemotes(CatalogSnapshot snapshot, String service) {
-    return snapshot.remotes().isEmpty()
-        ? List.of()
-        : snapshot.remotes().stream()
-            .map(
-                one ->
-                    List.of(
-                        one.name(), one.allowsFailover(), ofView(one.catalog().service(service))))
-            .toList();
+    if (snapshot.remotes().isEmpty()) {
+      return List.of();
+    }
+    Failover.Permission permission = snapshot.failover(service);
+    return snapshot.remotes().stream()
+        .map(
+            one ->
+                List.of(
+                    one.name(),
+                    permission,
+                    one.allowsFailover(),
+                    ofView(one.catalog().service(service))))
+        .toList();
   }
 
   @Override

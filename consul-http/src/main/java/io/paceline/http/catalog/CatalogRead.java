@@ -94,7 +94,8 @@ public final class CatalogRead {
     }
     Predicate<ServiceEntry> wanted = tags().and(entry -> matches(entry.node())).and(usable);
     List<ServiceEntry> local = service(service);
-    RemoteDatacenter target = Failover.target(local, catalog.remotes(), service, wanted);
+    RemoteDatacenter target =
+        Failover.target(local, catalog.failoverOrder(service), service, wanted);
     if (target != null) {
       Freshness here = catalog.service(service).freshness();
       return new CatalogRead(call, agent, catalog, Optional.of(target), here);

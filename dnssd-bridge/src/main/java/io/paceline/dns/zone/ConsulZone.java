@@ -182,7 +182,7 @@ final class ConsulZone implements Zone {
     if (failsOver) {
       lookup.loads().start(service, !Failover.staysLocal(entries));
       Predicate<ServiceEntry> usable = wanted.and(ServiceFilter.atLeast(policy.worstHealth()));
-      remote = Failover.target(entries, catalog.remotes(), service, usable);
+      remote = Failover.target(entries, catalog.failoverOrder(service), service, usable);
     }
     SelectionContext context = lookup.context();
     int priority = LOCAL_PRIORITY;
