@@ -71,6 +71,7 @@ module io.paceline.catalog {
       io.paceline.http;
   exports io.paceline.validation to
       io.paceline.resolver,
+      io.paceline.tls,
       io.paceline,
       io.paceline.http,
       io.paceline.consul,

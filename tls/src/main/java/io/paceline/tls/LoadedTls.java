@@ -1,5 +1,6 @@
 package io.paceline.tls;
 
+import io.paceline.validation.Names;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
@@ -100,7 +101,7 @@ record LoadedTls(
       return names != null
           && names.stream()
               .filter(each -> DNS_NAME.equals(each.get(0)))
-              .anyMatch(each -> dnsName.equalsIgnoreCase((String) each.get(1)));
+              .anyMatch(each -> Names.equal(dnsName, (String) each.get(1)));
     } catch (CertificateParsingException e) {
       return false;
     }

@@ -262,13 +262,16 @@ class ArchitectureTest {
         "HealthStatus|HttpCheckRequest|LocalService|HttpTransport|ConsulAddress|NodeIdentity"
             + "|HttpCaller|HostGuard|Normalizer|HttpProbe|PacelineServiceRegistry"
             + "|Browser|BrowserCache"; // these two look up the keys of JmDNS
+    // Consul itself folds Unicode in IDs and JSON fields, and these predict what it does.
+    String followConsul = "NodeEntries|ScopedRegistry|RoutePermissions|ForwardedRights";
     noClasses()
         .that(
             DescribedPredicate.describe(
                 "are libraries and handle no keywords of a protocol",
                 (JavaClass type) ->
                     !folderOf(type).matches(NOT_SHIPPED + "|sidecar")
-                        && !type.getName().matches(".*\\.(" + handleKeywords + ")(\\$.*)?")))
+                        && !type.getName()
+                            .matches(".*\\.(" + handleKeywords + "|" + followConsul + ")(\\$.*)?")))
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe("Unicode is folded", ArchitectureTest::foldsUnicode))
