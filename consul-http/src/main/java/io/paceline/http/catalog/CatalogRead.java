@@ -64,6 +64,10 @@ public final class CatalogRead {
       CatalogSnapshot local,
       Optional<RemoteDatacenter> remote,
       Freshness others) {
+    if (!call.parameter("peer").orElse("").isEmpty()) {
+      throw new HttpProblem(
+          501, "Paceline has no cluster peering; read a linked datacenter with ?dc=");
+    }
     this.others = others;
     this.call = call;
     this.maxStale = maxStale(call);
@@ -119,10 +123,6 @@ public final class CatalogRead {
   }
 
   private boolean matches(NodeEntry node) {
-    // ?peer= asks for the nodes of a peered Consul cluster, and there is none.
-    if (!call.parameter("peer").orElse("").isEmpty()) {
-      return false;
-    }
     return call.parameters("node-meta").stream().allMatch(wanted -> hasMeta(node, wanted));
   }
 

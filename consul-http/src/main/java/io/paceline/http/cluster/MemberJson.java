@@ -1,8 +1,11 @@
 package io.paceline.http.cluster;
 
 import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.wan.WanStatus;
 import io.paceline.http.filter.FilterSchema;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,21 +34,30 @@ public record MemberJson(
           .number("Status", MemberJson::status)
           .build();
 
-  /** The status has Serf's number. */
+  /** A gateway, named as in Consul's WAN pool. It speaks neither of Serf's protocols there. */
+  static MemberJson of(WanStatus.KnownGateway gateway) {
+    return new MemberJson(
+        gateway.name() + "." + gateway.datacenter(),
+        gateway.address().host(),
+        gateway.address().port(),
+        new TreeMap<>(Map.of("dc", gateway.datacenter(), "role", "gateway")),
+        status(gateway.isReachable() ? MemberStatus.ALIVE : MemberStatus.FAILED),
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        null);
+  }
+
   public static MemberJson of(Member member) {
-    int status =
-        switch (member.status()) {
-          case ALIVE -> 1;
-          case LEAVING -> 2;
-          case LEFT -> 3;
-          case FAILED -> 4;
-        };
     return new MemberJson(
         member.name(),
         member.address().getAddress().getHostAddress(),
         member.address().getPort(),
         member.tags(),
-        status,
+        status(member.status()),
         member.protocolVersions().min(),
         member.protocolVersions().max(),
         member.protocolVersions().current(),
@@ -53,5 +65,15 @@ public record MemberJson(
         member.delegateVersions().max(),
         member.delegateVersions().current(),
         member.suspect() ? Boolean.TRUE : null);
+  }
+
+  /** Serf's number. */
+  private static int status(MemberStatus status) {
+    return switch (status) {
+      case ALIVE -> 1;
+      case LEAVING -> 2;
+      case LEFT -> 3;
+      case FAILED -> 4;
+    };
   }
 }

@@ -15,13 +15,13 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import io.paceline.http.unsupported.UnsupportedApi;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Consul's endpoints that show the local member and its peers, and the one that joins them. */
 public final class MembersApi {
@@ -40,10 +40,7 @@ public final class MembersApi {
   public void addTo(Router.Builder routes) {
     routes
         .get("/v1/agent/self", Right.READ, call -> CompletableFuture.completedStage(self(call)))
-        .get(
-            "/v1/agent/members",
-            Right.READ,
-            call -> CompletableFuture.completedStage(members(call)))
+        .get("/v1/agent/members", Right.READ, this::members)
         .write("/v1/agent/join/", Right.OPERATE, this::join)
         .get(
             "/v1/status/leader", Right.READ, call -> CompletableFuture.completedStage(leader(call)))
@@ -99,11 +96,14 @@ public final class MembersApi {
             agent.catalog().node(self.name()).map(NodeEntry::meta).orElse(self.tags())));
   }
 
-  /** There is one pool, which is Consul's LAN pool: {@code ?wan} shows none. */
-  private HttpReply members(HttpCall call) {
+  /** With {@code ?wan}, the gateways of all datacenters. */
+  private CompletionStage<HttpReply> members(HttpCall call) {
     Predicate<MemberJson> filter = ConsulFilters.of(call, MemberJson.FILTER);
-    List<Member> members = call.has("wan") ? List.of() : node.members();
-    return HttpReply.json(call, members.stream().map(MemberJson::of).filter(filter).toList());
+    CompletionStage<Stream<MemberJson>> members =
+        call.has("wan")
+            ? node.wan().status().thenApply(wan -> wan.allGateways().stream().map(MemberJson::of))
+            : CompletableFuture.completedStage(node.members().stream().map(MemberJson::of));
+    return members.thenApply(all -> HttpReply.json(call, all.filter(filter).toList()));
   }
 
   /** Joins through one more seed. As in Consul, the agent's own address counts as reached. */
@@ -112,7 +112,7 @@ public final class MembersApi {
       throw new HttpProblem(400, "Missing address");
     }
     if (call.has("wan")) {
-      throw new HttpProblem(501, UnsupportedApi.WAN);
+      throw new HttpProblem(501, "Paceline joins the WAN only by its option --join-wan");
     }
     // Without a port, Consul means the agent's own and --join the default one: both are tried.
     String ownPort =

@@ -11,15 +11,16 @@ import java.util.concurrent.CompletionStage;
  * with a reason, because a client could mistake an empty response or a 404 for real data.
  */
 public final class UnsupportedApi {
-  public static final String WAN = "Paceline has no WAN pool: all datacenters share one pool";
-
   private UnsupportedApi() {}
 
   public static void addTo(Router.Builder routes) {
 
     refuse(routes, "Paceline has no ACLs", "acl/", "agent/token/");
     refuse(routes, "Paceline has no servers to administer", "operator/", "snapshot");
-    refuse(routes, WAN, "coordinate/datacenters");
+    refuse(
+        routes,
+        "Paceline has no WAN coordinates; /v1/paceline/datacenters has the round trips",
+        "coordinate/datacenters");
     refuse(routes, MESH, "connect/", "agent/connect/", "config", "config/", "discovery-chain/");
     refuse(routes, MESH, "catalog/gateway-services/", "peering/", "peerings", "exported-services");
   }

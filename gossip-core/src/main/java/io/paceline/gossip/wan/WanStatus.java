@@ -1,5 +1,6 @@
 package io.paceline.gossip.wan;
 
+import io.paceline.catalog.HostAndPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,9 @@ public interface WanStatus {
 
   /** The names of the local datacenter's gateways. */
   List<String> gateways();
+
+  /** The gateways of all datacenters, the local one first (Consul: the members of the WAN pool). */
+  List<KnownGateway> allGateways();
 
   /** Whether this node serves as a gateway. */
   boolean isGateway();
@@ -35,6 +39,21 @@ public interface WanStatus {
 
   /** The problems of the last minute, such as a failed join or a name conflict, as logged. */
   List<String> problems();
+
+  /** A gateway, as its datacenter last listed it. */
+  interface KnownGateway {
+    /** The gateway's datacenter. */
+    String datacenter();
+
+    /** The gateway's member name. */
+    String name();
+
+    /** The address that other datacenters dial. */
+    HostAndPort address();
+
+    /** Whether its datacenter is the local one, or has a route to it. */
+    boolean isReachable();
+  }
 
   /** A stream to one gateway. */
   interface Link {

@@ -75,7 +75,8 @@ final class ConsulDifferences {
           difference(".*/agent/self", "$.Coord", "see /v1/coordinate/nodes"),
           difference(".*/agent/self", "$.Member.DelegateCur", "Serf's protocol 5, Consul pins 4"),
           difference(".*/agent/members", "$[].DelegateCur", "Serf's protocol 5, Consul pins 4"),
-          difference(".*/agent/members\\?wan=1", "$ size", "there is no second pool"),
+          difference(
+              ".*/agent/members\\?wan=1", "$ size", "an agent without a WAN port is no gateway"),
           difference(".*/status/leader", "$", "the gossip address: there is no RPC port"),
           difference(".*/status/peers", "$[]", "the gossip address: there is no RPC port"),
           difference(
@@ -105,7 +106,8 @@ final class ConsulDifferences {
               "a port, a name that no record can carry are refused"),
           difference(".*/agent/services", "$." + "x".repeat(600), "longer than 255 bytes: refused"),
           difference(".*/catalog/services", "$." + "x".repeat(600), "longer than 255 bytes"),
-          difference("GET /v1/coordinate/datacenters", "status", "501: there is one pool"),
+          difference(
+              "GET /v1/coordinate/datacenters", "status", "501: there are no WAN coordinates"),
           difference("GET /v1/(session|operator)/.*", "status", "501: there is no raft here"),
           difference("GET /v1/kv/nope", "status", "501: key/value needs --consul"));
 

@@ -58,6 +58,9 @@ class DatacentersIT {
         .containsPattern("dc1 +local +2 +gateway")
         .containsPattern("dc2 +linked +1 +far +\\d+ ms")
         .containsPattern("far +dc2 +\\d+ ms +[1-9]\\d* B");
+    assertThat(api.get(member, "/v1/agent/members?wan=1"))
+        .containsSubsequence("gateway.dc1", "far.dc2", "\"Port\":" + far.wan().split(":")[1])
+        .doesNotContain("member.dc1");
     assertThat(api.get(gateway, "/metrics"))
         .contains("paceline_wan_lag_seconds{datacenter=\"dc2\"")
         .containsPattern("paceline_wan_link_bytes_total.*peer=\"far\"} [1-9]");

@@ -351,6 +351,6 @@ public final class LanPool {
   /** The status of a member that runs no engine. */
   public WanStatus idleStatus() {
     return new StatusReport(
-        datacenter, members(), List.of(), false, List.of(), 0, Map.of(), 0, List.of());
+        datacenter, members(), List.of(), List.of(), false, List.of(), 0, Map.of(), 0, List.of());
   }
 }

@@ -1,5 +1,6 @@
 package io.paceline.gossip.wan.engine;
 
+import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.wan.WanStatus;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +11,7 @@ record StatusReport(
     String datacenter,
     int members,
     List<String> gateways,
+    List<WanStatus.KnownGateway> allGateways,
     boolean isGateway,
     List<WanStatus.Link> links,
     int subscribers,
@@ -17,6 +19,9 @@ record StatusReport(
     long limitsReached,
     List<String> problems)
     implements WanStatus {
+
+  record GatewayReport(String datacenter, String name, HostAndPort address, boolean isReachable)
+      implements WanStatus.KnownGateway {}
 
   record LinkReport(
       String datacenter, String peer, Duration roundTrip, long bytesSent, long bytesReceived)

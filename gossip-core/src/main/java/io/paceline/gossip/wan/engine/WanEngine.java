@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,12 +193,32 @@ public final class WanEngine {
         state.pool.datacenter(),
         state.pool.members(),
         state.pool.gateways().stream().map(Gateway::name).toList(),
+        allGateways(),
         state.serving,
         state.gatewayLinks.stream().map(Link::report).toList(),
         state.memberLinks.size(),
         imports.lag(),
         state.limitsReached,
         state.problems());
+  }
+
+  private List<WanStatus.KnownGateway> allGateways() {
+    Stream<WanStatus.KnownGateway> remote =
+        routes.destinations().values().stream()
+            .filter(
+                each ->
+                    datacenters().stream().anyMatch(listed -> listed.name().equals(each.name())))
+            .flatMap(each -> report(each.name(), each.route.pool().gateways(), each.isReachable()));
+    return Stream.concat(report(state.pool.datacenter(), state.pool.gateways(), true), remote)
+        .toList();
+  }
+
+  private static Stream<WanStatus.KnownGateway> report(
+      String datacenter, List<Gateway> gateways, boolean reachable) {
+    return gateways.stream()
+        .map(
+            each ->
+                new StatusReport.GatewayReport(datacenter, each.name(), each.address(), reachable));
   }
 
   // Transitions.
