@@ -66,7 +66,7 @@ final class WanOptions {
   @Option(
       names = "--wan-ca-file",
       paramLabel = "FILE",
-      description = "CA of all gateways, PEM; required beyond loopback")
+      description = "CA of all gateways, PEM, as from 'paceline tls'")
   private @Nullable Path caFile;
 
   @Option(

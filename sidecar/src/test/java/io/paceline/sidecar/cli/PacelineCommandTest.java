@@ -120,9 +120,11 @@ class PacelineCommandTest {
         .containsSubsequence("Cluster:", "--join", "DNS:", "--dns", "HTTP:", "--http")
         .containsSubsequence(
             "Consul:", "--consul", "Security:", "--key-file", "Files", "--data-dir")
+        .containsSubsequence(
+            "--dc", "Other datacenters:", "--join-wan", "--export", "--wan-ca-file")
         .contains("--help-all")
         .doesNotContain("--dns-node-ttl");
-    assertThat(out.toString().lines()).hasSizeLessThan(45).allMatch(line -> line.length() <= 80);
+    assertThat(out.toString().lines()).hasSizeLessThan(55).allMatch(line -> line.length() <= 80);
   }
 
   @Test
