@@ -204,6 +204,8 @@
                   <artifact>org.bouncycastle:bcprov-jdk18on</artifact>
                   <includes>
                     <include>org/bouncycastle/asn1/**</include>
+                    <include>org/bouncycastle/crypto/Digest.class</include>
+                    <include>org/bouncycastle/internal/asn1/**</include>
                     <include>org/bouncycastle/util/**</include>
                   </includes>
                 </filter>
