@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Records are sent only on request, since only the receiver knows whether it can accept them:
  * whether the owner is alive or suspect in its table, and whether it has room. The comparison ends
  * by itself, since a summary is answered only where one side is ahead.
+ *
+ * <p>A holder of the key can forge any copy, and only the owner can tell (ADR 86). A forgery that
+ * is ahead spreads until the owner sees it. Any other difference that two copies cannot resolve is
+ * reported to the owner. It responds with a new epoch, or with its state if the epochs are far
+ * apart.
  */
 final class AntiEntropy {
   private final ReplicationConfig config;
@@ -95,6 +100,26 @@ final class AntiEntropy {
     transmitter.send(peer, new Summary(localName, List.of(), remembered));
   }
 
+  /** Tells owners which of their states were rejected, so that they can refute forged ones. */
+  void reportRefusals() {
+    for (LogState state : refused.nextToReport()) {
+      OwnerLog log = replicas.log(state.owner());
+      if (log != null) {
+        refused.onMerged(log);
+      }
+      if (refused.contains(state.owner())) {
+        reportToOwner(state);
+      }
+    }
+  }
+
+  private void reportToOwner(LogState state) {
+    CatalogPeer owner = peers.capable(state.owner());
+    if (owner != null) {
+      transmitter.send(owner, new Summary(localName, List.of(), List.of(state)));
+    }
+  }
+
   /** Asks for a whole log. */
   void requestWhole(CatalogPeer peer, String owner) {
     transmitter.send(peer, new Request(localName, List.of(LogState.none(owner))));
@@ -105,9 +130,14 @@ final class AntiEntropy {
     transmitter.send(peer, new Request(localName, List.of(wanted(log))));
   }
 
-  /** A replica that is behind the floor needs the whole log, regardless of the peer's floor. */
-  private static LogState wanted(OwnerLog log) {
-    return log.isBehindFloor() ? LogState.none(log.owner()) : LogState.of(log);
+  /**
+   * A replica that is behind the floor needs the whole log, regardless of the peer's floor. So does
+   * one without room for more, because forged records may be what fills it.
+   */
+  private LogState wanted(OwnerLog log) {
+    return log.isBehindFloor() || refused.contains(log.owner())
+        ? LogState.none(log.owner())
+        : LogState.of(log);
   }
 
   /** Responds to a digest that asks: one summary, even an empty one, lists all that may differ. */
@@ -192,12 +222,18 @@ final class AntiEntropy {
     List<LogState> wanted = new ArrayList<>();
     List<LogState> ahead = new ArrayList<>();
     for (LogState theirs : summary.logs()) {
-      listed.add(theirs.owner());
-      compare(nowNanos, theirs, wanted, ahead);
+      if (listed.add(theirs.owner())) {
+        compare(nowNanos, sender, theirs, wanted, ahead);
+      }
     }
     for (HashRange range : summary.ranges()) {
       for (OwnerLog log : replicas.shownIn(range)) {
-        if (!listed.contains(log.owner()) && !log.isBehindFloor()) {
+        if (listed.contains(log.owner())) {
+          continue;
+        }
+        if (log.isBehindFloor()) {
+          reportToOwner(LogState.of(log));
+        } else {
           ahead.add(LogState.of(log));
         }
       }
@@ -212,14 +248,27 @@ final class AntiEntropy {
   }
 
   private void compare(
-      long nowNanos, LogState theirs, List<LogState> wanted, List<LogState> ahead) {
+      long nowNanos,
+      CatalogPeer sender,
+      LogState theirs,
+      List<LogState> wanted,
+      List<LogState> ahead) {
     OwnerLog log = replicas.log(theirs.owner());
-    LogState ours = log == null ? LogState.none(theirs.owner()) : LogState.of(log);
-    if (wants(nowNanos, theirs)) {
-      wanted.add(log == null ? ours : wanted(log));
+    if (log != null) {
+      boolean far = log.logId().isFarFrom(theirs.logId());
+      if (sender.name().equals(log.owner())) {
+        if (far) {
+          replicas.reset(log, theirs.logId());
+        }
+      } else if (far || log.isBehindFloor() || theirs.divergesFrom(log)) {
+        reportToOwner(LogState.of(log));
+      }
+      if (far ? log.owner().equals(localName) : isUseful(log, theirs)) {
+        ahead.add(LogState.of(log));
+      }
     }
-    if (log != null && isUseful(log, theirs)) {
-      ahead.add(ours);
+    if (wants(nowNanos, theirs)) {
+      wanted.add(log == null ? LogState.none(theirs.owner()) : wanted(log));
     }
   }
 
@@ -227,7 +276,9 @@ final class AntiEntropy {
   boolean wants(long nowNanos, LogState theirs) {
     OwnerLog log = replicas.log(theirs.owner());
     LogState ours = log == null ? LogState.none(theirs.owner()) : LogState.of(log);
-    return theirs.isAheadOf(ours) && isAcceptable(nowNanos, theirs.owner());
+    return theirs.isAheadOf(ours)
+        && (log == null || !log.logId().isFarFrom(theirs.logId()))
+        && isAcceptable(nowNanos, theirs.owner());
   }
 
   /** Whether the log would be accepted. The local log is never accepted from a peer. */

@@ -3,6 +3,7 @@ package io.paceline.gossip.replication;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
+import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.replication.Replicas.Outcome;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
@@ -69,7 +70,7 @@ final class BlockReceiver {
     List<String> notifiedPeers = new ArrayList<>();
     for (LogBlock block : message.blocks()) {
       if (block.owner().equals(localName)) {
-        publication.onClaim(nowNanos, block.logId(), block.to());
+        publication.onClaim(nowNanos, LogState.of(block));
       } else if (merge(nowNanos, sender, block, message.broadcast())) {
         merged.add(block);
         notifiedPeers.add(block.owner());
@@ -100,11 +101,11 @@ final class BlockReceiver {
     return outcome == Outcome.CHANGED;
   }
 
-  /** Notifies an owner that publishes under an older epoch than the one known here. */
+  /** Notifies an owner that publishes under an epoch that is not accepted here. */
   private void notifyIfStaleEpoch(@Nullable CatalogPeer sender, LogBlock block) {
     OwnerLog log = replicas.log(block.owner());
     if (log != null
-        && log.logId().isAfter(block.logId())
+        && (log.logId().isAfter(block.logId()) || log.logId().isFarFrom(block.logId()))
         && sender != null
         && sender.name().equals(block.owner())) {
       antiEntropy.remind(sender);

@@ -124,9 +124,9 @@ final class CatalogCodec {
   private static void writeStates(MsgpackWriter out, List<LogState> states) {
     out.string("l").arrayHeader(states.size());
     for (LogState state : states) {
-      out.arrayHeader(5).string(state.owner());
+      out.arrayHeader(6).string(state.owner());
       writeLogId(out, state.logId());
-      out.uint64(state.upTo()).uint64(state.floor());
+      writeHash(out.uint64(state.upTo()).uint64(state.floor()), state.checksum());
     }
   }
 
@@ -146,9 +146,13 @@ final class CatalogCodec {
   }
 
   private static void writeLogId(MsgpackWriter out, LogId logId) {
-    byte[] boot = new byte[Long.BYTES];
-    putLong(boot, 0, logId.bootId());
-    out.uint64(logId.epoch()).bytes(boot);
+    writeHash(out.uint64(logId.epoch()), logId.bootId());
+  }
+
+  private static void writeHash(MsgpackWriter out, long hash) {
+    byte[] bytes = new byte[Long.BYTES];
+    putLong(bytes, 0, hash);
+    out.bytes(bytes);
   }
 
   /** Bytes of a block beside its records, at most. */
@@ -163,7 +167,7 @@ final class CatalogCodec {
 
   /** Bytes of the state of an owner's log, at most. */
   static int stateBytes(String owner) {
-    return owner.length() * 3 + 42;
+    return owner.length() * 3 + 51;
   }
 
   /**
@@ -268,12 +272,13 @@ final class CatalogCodec {
   private static List<LogState> readStates(MsgpackReader in) throws WireFormatException {
     List<LogState> states = new ArrayList<>();
     for (int left = in.arrayHeader(); left > 0; left--) {
-      int elements = arrayOf(5, in);
+      int elements = arrayOf(6, in);
       String owner = readName(in);
       LogId logId = readLogId(in);
       long upTo = in.uint(CatalogLimits.NUMBER);
-      states.add(new LogState(owner, logId, upTo, in.uint(CatalogLimits.NUMBER)));
-      skip(elements - 5, in);
+      long floor = in.uint(CatalogLimits.NUMBER);
+      states.add(new LogState(owner, logId, upTo, floor, readHash(in, "checksum")));
+      skip(elements - 6, in);
     }
     return states;
   }
@@ -331,11 +336,15 @@ final class CatalogCodec {
 
   private static LogId readLogId(MsgpackReader in) throws WireFormatException {
     long epoch = in.uint(CatalogLimits.NUMBER);
-    Bytes boot = in.bytes();
-    if (boot.size() != Long.BYTES) {
-      throw invalid("boot id must have 8 bytes");
+    return new LogId(epoch, readHash(in, "boot id"));
+  }
+
+  private static long readHash(MsgpackReader in, String what) throws WireFormatException {
+    Bytes bytes = in.bytes();
+    if (bytes.size() != Long.BYTES) {
+      throw invalid(what + " must have 8 bytes");
     }
-    return new LogId(epoch, getLong(boot, 0));
+    return getLong(bytes, 0);
   }
 
   // ---- fragments ----

@@ -13,6 +13,12 @@ final class CatalogLimits {
   /** Epochs and versions: far from overflow, whatever a peer claims. */
   static final long NUMBER = 1L << 62;
 
+  /**
+   * How far an epoch may be from a known one before only the owner's word counts. An owner raises
+   * its epoch at most once a second, so forged claims need millennia to push it to {@link #NUMBER}.
+   */
+  static final long EPOCH_STEP = 1L << 24;
+
   /** Ranges of versions that a replica knows beyond a gap; more are forgotten and sent again. */
   static final int RANGES = 64;
 
@@ -53,7 +59,10 @@ final class CatalogLimits {
   static final int EARLY_BYTES = 256 << 10;
 
   /** The back-off before a log that exceeds its limit is requested again. */
-  static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(60);
+  static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Rejected logs whose owners are told so with each digest. */
+  static final int REFUSALS_PER_DIGEST = 16;
 
   /** Messages that are sent in fragments at once, and as many that are received. */
   static final int TRANSFERS = 64;

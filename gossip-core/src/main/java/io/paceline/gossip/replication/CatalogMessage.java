@@ -113,15 +113,33 @@ sealed interface CatalogMessage {
     }
   }
 
-  /** How much of a log a member holds. */
-  record LogState(String owner, LogId logId, long upTo, long floor) {
+  /**
+   * How much of a log a member holds.
+   *
+   * @param checksum see {@link OwnerLog#checksum}; 0 if it is not known
+   */
+  record LogState(String owner, LogId logId, long upTo, long floor, long checksum) {
     /** Nothing at all. */
     static LogState none(String owner) {
-      return new LogState(owner, new LogId(0, 0), 0, 0);
+      return new LogState(owner, new LogId(0, 0), 0, 0, 0);
     }
 
     static LogState of(OwnerLog log) {
-      return new LogState(log.owner(), log.logId(), log.upTo(), log.floor());
+      return new LogState(log.owner(), log.logId(), log.upTo(), log.floor(), log.checksum());
+    }
+
+    /** The least that the sender of a block holds. */
+    static LogState of(LogBlock block) {
+      return new LogState(block.owner(), block.logId(), block.to(), block.floor(), 0);
+    }
+
+    /** Whether it is as far as a log, and yet holds something else. */
+    boolean divergesFrom(OwnerLog log) {
+      return logId.equals(log.logId())
+          && upTo == log.upTo()
+          && floor == log.floor()
+          && checksum != 0
+          && checksum != log.checksum();
     }
 
     /** Whether it holds something that the other one lacks. */

@@ -370,7 +370,7 @@ public final class CatalogProtocol {
   private void onSummary(long nowNanos, CatalogPeer sender, Summary summary) {
     for (LogState state : summary.logs()) {
       if (state.owner().equals(localName)) {
-        publication.onClaim(nowNanos, state.logId(), state.upTo());
+        publication.onClaim(nowNanos, state);
       }
     }
     publication.publish(nowNanos);
@@ -397,6 +397,7 @@ public final class CatalogProtocol {
   private void expireState(long nowNanos) {
     local.forgetTombstones(nowNanos);
     replicas.expire(nowNanos);
+    antiEntropy.reportRefusals();
     fragments.forgetIdle();
     fragments.repeatUnacked();
   }

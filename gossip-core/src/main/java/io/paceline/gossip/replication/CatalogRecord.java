@@ -3,6 +3,7 @@ package io.paceline.gossip.replication;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.hash.StableHash;
 import io.paceline.memory.HeapSize;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,12 @@ record CatalogRecord(String id, long version, Bytes body, @Nullable ServiceInsta
 
   boolean isTombstone() {
     return body.isEmpty();
+  }
+
+  /** Its share of {@link OwnerLog#checksum}. */
+  long hash() {
+    return StableHash.with(
+        StableHash.with(StableHash.of(id), version), StableHash.of(body.toByteArray()));
   }
 
   /** About what it takes on the wire. */

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,8 +17,8 @@ import java.util.Set;
  *
  * <p>A restarted process begins again at version 1, and must not be mistaken for a stale copy of
  * its previous run. So each run uses an epoch above all that the owner knows of, from its data
- * directory or from peers. If a peer knows a later epoch or another boot id, the owner refutes it
- * as in SWIM: it raises its epoch and publishes all records again.
+ * directory or from peers. If a peer knows a later epoch, another boot id or other records, the
+ * owner refutes it as in SWIM: it raises its epoch and publishes all records again.
  */
 final class LocalLog {
   private record Tombstone(long version, long atNanos) {}
@@ -39,6 +40,10 @@ final class LocalLog {
   private final Deque<Tombstone> tombstones = new ArrayDeque<>();
 
   private final OwnerLog log;
+
+  /** The stored epoch, until this run has chosen one. */
+  private long epochChosen;
+
   private long epochWitnessed;
   private Reserved reserved = Reserved.NOTHING;
 
@@ -56,7 +61,7 @@ final class LocalLog {
    * Takes the stored epoch (0 without a data directory) and a boot id that is unique to this run.
    */
   void start(long epochStored, long bootId) {
-    witnessEpoch(epochStored);
+    epochChosen = epochStored;
     log.beginLog(new LogId(0, bootId));
   }
 
@@ -69,27 +74,32 @@ final class LocalLog {
     return log.upTo() == 0 && log.logId().epoch() <= 1;
   }
 
-  /** Records an epoch that a peer has seen. */
+  /** Records an epoch that a peer has seen, unless following it could use up the epochs. */
   void witnessEpoch(long epoch) {
-    epochWitnessed = Math.max(epochWitnessed, epoch);
+    if (epoch - epochChosen <= CatalogLimits.EPOCH_STEP) {
+      epochWitnessed = Math.max(epochWitnessed, epoch);
+    }
   }
 
   /**
-   * Whether a peer holds something under the local name that was not written under the current log
-   * id.
+   * Whether a peer holds something under the local name that only a new epoch replaces. A copy with
+   * a far epoch needs none: {@link AntiEntropy} resets it.
    */
-  boolean conflictsWith(LogId logId, long upTo) {
-    return isPublished()
-        && (logId.isAfter(log.logId())
-            || (logId.epoch() == log.logId().epoch() && logId.bootId() != log.logId().bootId())
-            || (logId.equals(log.logId()) && upTo > log.upTo()));
+  boolean conflictsWith(LogState claim) {
+    if (!isPublished() || isBlank()) {
+      return isPublished(); // no peer can have a true copy of a blank log
+    }
+    return !claim.logId().isFarFrom(log.logId())
+        && (claim.isAheadOf(LogState.of(log))
+            || claim.divergesFrom(log)
+            || (claim.logId().epoch() == epochChosen && !claim.logId().equals(log.logId())));
   }
 
   /** Starts an epoch above all known ones, with the same records. */
   long beginLog() {
-    epochWitnessed = Math.max(epochWitnessed, log.logId().epoch()) + 1;
-    log.beginLog(new LogId(epochWitnessed, log.logId().bootId()));
-    return epochWitnessed;
+    epochChosen = Math.max(epochWitnessed, epochChosen) + 1;
+    log.beginLog(new LogId(epochChosen, log.logId().bootId()));
+    return epochChosen;
   }
 
   // Changes.

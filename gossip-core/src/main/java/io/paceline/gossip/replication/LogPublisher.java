@@ -1,5 +1,6 @@
 package io.paceline.gossip.replication;
 
+import io.paceline.gossip.replication.CatalogMessage.LogState;
 import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.swim.DeadlineQueue.Timer;
@@ -110,9 +111,9 @@ final class LogPublisher {
   }
 
   /** A peer holds this much of the local log. */
-  void onClaim(long nowNanos, LogId logId, long upTo) {
-    boolean conflicting = local.conflictsWith(logId, upTo);
-    local.witnessEpoch(logId.epoch());
+  void onClaim(long nowNanos, LogState claim) {
+    boolean conflicting = local.conflictsWith(claim);
+    local.witnessEpoch(claim.logId().epoch());
     if (conflicting && raise == null) {
       counters.increment(CatalogCounter.EPOCHS_RAISED);
       long earliest = lastRaiseNanos + RAISE_NANOS;

@@ -56,8 +56,9 @@ final class OwnerLog {
   private long bytes;
   private long heapBytes = EMPTY_HEAP_BYTES;
   private int tombstones;
+  private long recordHashes;
 
-  /** Cached for digests. It changes only with the log id, the floor or the seen versions. */
+  /** Cached for digests. Every change of the log resets it. */
   private long fold;
 
   private boolean foldIsCurrent;
@@ -160,13 +161,19 @@ final class OwnerLog {
     foldIsCurrent = false;
   }
 
-  /** The log's checksum in a digest: two copies with the same fold hold the same records. */
+  /** Covers all records and versions that it holds, so that a forged one makes copies differ. */
+  long checksum() {
+    return StableHash.with(StableHash.with(hash, recordHashes), seen.highest());
+  }
+
+  /** The log's share of a digest: two copies with the same fold hold the same records. */
   long fold() {
     if (!foldIsCurrent) {
       long sum = StableHash.with(hash, logId.epoch());
       sum = StableHash.with(sum, logId.bootId());
       sum = StableHash.with(sum, upTo());
-      fold = StableHash.with(sum, floor);
+      sum = StableHash.with(sum, floor);
+      fold = StableHash.with(sum, checksum());
       foldIsCurrent = true;
     }
     return fold;
@@ -373,6 +380,7 @@ final class OwnerLog {
       byVersion.remove(before.version());
       bytes -= before.bytes();
       heapBytes -= before.heapBytes();
+      recordHashes -= before.hash();
       if (before.isTombstone()) {
         tombstones--;
         byId.remove(record.id()); // so that a new registration comes last in their order
@@ -382,6 +390,7 @@ final class OwnerLog {
     byVersion.put(record.version(), record);
     bytes += record.bytes();
     heapBytes += record.heapBytes();
+    recordHashes += record.hash();
     tombstones += record.isTombstone() ? 1 : 0;
     listener.onChange(before == null ? null : before.instance(), record.instance());
   }
@@ -391,6 +400,7 @@ final class OwnerLog {
     byVersion.remove(record.version());
     bytes -= record.bytes();
     heapBytes -= record.heapBytes();
+    recordHashes -= record.hash();
     tombstones -= record.isTombstone() ? 1 : 0;
     listener.onChange(record.instance(), null);
   }

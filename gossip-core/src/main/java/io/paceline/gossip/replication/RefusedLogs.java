@@ -2,7 +2,8 @@ package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Freshness;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -15,8 +16,8 @@ final class RefusedLogs {
   /** The latest state that was rejected, and the time before which it is not requested. */
   private record Refusal(LogState state, long retryAtNanos) {}
 
-  /** Only members that are up; looked up, never iterated. */
-  private final Map<String, Refusal> byOwner = new HashMap<>();
+  /** Only members that are up, in the order of their next report. */
+  private final Map<String, Refusal> byOwner = new LinkedHashMap<>();
 
   private final CatalogView view;
   private final CatalogOutbox outbox;
@@ -30,7 +31,7 @@ final class RefusedLogs {
     if (byOwner.isEmpty()) {
       view.limitedFreshness(Freshness.stale(nowNanos, REASON));
     }
-    LogState state = new LogState(owner.name(), block.logId(), block.to(), 0);
+    LogState state = LogState.of(block);
     Refusal before = byOwner.get(owner.name());
     byOwner.put(
         owner.name(),
@@ -43,7 +44,9 @@ final class RefusedLogs {
 
   void onMerged(OwnerLog log) {
     Refusal refusal = byOwner.get(log.owner());
-    if (refusal != null && !refusal.state.isAheadOf(LogState.of(log))) {
+    if (refusal != null
+        && (!refusal.state.isAheadOf(LogState.of(log))
+            || refusal.state.logId().isFarFrom(log.logId()))) {
       forget(log.owner());
     }
   }
@@ -53,6 +56,21 @@ final class RefusedLogs {
     if (byOwner.remove(owner) != null && byOwner.isEmpty()) {
       view.limitedFreshness(Freshness.CURRENT);
     }
+  }
+
+  boolean contains(String owner) {
+    return byOwner.containsKey(owner);
+  }
+
+  /** A few of the rejected states, in turn. */
+  List<LogState> nextToReport() {
+    List<Refusal> next =
+        byOwner.values().stream().limit(CatalogLimits.REFUSALS_PER_DIGEST).toList();
+    for (Refusal refusal : next) {
+      byOwner.remove(refusal.state.owner());
+      byOwner.put(refusal.state.owner(), refusal);
+    }
+    return next.stream().map(Refusal::state).toList();
   }
 
   /** Whether the log was rejected too recently to request it again. */

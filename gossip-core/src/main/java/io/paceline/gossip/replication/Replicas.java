@@ -22,7 +22,7 @@ final class Replicas {
   enum Outcome {
     /** Something in it was new. */
     CHANGED,
-    /** All of it was known, or belongs to an earlier generation of the log. */
+    /** All of it was known, or belongs to an earlier generation of the log or a far epoch. */
     KNOWN,
     /** It belongs to a later generation of the log, whose beginning is missing. */
     NEEDS_WHOLE,
@@ -206,7 +206,8 @@ final class Replicas {
       return Outcome.UNKNOWN_OWNER;
     }
     OwnerLog log = logs.get(block.owner());
-    if (log != null && log.logId().isAfter(block.logId())) {
+    if (log != null
+        && (log.logId().isAfter(block.logId()) || log.logId().isFarFrom(block.logId()))) {
       return Outcome.KNOWN;
     }
     boolean begins = log == null || block.logId().isAfter(log.logId());
@@ -227,6 +228,13 @@ final class Replicas {
     heapBytes += log.heapBytes() - before;
     countNotUnderstood(log, block);
     return changed ? Outcome.CHANGED : Outcome.KNOWN;
+  }
+
+  /** Empties a copy, which from now on follows the generation that its owner states. */
+  void reset(OwnerLog log, LogId logId) {
+    long before = log.heapBytes();
+    log.restart(logId);
+    heapBytes += log.heapBytes() - before;
   }
 
   private OwnerLog newLog(LogBlock block) {

@@ -16,6 +16,11 @@ final class VersionRanges {
     return upTo;
   }
 
+  /** The highest version that was seen. */
+  long highest() {
+    return beyond.isEmpty() ? upTo : beyond.lastEntry().getValue();
+  }
+
   /** Whether a version is missing below the highest known one. */
   boolean hasGap() {
     return !beyond.isEmpty();

@@ -55,7 +55,7 @@ class CatalogCodecTest {
     for (long i = 0; i < HashRange.PARTS; i++) {
       folds.add(i * 0x1234567890abcdefL);
     }
-    LogState state = new LogState("n1", LOG_ID, 70_000, 12);
+    LogState state = new LogState("n1", LOG_ID, 70_000, 12, -7);
     for (CatalogMessage message :
         List.of(
             new Digest("n1", HashRange.ALL, folds, true),
@@ -101,9 +101,9 @@ class CatalogCodecTest {
   void unknown_fields_of_a_later_version_are_skipped() throws WireFormatException {
     MsgpackWriter out = new MsgpackWriter().rawByte(0xC0).rawByte(1).rawByte(Request.KIND);
     out.mapHeader(3).string("later").mapHeader(1).string("x").nil();
-    out.string("l").arrayHeader(1).arrayHeader(6).string("n2").uint64(9).bytes(new byte[8]);
-    out.uint64(5).uint64(4).string("and more").string("s").string("n1");
-    LogState state = new LogState("n2", new LogId(9, 0), 5, 4);
+    out.string("l").arrayHeader(1).arrayHeader(7).string("n2").uint64(9).bytes(new byte[8]);
+    out.uint64(5).uint64(4).bytes(new byte[8]).string("and more").string("s").string("n1");
+    LogState state = new LogState("n2", new LogId(9, 0), 5, 4, 0);
     assertThat(CatalogCodec.decode(out.toBytes())).isEqualTo(new Request("n1", List.of(state)));
   }
 
