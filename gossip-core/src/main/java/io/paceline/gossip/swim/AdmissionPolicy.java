@@ -10,8 +10,8 @@ import java.util.List;
  */
 public interface AdmissionPolicy {
   /**
-   * Whether only messages that were encrypted with a key of the cluster get in. If not, a new name
-   * has to ack a ping first; see {@link UnverifiedMembers}.
+   * Whether only messages that were encrypted with a key of the cluster get in. If not, new names
+   * are pinged at a limited rate; see {@link UnverifiedMembers}.
    */
   boolean isAuthenticated();
 

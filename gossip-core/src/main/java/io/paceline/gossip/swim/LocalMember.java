@@ -2,7 +2,6 @@ package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.cluster.SuspicionEvent;
-import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
@@ -48,20 +47,10 @@ final class LocalMember {
     return local;
   }
 
-  /**
-   * Broadcasts new meta.
-   *
-   * @throws IllegalStateException if the incarnation is at its maximum; nothing is changed
-   */
+  /** Broadcasts new meta. */
   void updateMeta(long nowNanos, Bytes meta) {
     SwimMember before = member();
-    if (before.incarnation() == SwimLimits.INCARNATION_MAX) {
-      throw new IllegalStateException(
-          "this member has reached the maximum incarnation ("
-              + before.incarnation()
-              + "); stop it until its peers have removed it, then start it again");
-    }
-    SwimMember local = claimed(before, before.incarnation() + 1, meta);
+    SwimMember local = claimed(before, nextIncarnation(0), meta);
     core.table.put(local);
     announce(local);
     core.delegate.onUpdated(nowNanos, before, local);
@@ -87,7 +76,7 @@ final class LocalMember {
             address,
             before.meta(),
             before.versions(),
-            Math.min(before.incarnation() + 1, SwimLimits.INCARNATION_MAX),
+            nextIncarnation(0),
             before.state(),
             before.stateSinceNanos());
     core.table.put(local);
@@ -121,10 +110,6 @@ final class LocalMember {
    * Refutes a suspicion or a false claim about the local member with a higher incarnation. Having
    * to refute suggests that this node is slow, so local health degrades (Lifeguard).
    *
-   * <p>In memberlist the incarnation wraps around, after which peers ignore the member. Here a
-   * claim stays unrefuted if no higher incarnation is left. Peers that accepted it readmit this
-   * node once they have purged it.
-   *
    * @param by the member that made the claim; empty if unknown
    * @param what a description of the claim
    */
@@ -138,21 +123,29 @@ final class LocalMember {
     }
   }
 
-  /** Refutes without affecting local health. Returns false if no higher incarnation is left. */
+  /** Refutes without affecting local health. Returns false if the local member is leaving. */
   boolean raiseIncarnationAbove(long claimedIncarnation) {
     if (isLeaving()) {
       return false;
     }
     SwimMember before = member();
-    long incarnation = Math.max(before.incarnation(), claimedIncarnation) + 1;
-    if (incarnation > SwimLimits.INCARNATION_MAX) {
-      core.counters.increment(SwimCounter.UNREFUTABLE_CLAIMS);
-      return false;
-    }
-    SwimMember local = claimed(before, incarnation, before.meta());
+    SwimMember local = claimed(before, nextIncarnation(claimedIncarnation), before.meta());
     core.table.put(local);
     announce(local);
     return true;
+  }
+
+  /**
+   * The incarnation above the local one and a claimed one. If none is left, it is one in the lower
+   * half, which peers accept from this member itself: see {@link IncarnationChecks}.
+   */
+  private long nextIncarnation(long claimed) {
+    long own = member().incarnation();
+    long above = Math.max(own, claimed) + 1;
+    if (above <= SwimLimits.ACCUSED_INCARNATION_MAX) {
+      return above;
+    }
+    return SwimLimits.isInUpperHalf(own + 1) ? 1 : own + 1;
   }
 
   private void note(
@@ -173,13 +166,6 @@ final class LocalMember {
   }
 
   private void announce(SwimMember member) {
-    gossip.broadcast(
-        member.name(),
-        new Alive(
-            member.incarnation(),
-            member.name(),
-            member.address(),
-            member.meta(),
-            member.versions()));
+    gossip.broadcast(member.name(), member.aliveMessage());
   }
 }

@@ -150,6 +150,14 @@ final class MemberTable {
     }
   }
 
+  /** Gives an alive member its address back, which a forged name may have taken in the index. */
+  void reclaimAddress(String name, PeerAddress address) {
+    SwimMember member = get(name);
+    if (member != null && member.state() == SwimState.ALIVE && member.address().equals(address)) {
+      put(member);
+    }
+  }
+
   /** Stores a member's incarnation, if that is higher than the known one. */
   void raiseIncarnation(SwimMember known, long incarnation) {
     if (incarnation > known.incarnation()) {

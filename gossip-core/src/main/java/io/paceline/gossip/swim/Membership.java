@@ -41,6 +41,7 @@ final class Membership {
 
   private final LocalNameConflict localName;
   private final AddressChallenges challenges;
+  private final IncarnationChecks checks;
 
   private final TokenBucket staleReplies = new TokenBucket(STALE_REPLIES_PER_SECOND);
 
@@ -60,6 +61,7 @@ final class Membership {
     this.unverified = new UnverifiedMembers(core, pings);
     this.localName = localName;
     this.challenges = challenges;
+    this.checks = new IncarnationChecks(core);
     this.early = early;
 
     this.suspicions = new Suspicions(core, this::onSuspicionExpired);
@@ -68,12 +70,13 @@ final class Membership {
   // ---- alive ----
 
   /**
-   * Handles an alive message.
+   * Handles an alive message. A new member has to ack a ping even with a key, because the message
+   * may be a recording (ADR 87).
    *
    * @param sender as with {@link #onSuspect}
    */
   void onAlive(long nowNanos, @Nullable PeerAddress sender, Alive claim) {
-    onAlive(nowNanos, sender, claim, core.admission.isAuthenticated());
+    onAlive(nowNanos, sender, claim, false);
   }
 
   /**
@@ -96,8 +99,16 @@ final class Membership {
   private void onAlive(long nowNanos, @Nullable PeerAddress sender, Alive claim, boolean trusted) {
     Alive alive = withAddress(claim);
     SwimMember known = core.table.get(alive.node());
-    if (known != null && isStale(alive, known)) {
-      return; // the common case, and the cheapest check
+    if (known != null && known.address().equals(alive.address()) && !core.isLocal(known.name())) {
+      if (known.address().equals(sender) && SwimLimits.isPlausible(alive, Versions.SERF)) {
+        known = onFirstHand(known, alive);
+      } else if (isUnordered(nowNanos, sender, known, alive.incarnation())) {
+        return;
+      }
+      if (!aliveOverrides(alive.incarnation(), known)) {
+        reportIfContradictory(nowNanos, known, alive);
+        return; // the common case
+      }
     }
     boolean elsewhere = known != null && !known.address().equals(alive.address());
     boolean joins = known == null || (known.state().isDown() && !core.isLocal(known.name()));
@@ -125,17 +136,11 @@ final class Membership {
       onNewMember(nowNanos, alive, trusted && !wasDead);
     } else if (!known.address().equals(alive.address())) {
       onAliveElsewhere(nowNanos, known, alive);
-    } else if (known.state() == SwimState.DEAD && core.uses(Mechanism.VERIFIED_RETURN)) {
+    } else if (known.state().isDown() && core.uses(Mechanism.VERIFIED_RETURN)) {
       unverified.verify(nowNanos, alive, this::onConfirmed);
     } else {
       accept(nowNanos, known, alive);
     }
-  }
-
-  private boolean isStale(Alive alive, SwimMember known) {
-    return known.address().equals(alive.address())
-        && !core.isLocal(alive.node())
-        && !aliveOverrides(alive.incarnation(), known);
   }
 
   /** Port 0 in a message stands for our own. */
@@ -262,6 +267,51 @@ final class Membership {
     core.suspicionHistory.add(member, new SuspicionRecord(nowNanos, kind, incarnation, by, detail));
   }
 
+  // ---- claims that only the member can decide ----
+
+  /** Returns the entry, whose incarnation is lowered if the member has started again from 1. */
+  private SwimMember onFirstHand(SwimMember known, Alive alive) {
+    checks.onReply(known.name());
+    if (!SwimLimits.isInUpperHalf(known.incarnation())
+        || SwimLimits.isInUpperHalf(alive.incarnation())) {
+      return known;
+    }
+    SwimMember lowered =
+        known.withState(known.state(), alive.incarnation() - 1, known.stateSinceNanos());
+    core.table.put(lowered);
+    return lowered;
+  }
+
+  /**
+   * Whether a peer's claim is to be dropped, because it is in the other half of the incarnations.
+   * The member is then asked, and the sender gets the local entry, so that it asks too. A Go member
+   * does not reply, so a higher incarnation counts for it, as in memberlist.
+   */
+  private boolean isUnordered(
+      long nowNanos, @Nullable PeerAddress sender, SwimMember known, long claimed) {
+    if (SwimLimits.isInUpperHalf(claimed) == SwimLimits.isInUpperHalf(known.incarnation())
+        || claimed > SwimLimits.INCARNATION_MAX
+        || core.isLocal(known.name())
+        || (claimed > known.incarnation() && !core.delegate.verifiesMembers(known))) {
+      return false;
+    }
+    if (checks.begin(nowNanos, known.name())) {
+      replyWithEntry(nowNanos, sender, known);
+    }
+    return true;
+  }
+
+  /** Peers would each keep their version of one incarnation. The member refutes the false one. */
+  private void reportIfContradictory(long nowNanos, SwimMember known, Alive alive) {
+    if (contradicts(alive, known)
+        && known.state().isUp()
+        && staleReplies.tryTake(nowNanos)
+        && SwimLimits.isPlausible(alive, Versions.SERF)) {
+      core.out.packet(known.address(), List.of(alive), false);
+      core.out.packet(known.address(), List.of(known.aliveMessage()), false);
+    }
+  }
+
   // ---- a known name at another address ----
 
   /*
@@ -300,8 +350,6 @@ final class Membership {
             known.address(),
             alive.address());
       }
-    } else if (core.admission.isAuthenticated() && pinged.state() != SwimState.DEAD) {
-      onMoved(nowNanos, pinged, alive);
     } else { // verified like a new name, or like any return from the dead (ADR 26)
       unverified.verify(nowNanos, alive, (now, claim) -> onMoved(now, pinged, claim));
     }
@@ -328,6 +376,9 @@ final class Membership {
    */
   void onSuspect(long nowNanos, @Nullable PeerAddress sender, Suspect suspect) {
     SwimMember known = core.table.get(suspect.node());
+    if (known != null && isUnordered(nowNanos, sender, known, suspect.incarnation())) {
+      return;
+    }
     if (known == null || !isCurrent(suspect.incarnation(), known)) {
       replyToStaleSuspicion(nowNanos, sender, suspect.node(), suspect.incarnation());
     } else if (!core.isLocal(suspect.node())) {
@@ -409,23 +460,24 @@ final class Membership {
    * alive. With six members and 30 % loss, this happens about once a minute.
    */
 
-  /** A sender that is null, or no alive or suspect member, gets no reply. */
   private void replyToStaleSuspicion(
       long nowNanos, @Nullable PeerAddress sender, String node, long accused) {
     SwimMember known = core.table.get(node);
-    if (known == null || known.state() != SwimState.ALIVE || accused >= known.incarnation()) {
-      return;
+    if (known != null && accused < known.incarnation()) {
+      replyWithEntry(nowNanos, sender, known);
     }
+  }
+
+  /** A sender that is null, or no alive or suspect member, gets no reply. */
+  private void replyWithEntry(long nowNanos, @Nullable PeerAddress sender, SwimMember known) {
     SwimMember peer = sender == null ? null : core.table.at(sender);
     if (peer != null
+        && known.state() == SwimState.ALIVE
         && core.uses(Mechanism.SUSPICION_REMINDERS)
         && peer.state().isUp()
         && !core.isLocal(peer.name())
         && staleReplies.tryTake(nowNanos)) {
-      Alive alive =
-          new Alive(
-              known.incarnation(), known.name(), known.address(), known.meta(), known.versions());
-      core.out.packet(peer.address(), List.of(alive), false);
+      core.out.packet(peer.address(), List.of(known.aliveMessage()), false);
     }
   }
 
@@ -438,6 +490,9 @@ final class Membership {
    */
   void onDead(long nowNanos, @Nullable PeerAddress sender, Dead dead) {
     SwimMember known = core.table.get(dead.node());
+    if (known != null && isUnordered(nowNanos, sender, known, dead.incarnation())) {
+      return;
+    }
     if (known == null || !isCurrent(dead.incarnation(), known)) {
       replyToStaleSuspicion(nowNanos, sender, dead.node(), dead.incarnation());
     } else if (!core.isLocal(dead.node())) {
@@ -526,8 +581,11 @@ final class Membership {
    * peers would keep it. An older incarnation is stale, and an equal one may be our own echo.
    */
   private static boolean needsRefutation(Alive claim, SwimMember local) {
-    return claim.incarnation() > local.incarnation()
-        || (claim.incarnation() == local.incarnation()
-            && !(claim.meta().equals(local.meta()) && claim.versions().equals(local.versions())));
+    return claim.incarnation() > local.incarnation() || contradicts(claim, local);
+  }
+
+  private static boolean contradicts(Alive claim, SwimMember known) {
+    return claim.incarnation() == known.incarnation()
+        && !(claim.meta().equals(known.meta()) && claim.versions().equals(known.versions()));
   }
 }

@@ -73,11 +73,16 @@ final class PingResponder {
     } else {
       core.out.packet(to, List.of(ack), false);
     }
-    if (!isItself) { // it may not be reachable at the address that it advertises
+    // It may not be reachable at the address that it advertises. If it is, a replay gets no ack.
+    if (!isItself
+        && !(core.admission.isAuthenticated()
+            && member != null
+            && member.state() == SwimState.ALIVE)) {
       core.out.packet(from, List.of(withoutPayload(ack)), false);
     }
     // Most pings come from alive members: they cost no look-up by name.
     if (member == null || member.state().isDown() || !member.name().equals(ping.sourceNode())) {
+      core.table.reclaimAddress(ping.sourceNode(), from);
       onUnknownPinger(nowNanos, from, ping);
     }
   }

@@ -22,10 +22,8 @@ public enum SwimCounter {
   LEAVES,
   /** Implausible alive messages: see {@link SwimLimits}. */
   IMPLAUSIBLE_CLAIMS,
-  /**
-   * Claims about the local member that could not be refuted, because no higher incarnation is left.
-   */
-  UNREFUTABLE_CLAIMS,
+  /** Members that were asked for their incarnation, which only forged claims make necessary. */
+  INCARNATIONS_CHECKED,
   /** Claims of a known name at another address that were rejected. */
   CONFLICTS,
   /** Claims about members that the allow-list or the accept hook rejected. */

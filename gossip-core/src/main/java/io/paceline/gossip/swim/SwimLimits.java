@@ -48,7 +48,8 @@ final class SwimLimits {
 
   /**
    * The highest incarnation at which a peer's suspicion is accepted. It is one below {@link
-   * #INCARNATION_MAX}, so that every accepted suspicion can be refuted without wrapping around.
+   * #INCARNATION_MAX}, so that a Go member can refute every accepted suspicion without wrapping
+   * around. The local incarnation never exceeds it.
    */
   static final long ACCUSED_INCARNATION_MAX = INCARNATION_MAX - 1;
 
@@ -77,6 +78,11 @@ final class SwimLimits {
       i += Character.charCount(c);
     }
     return bytes >= 1 && bytes <= NAME_BYTES_MAX;
+  }
+
+  /** See {@link IncarnationChecks}. */
+  static boolean isInUpperHalf(long incarnation) {
+    return incarnation > INCARNATION_MAX / 2;
   }
 
   /** Whether a claim to be alive may enter the table. */

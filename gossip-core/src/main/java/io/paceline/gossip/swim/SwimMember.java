@@ -2,6 +2,7 @@ package io.paceline.gossip.swim;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.Alive;
 import io.paceline.gossip.message.Message.Dead;
 import io.paceline.gossip.message.Message.Suspect;
 import io.paceline.gossip.message.PeerAddress;
@@ -70,5 +71,10 @@ public record SwimMember(PushPullNode shown, long stateSinceNanos) {
   SwimMember withState(SwimState newState, long newIncarnation, long nowNanos) {
     return new SwimMember(
         name(), address(), meta(), versions(), newIncarnation, newState, nowNanos);
+  }
+
+  /** The message that announces it as it is known. */
+  Alive aliveMessage() {
+    return new Alive(incarnation(), name(), address(), meta(), versions());
   }
 }

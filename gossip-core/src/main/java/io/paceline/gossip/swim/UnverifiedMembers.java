@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Names from alive messages that have yet to ack a ping. Without a key a non-member can invent
  * thousands of members; each would be probed and gossiped to, and real failures would be noticed
  * late. So an unverified name is in no table or formula, and is neither broadcast nor shown. With
- * its first ack it becomes a member; without one it is forgotten. A member that was declared dead
- * returns the same way, also with a key (ADR 26).
+ * its first ack it becomes a member; without one it is forgotten. With a key the same keeps a
+ * recorded message from bringing back a former member (ADR 87). A member that was declared dead
+ * returns the same way (ADR 26).
  *
  * <p>It is pinged as in a probe, several times: directly, then indirectly and over TCP. The second
  * stage is rate-limited, so that a non-member cannot cause more packets than it sends.

@@ -38,6 +38,7 @@ class AddressChallengesTest {
     a.pass(999);
     assertThat(a.member("b").address()).isEqualTo(B);
     a.pass(1);
+    a.ackLastPingAt(ELSEWHERE);
     assertThat(a.member("b").address()).isEqualTo(ELSEWHERE);
     assertThat(a.delegate.callbacks).containsExactly("updated b ALIVE");
   }
@@ -68,6 +69,7 @@ class AddressChallengesTest {
     assertThat(a.out.messagesTo(B, Ping.class)).hasSize(1);
     assertThat(a.member("b").address()).isEqualTo(B);
     a.pass(500);
+    a.ackLastPingAt(ELSEWHERE);
     assertThat(a.member("b").address()).isEqualTo(ELSEWHERE);
     assertThat(a.delegate.callbacks).containsExactly("down b LEFT", "joined b");
   }

@@ -91,6 +91,7 @@ class AdmissionPolicyTest {
   void the_merge_hook_is_not_called_for_anti_entropy() {
     a.admission.admitsMerge = false;
     a.swim.onStream(a.nowNanos, INCOMING, new PushPull(false, join().nodes(), Bytes.EMPTY));
+    a.ackLastPingTo("b");
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 

@@ -6,7 +6,6 @@ import static io.paceline.gossip.swim.TestEngine.C;
 import static io.paceline.gossip.swim.TestEngine.D;
 import static io.paceline.gossip.swim.TestEngine.alive;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.message.Message.Alive;
@@ -50,13 +49,8 @@ class IncarnationTest {
     assertThat(a.swim.member("c")).isNull();
   }
 
-  /** Any claim that one engine accepts can be refuted by a message that it also accepts. */
   @Test
-  void the_highest_accepted_suspicion_can_still_be_refuted() {
-    a.knows("b");
-    a.receive(B, new Dead(0xffff_fffdL, "a", "b"));
-    assertThat(a.swim.local().incarnation()).isEqualTo(0xffff_fffeL);
-
+  void a_go_member_can_refute_the_highest_accepted_suspicion() {
     TestEngine peer = new TestEngine();
     peer.knows("b");
     peer.receive(C, new Dead(0xffff_fffdL, "b", "c"));
@@ -67,19 +61,54 @@ class IncarnationTest {
   }
 
   @Test
-  void the_last_incarnation_does_not_wrap_around() {
+  void a_member_that_is_pushed_to_the_last_incarnation_starts_again_from_one() {
     a.knows("b");
-    a.receive(B, new Dead(0xffff_fffdL, "a", "b"));
-    a.receive(B, new Suspect(0xffff_fffeL, "a", "b"));
-    a.receive(B, new Dead(0xffff_ffffL, "a", "b"));
+    a.receive(B, new Dead(0xffff_fffcL, "a", "b"));
+    assertThat(a.swim.local().incarnation()).isEqualTo(0xffff_fffdL);
+
+    a.swim.updateMeta(a.nowNanos, Bytes.utf8("tags"));
+    assertThat(a.swim.local().incarnation()).isEqualTo(1);
+
     a.receive(B, new Alive(0xffff_fffeL, "a", A, Bytes.utf8("forged"), Versions.SERF));
-    assertThat(a.swim.local().incarnation()).isEqualTo(0xffff_fffeL);
-    assertThat(a.stateOf("a")).isEqualTo(SwimState.ALIVE);
-    assertThat(a.swim.counters().count(SwimCounter.UNREFUTABLE_CLAIMS)).isEqualTo(1);
-    assertThatThrownBy(() -> a.swim.updateMeta(a.nowNanos, Bytes.utf8("tags")))
-        .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("4294967294");
-    assertThat(a.swim.local().meta()).isEqualTo(Bytes.EMPTY);
+    assertThat(a.swim.local().incarnation()).isEqualTo(2);
+  }
+
+  @Test
+  void only_the_member_itself_takes_its_incarnation_back_to_the_lower_half() {
+    a.knows("b", "c");
+    a.receive(B, withMeta(0xffff_fffeL, "forged"));
+
+    a.receive(C, withMeta(2, "true"));
+    assertThat(a.member("b").meta()).isEqualTo(Bytes.utf8("forged"));
+    assertThat(a.out.messagesTo(B, Suspect.class)).containsExactly(new Suspect(0, "b", "a"));
+
+    a.receive(B, withMeta(2, "true"));
+    assertThat(a.member("b").meta()).isEqualTo(Bytes.utf8("true"));
+    assertThat(a.member("b").incarnation()).isEqualTo(2);
+  }
+
+  @Test
+  void two_versions_of_one_incarnation_are_both_sent_to_the_member() {
+    a.knows("b", "c");
+
+    a.receive(C, withMeta(1, "other"));
+
+    assertThat(a.out.messagesTo(B, Alive.class))
+        .containsExactly(withMeta(1, "other"), alive(1, "b"));
+  }
+
+  /** The fixture's {@code receive} would ack the ping. */
+  @Test
+  void a_recorded_alive_message_does_not_bring_back_a_member_that_left() {
+    a.knows("b", "c");
+    a.receive(B, new Dead(1, "b", "b"));
+    a.passAcking(40_000);
+    assertThat(a.swim.member("b")).isNull();
+
+    a.swim.onMessage(a.nowNanos, B, alive(1, "b"));
+    a.pass(5_000);
+
+    assertThat(a.swim.member("b")).isNull();
   }
 
   /** Suspicions from peers no longer count against it; only a failed local probe does. */
@@ -176,6 +205,7 @@ class IncarnationTest {
     a.receive(B, new Dead(5, "b", "b"));
     a.receive(ELSEWHERE, elsewhere());
     a.pass(500);
+    a.ackLastPingAt(ELSEWHERE);
     assertThat(a.member("b").incarnation()).isEqualTo(5);
     a.pass(200);
     assertThat(a.out.messagesTo(ELSEWHERE, Alive.class))

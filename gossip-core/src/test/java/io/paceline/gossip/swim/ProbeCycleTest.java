@@ -50,8 +50,10 @@ class ProbeCycleTest {
         .hasSize(2)
         .containsOnly(
             new IndirectPing(ping.seqNo(), address(ping.node()), ping.node(), true, "a", A));
-    assertThat(a.out.opened.get(0).to()).isEqualTo(address(ping.node()));
-    assertThat(a.out.opened.get(0).first()).isEqualTo(ping);
+    assertThat(a.out.opened)
+        .filteredOn(opened -> opened.first().equals(ping))
+        .extracting(RecordingOutbox.Opened::to)
+        .containsExactly(address(ping.node()));
   }
 
   @Test

@@ -33,8 +33,16 @@ class ProbeResponseTest {
   }
 
   @Test
-  void acks_go_to_the_sender_and_to_the_named_source_if_that_is_a_members_address() {
+  void with_a_key_the_replayed_ping_of_an_alive_member_is_acked_only_to_that_member() {
     a.knows("c");
+    a.receive(B, new Ping(7, "a", "c", C));
+    assertThat(a.out.messagesTo(C, Ack.class)).hasSize(1);
+    assertThat(a.out.messagesTo(B, Ack.class)).isEmpty();
+  }
+
+  @Test
+  void acks_go_to_the_sender_and_to_the_named_source_if_that_is_a_members_address() {
+    a.knows("c").withoutKey();
     a.receive(B, new Ping(7, "a", "c", C));
     a.receive(B, new Ping(8, "a", "x", address("x")));
     assertThat(a.out.messagesTo(C, Ack.class)).extracting(Ack::seqNo).containsExactly(7L);

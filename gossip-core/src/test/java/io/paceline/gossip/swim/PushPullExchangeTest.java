@@ -43,6 +43,7 @@ class PushPullExchangeTest {
     a.swim.onStream(a.nowNanos, INCOMING, state(node("b", 1, SwimState.ALIVE)));
     PushPull reply = (PushPull) a.out.replies.get(0).message();
     assertThat(reply.nodes()).extracting(PushPullNode::name).containsExactly("a");
+    a.ackLastPingTo("b");
     assertThat(a.stateOf("b")).isEqualTo(SwimState.ALIVE);
   }
 
@@ -102,6 +103,7 @@ class PushPullExchangeTest {
     PushPullNode bare =
         new PushPullNode("c", C, Bytes.EMPTY, 1, SwimState.ALIVE, new Versions(1, 5, 2, 0, 0, 0));
     a.swim.onStream(a.nowNanos, INCOMING, state(bare, node("b", 1, SwimState.ALIVE)));
+    a.ackLastPingTo("b");
     assertThat(a.swim.member("c")).isNull();
     assertThat(a.swim.member("b")).isNotNull();
   }

@@ -100,8 +100,20 @@ final class TestEngine {
     return this;
   }
 
+  /** With a key, a new member acks the ping that verifies it at once; that ping is not recorded. */
   void receive(PeerAddress from, Message message) {
+    boolean joins =
+        admission.authenticated
+            && message instanceof Alive alive
+            && swim.member(alive.node()) == null
+            && !delegate.isRememberedDead(alive.node());
+    int sent = out.packets.size();
     swim.onMessage(nowNanos, from, message);
+    if (joins
+        && out.packets.size() > sent
+        && out.packets.get(sent).parts().get(0) instanceof Ping ping) {
+      swim.onMessage(nowNanos, out.packets.remove(sent).to(), new Ack(ping.seqNo(), Bytes.EMPTY));
+    }
   }
 
   /** Lets time pass, running every deadline at its own time. */
@@ -163,6 +175,12 @@ final class TestEngine {
   void ackLastPingTo(String name) {
     List<Ping> pings = out.messagesTo(address(name), Ping.class);
     ack(pings.get(pings.size() - 1));
+  }
+
+  /** The process at an address acks the last ping that it was sent. */
+  void ackLastPingAt(PeerAddress address) {
+    List<Ping> pings = out.messagesTo(address, Ping.class);
+    receive(address, new Ack(pings.get(pings.size() - 1).seqNo(), Bytes.EMPTY));
   }
 
   SwimState stateOf(String name) {

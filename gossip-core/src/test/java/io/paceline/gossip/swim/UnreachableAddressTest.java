@@ -40,6 +40,7 @@ class UnreachableAddressTest {
 
   @Test
   void an_alive_member_behind_nat_is_not_notified() {
+    a.withoutKey();
     assertThat(acksAfterPingFrom(OUTSIDE)).extracting(Ack::seen).containsOnlyNulls();
   }
 
