@@ -5,6 +5,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.replication.ReplicationConfig;
 import io.paceline.gossip.serf.SerfConfig;
 import io.paceline.gossip.swim.SwimConfig;
+import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param authenticated whether the driver delivers only messages encrypted with a key of the
  *     cluster
  * @param lastEpoch the catalog epoch of this node's previous run, 0 if unknown
+ * @param startTime the wall clock at the start; it only limits forged Lamport times
  * @param preloaded members known to the whole cluster from the start; null except in simulations
  *     that begin with a large cluster
  */
@@ -34,6 +36,7 @@ public record EngineConfig(
     JoinPolicy joinPolicy,
     boolean authenticated,
     long lastEpoch,
+    Instant startTime,
     @Nullable PreloadedMembers preloaded) {
 
   public EngineConfig {
@@ -53,31 +56,97 @@ public record EngineConfig(
         JoinPolicy.ALL,
         false,
         0,
+        Instant.EPOCH,
         null);
   }
 
   public EngineConfig withSerf(SerfConfig value) {
     return new EngineConfig(
-        name, address, tags, swim, value, catalog, joinPolicy, authenticated, lastEpoch, preloaded);
+        name,
+        address,
+        tags,
+        swim,
+        value,
+        catalog,
+        joinPolicy,
+        authenticated,
+        lastEpoch,
+        startTime,
+        preloaded);
   }
 
   public EngineConfig withLastEpoch(long value) {
     return new EngineConfig(
-        name, address, tags, swim, serf, catalog, joinPolicy, authenticated, value, preloaded);
+        name,
+        address,
+        tags,
+        swim,
+        serf,
+        catalog,
+        joinPolicy,
+        authenticated,
+        value,
+        startTime,
+        preloaded);
+  }
+
+  public EngineConfig withStartTime(Instant value) {
+    return new EngineConfig(
+        name,
+        address,
+        tags,
+        swim,
+        serf,
+        catalog,
+        joinPolicy,
+        authenticated,
+        lastEpoch,
+        value,
+        preloaded);
   }
 
   public EngineConfig withJoinPolicy(JoinPolicy value) {
     return new EngineConfig(
-        name, address, tags, swim, serf, catalog, value, authenticated, lastEpoch, preloaded);
+        name,
+        address,
+        tags,
+        swim,
+        serf,
+        catalog,
+        value,
+        authenticated,
+        lastEpoch,
+        startTime,
+        preloaded);
   }
 
   public EngineConfig withPreloaded(PreloadedMembers value) {
     return new EngineConfig(
-        name, address, tags, swim, serf, catalog, joinPolicy, authenticated, lastEpoch, value);
+        name,
+        address,
+        tags,
+        swim,
+        serf,
+        catalog,
+        joinPolicy,
+        authenticated,
+        lastEpoch,
+        startTime,
+        value);
   }
 
   public EngineConfig withAuthenticated(boolean value) {
     return new EngineConfig(
-        name, address, tags, swim, serf, catalog, joinPolicy, value, lastEpoch, preloaded);
+        name,
+        address,
+        tags,
+        swim,
+        serf,
+        catalog,
+        joinPolicy,
+        value,
+        lastEpoch,
+        startTime,
+        preloaded);
   }
 }

@@ -142,7 +142,7 @@ public final class LayeredEngine implements GossipEngine {
       serf.preload(preloaded.serf());
       catalog.preload(nowNanos, preloaded.catalog());
     }
-    serf.start(nowNanos);
+    serf.start(nowNanos, config.startTime());
     freshness.start(nowNanos);
     input(nowNanos, () -> swim.start(nowNanos, meta(config.tags())));
   }

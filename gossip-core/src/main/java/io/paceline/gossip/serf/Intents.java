@@ -14,19 +14,26 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Serf's join and leave intents, ordered by the member clock. Of two intents about one member the
  * later one wins, regardless of arrival order. {@link MemberStates} applies it.
  */
 final class Intents {
+  /** SWIM's leave follows the intent within the broadcast timeout of 5 s. */
+  private static final long LEAVING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
   private final String localName;
   private final MemberDirectory directory;
   private final MemberStates states;
   private final RecentIntents recent;
   private final SerfBroadcasts broadcasts;
   private final Counters<SerfDrop> drops;
-  private final LamportClock clock = new LamportClock();
+  private final LamportClock clock;
+
+  /** Peers that became leaving and when, oldest first. They may have another status by now. */
+  private final Map<String, Long> leavingSince = new LinkedHashMap<>();
 
   private boolean leaving;
   private Bytes leaveBroadcast = Bytes.EMPTY;
@@ -37,13 +44,15 @@ final class Intents {
       MemberStates states,
       RecentIntents recent,
       SerfBroadcasts broadcasts,
-      Counters<SerfDrop> drops) {
+      Counters<SerfDrop> drops,
+      LamportLimit limit) {
     this.localName = localName;
     this.directory = directory;
     this.states = states;
     this.recent = recent;
     this.broadcasts = broadcasts;
     this.drops = drops;
+    this.clock = new LamportClock(limit);
   }
 
   // ---- from peers ----
@@ -70,7 +79,7 @@ final class Intents {
    * agents mark it as leaving instead.
    */
   void merge(long nowNanos, SerfState state) {
-    clock.witness(state.lTime() - 1);
+    clock.witness(nowNanos, state.lTime() - 1);
     Set<String> left = new LinkedHashSet<>(state.leftMembers());
     for (String name : left) {
       mergeLeft(nowNanos, name, state.statusLTimes().getOrDefault(name, 0L));
@@ -90,7 +99,7 @@ final class Intents {
     if (name.equals(localName) || (entry != null && entry.status() == MemberStatus.FAILED)) {
       handleLeaveIntent(nowNanos, new LeaveIntent(lTime + 1, name, false));
     } else {
-      witness(lTime);
+      witness(nowNanos, lTime);
     }
   }
 
@@ -111,7 +120,7 @@ final class Intents {
   }
 
   private boolean handleLeaveIntent(long nowNanos, LeaveIntent intent) {
-    if (!witness(intent.lTime())) {
+    if (!witness(nowNanos, intent.lTime())) {
       return false;
     }
     MemberEntry entry = directory.get(intent.node());
@@ -129,7 +138,34 @@ final class Intents {
     if (directory.get(intent.node()) == null) {
       rememberPruned(nowNanos, intent);
     }
+    watchIfLeaving(nowNanos, intent.node());
     return true;
+  }
+
+  /** See {@link #expireLeaving}. */
+  void watchIfLeaving(long nowNanos, String name) {
+    MemberEntry entry = directory.get(name);
+    if (entry != null && entry.status() == MemberStatus.LEAVING && !name.equals(localName)) {
+      leavingSince.remove(name);
+      leavingSince.put(name, nowNanos);
+    }
+  }
+
+  /**
+   * Takes back leave intents that no leave has followed. A member cannot refute a forged one that
+   * it never receives, and push/pulls do not carry the status. A suspect may have crashed while
+   * leaving.
+   */
+  void expireLeaving(long nowNanos) {
+    for (String name : List.copyOf(leavingSince.keySet())) {
+      MemberEntry entry = directory.get(name);
+      if (entry == null || entry.status() != MemberStatus.LEAVING) {
+        leavingSince.remove(name);
+      } else if (nowNanos - leavingSince.getOrDefault(name, nowNanos) >= LEAVING_NANOS_MAX
+          && !entry.view().suspect()) {
+        states.onJoinIntent(entry, entry.statusLTime());
+      }
+    }
   }
 
   /**
@@ -141,7 +177,7 @@ final class Intents {
   }
 
   private boolean handleJoinIntent(long nowNanos, JoinIntent intent) {
-    if (!witness(intent.lTime())) {
+    if (!witness(nowNanos, intent.lTime())) {
       return false;
     }
     MemberEntry entry = directory.get(intent.node());
@@ -163,8 +199,8 @@ final class Intents {
         || (intent.lTime() == entry.statusLTime() && entry.status() == MemberStatus.LEAVING);
   }
 
-  private boolean witness(long lTime) {
-    boolean plausible = clock.witness(lTime);
+  private boolean witness(long nowNanos, long lTime) {
+    boolean plausible = clock.witness(nowNanos, lTime);
     if (!plausible) {
       drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
     }
@@ -183,7 +219,7 @@ final class Intents {
 
   /** Broadcasts a join intent. */
   void announceJoin(long nowNanos) {
-    JoinIntent intent = new JoinIntent(clock.time(), localName);
+    JoinIntent intent = new JoinIntent(clock.tick(), localName);
     handleJoinIntent(nowNanos, intent);
     broadcasts.intent(localName, SerfCodec.encode(intent));
   }

@@ -31,4 +31,14 @@ public interface KeyManager {
 
   /** All keys, the primary first; never empty. */
   List<Bytes> keys();
+
+  /** The Lamport time of the last requested change, also of an earlier run; 0 if none is known. */
+  long changeTime();
+
+  /**
+   * Remembers the Lamport time of a change that is about to be made.
+   *
+   * @throws IllegalArgumentException if that is not possible
+   */
+  void changeTime(long lTime);
 }

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends and answers the internal queries that list and change keys. Any process with a key may send
  * them: there is no further authorisation in Serf's protocol.
+ *
+ * <p>A recorded query must not change the keys again (ADR 87). So a change has to come from a
+ * member, and must be neither older than the last change nor from before this process joined.
  */
 final class KeyQueries {
   private static final String NO_KEYS = "Keyring is empty (encryption not enabled)";
@@ -31,6 +34,11 @@ final class KeyQueries {
 
   private final Queries queries;
   private final MemberDirectory directory;
+
+  /** Changes before this Lamport time are rejected. */
+  private long changesFrom;
+
+  private boolean knowsClock;
 
   /**
    * @param keys null if nothing is encrypted
@@ -123,18 +131,42 @@ final class KeyQueries {
 
   // ---- answering ----
 
+  /** After a restart of all members, no peer has a clock that shows which changes are old. */
+  void start(long nowNanos, LamportClock clock) {
+    if (keys != null && clock.witness(nowNanos, keys.changeTime())) {
+      changesFrom = clock.time();
+    }
+  }
+
+  /** See {@link Queries#merge}. Later push/pulls do not count: they can overtake a new query. */
+  void onPeerClock(long peerTime, boolean joining) {
+    if (joining || !knowsClock) {
+      changesFrom = Math.max(changesFrom, peerTime);
+    }
+    knowsClock = true;
+  }
+
   void answer(long nowNanos, QueryMessage query, KeyOperation operation) {
     KeyResponse response =
-        operation == KeyOperation.LIST ? list(query) : change(operation, query.payload());
+        operation == KeyOperation.LIST ? list(query) : change(nowNanos, operation, query);
     queries.reply(nowNanos, query, 0, SerfCodec.encodeKeyResponse(response));
   }
 
-  private KeyResponse change(KeyOperation operation, Bytes payload) {
+  private KeyResponse change(long nowNanos, KeyOperation operation, QueryMessage query) {
     if (keys == null) {
       return refused(NO_KEYRING);
     }
+    if (!queries.isMember(query.sourceNode(), query.source())) {
+      return refused("the request is not from a member");
+    }
+    if (query.lTime() < changesFrom) {
+      queries.shareClock(nowNanos, query.source()); // a true sender's next attempt then succeeds
+      return refused("the request is out of date and may be a replay; send it again");
+    }
+    changesFrom = query.lTime();
     try {
-      apply(keys, operation, SerfCodec.decodeKeyRequest(payload).key());
+      keys.changeTime(query.lTime());
+      apply(keys, operation, SerfCodec.decodeKeyRequest(query.payload()).key());
       return new KeyResponse(true, "", List.of(), "");
     } catch (WireFormatException e) {
       return refused("malformed key request");

@@ -53,7 +53,7 @@ final class Queries {
   private final SerfBroadcasts broadcasts;
   private final RandomGenerator random;
   private final Counters<SerfDrop> drops;
-  private final LamportClock clock = new LamportClock();
+  private final LamportClock clock;
   private final Consumer<ReceivedQuery> out;
   private final QueryBuffer buffer = new QueryBuffer();
   private final KeyQueries keyQueries;
@@ -70,6 +70,7 @@ final class Queries {
       SerfBroadcasts broadcasts,
       RandomGenerator random,
       Counters<SerfDrop> drops,
+      LamportLimit limit,
       @Nullable KeyManager keys,
       Consumer<ReceivedQuery> out) {
     this.swim = swim;
@@ -78,8 +79,13 @@ final class Queries {
     this.broadcasts = broadcasts;
     this.random = random;
     this.drops = drops;
+    this.clock = new LamportClock(limit);
     this.out = out;
     this.keyQueries = new KeyQueries(this, directory, keys);
+  }
+
+  void start(long nowNanos) {
+    keyQueries.start(nowNanos, clock);
   }
 
   // ---- asking ----
@@ -101,7 +107,7 @@ final class Queries {
     }
     running.put(query.lTime(), new Running(nowNanos, query, listener));
     broadcasts.query(body);
-    clock.witness(query.lTime());
+    clock.tick();
     buffer.offer(query.lTime(), query.id(), clock.time());
     respondIfTargeted(nowNanos, query);
     return query;
@@ -191,7 +197,7 @@ final class Queries {
 
   /** Handles a gossiped query. A new one is rebroadcast unless its flags forbid that. */
   void onQuery(long nowNanos, QueryMessage query, Bytes body) {
-    if (!clock.witness(query.lTime())) {
+    if (!clock.witness(nowNanos, query.lTime())) {
       drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
       return;
     }
@@ -396,7 +402,7 @@ final class Queries {
     }
   }
 
-  private boolean isMember(String name, PeerAddress address) {
+  boolean isMember(String name, PeerAddress address) {
     MemberEntry named = directory.get(name);
     return (named != null && named.swim().address().equals(address))
         || directory.entries().stream().anyMatch(entry -> entry.swim().address().equals(address));
@@ -408,9 +414,20 @@ final class Queries {
     return keyQueries;
   }
 
-  /** A peer's query clock. */
-  void witness(long lTime) {
-    clock.witness(lTime);
+  /**
+   * Merges a peer's query clock.
+   *
+   * @param joining whether the peer is a seed of this member
+   */
+  void merge(long nowNanos, long peerTime, boolean joining) {
+    if (clock.witness(nowNanos, peerTime - 1)) {
+      keyQueries.onPeerClock(peerTime, joining);
+    }
+  }
+
+  /** Brings the query clock of a member up to the local one. */
+  void shareClock(long nowNanos, PeerAddress member) {
+    swim.pushPull(nowNanos, member, false);
   }
 
   long lTime() {

@@ -25,6 +25,7 @@ import io.paceline.gossip.swim.SwimView;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,7 @@ public final class SerfProtocol implements SwimDelegate {
   private final MemberDirectory directory = new MemberDirectory();
   private final KnownTags tags = new KnownTags();
   private final Counters<SerfDrop> drops = new Counters<>(SerfDrop.class);
+  private final LamportLimit limit = new LamportLimit();
   private final RecentIntents recent;
   private final SerfBroadcasts broadcasts;
   private final MemberStates states;
@@ -71,6 +73,7 @@ public final class SerfProtocol implements SwimDelegate {
   private final Reconnects reconnects;
 
   private final LeaveSequence leaving;
+  private final ClockSync clockSync;
 
   /** Seeds with a requested join in progress. */
   private final Set<PeerAddress> joining = new LinkedHashSet<>();
@@ -109,11 +112,13 @@ public final class SerfProtocol implements SwimDelegate {
     states =
         new MemberStates(
             directory, tags, memory.membersMax(), events::membership, coordinates::forget);
-    intents = new Intents(localName, directory, states, recent, broadcasts, drops);
+    intents = new Intents(localName, directory, states, recent, broadcasts, drops, limit);
 
     userEvents =
-        new UserEvents(config.events(), broadcasts, swim.timers(), drops, events::userEvent);
-    queries = new Queries(swim, config, directory, broadcasts, random, drops, keys, events::query);
+        new UserEvents(config.events(), broadcasts, swim.timers(), drops, limit, events::userEvent);
+    queries =
+        new Queries(swim, config, directory, broadcasts, random, drops, limit, keys, events::query);
+    clockSync = new ClockSync(swim, directory, random, userEvents::lTime, queries::lTime);
 
     reconnects = new Reconnects(directory, swim, random, memory.reconnectInterval());
 
@@ -133,8 +138,14 @@ public final class SerfProtocol implements SwimDelegate {
     directory.preload(members);
   }
 
-  /** Starts this layer, before or after the SWIM layer. */
-  public void start(long nowNanos) {
+  /**
+   * Starts this layer, before or after the SWIM layer.
+   *
+   * @param wallClock see {@link LamportLimit}
+   */
+  public void start(long nowNanos, Instant wallClock) {
+    limit.start(nowNanos, wallClock);
+    queries.start(nowNanos);
     scheduleReaping(nowNanos);
     reconnects.start(nowNanos);
   }
@@ -286,6 +297,7 @@ public final class SerfProtocol implements SwimDelegate {
       case RELAY -> queries.onRelay((Relay) message);
       case STATE -> drops.increment(SerfDrop.MALFORMED); // only valid in a push/pull
     }
+    clockSync.check(nowNanos);
   }
 
   private @Nullable SerfMessage decode(Bytes body) {
@@ -369,9 +381,12 @@ public final class SerfProtocol implements SwimDelegate {
     }
     if (decode(state) instanceof SerfState decoded) {
       intents.merge(nowNanos, decoded);
-      queries.witness(decoded.queryLTime() - 1);
-      boolean ignoreOld = join && !joining.isEmpty() && !config.events().replay();
-      userEvents.merge(nowNanos, decoded, ignoreOld);
+      boolean fromSeed = join && !joining.isEmpty();
+      queries.merge(nowNanos, decoded.queryLTime(), fromSeed);
+      userEvents.merge(nowNanos, decoded, fromSeed && !config.events().replay());
+      if (!fromSeed) {
+        clockSync.check(nowNanos);
+      }
     } else {
       drops.increment(SerfDrop.MALFORMED);
     }
@@ -381,6 +396,9 @@ public final class SerfProtocol implements SwimDelegate {
   public void onPushPullDone(long nowNanos, PeerAddress peer, boolean join, String error) {
     boolean reconnect = reconnects.onPushPullDone(peer) && !joining.contains(peer);
     joining.remove(peer);
+    if (error.isEmpty()) {
+      clockSync.onShared();
+    }
     if (join && error.isEmpty() && !reconnect && !leaving.isBegun()) {
       intents.announceJoin(nowNanos);
     }
@@ -401,6 +419,7 @@ public final class SerfProtocol implements SwimDelegate {
   @Override
   public void onJoined(long nowNanos, SwimMember member) {
     states.onJoined(member, recent.take(member.name()));
+    intents.watchIfLeaving(nowNanos, member.name());
   }
 
   @Override
@@ -443,6 +462,7 @@ public final class SerfProtocol implements SwimDelegate {
   }
 
   private void reap(long nowNanos) {
+    intents.expireLeaving(nowNanos);
     recent.expire(nowNanos - config.memory().intentTimeout().toNanos());
     reap(directory.failed(), nowNanos - config.memory().reconnectTimeout().toNanos());
     reap(directory.left(), nowNanos - config.memory().tombstoneTimeout().toNanos());

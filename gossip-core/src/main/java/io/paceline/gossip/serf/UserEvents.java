@@ -33,7 +33,7 @@ final class UserEvents {
 
   private final Counters<SerfDrop> drops;
   private final EventBuffer buffer = new EventBuffer();
-  private final LamportClock clock = new LamportClock();
+  private final LamportClock clock;
 
   private final DeadlineQueue timers;
   private final Consumer<UserEvent> out;
@@ -47,12 +47,14 @@ final class UserEvents {
       SerfBroadcasts broadcasts,
       DeadlineQueue timers,
       Counters<SerfDrop> drops,
+      LamportLimit limit,
       Consumer<UserEvent> out) {
     this.config = config;
     this.broadcasts = broadcasts;
     this.timers = timers;
     this.out = out;
     this.drops = drops;
+    this.clock = new LamportClock(limit);
   }
 
   /**
@@ -84,8 +86,7 @@ final class UserEvents {
    * @param ignoreOld whether to ignore them because they precede our join
    */
   void merge(long nowNanos, SerfState state, boolean ignoreOld) {
-    clock.witness(state.eventLTime() - 1);
-    if (ignoreOld && clock.isPlausible(state.eventLTime())) {
+    if (clock.witness(nowNanos, state.eventLTime() - 1) && ignoreOld) {
       buffer.raiseFloor(state.eventLTime());
     }
     for (EventsAt at : state.events()) {
@@ -101,7 +102,7 @@ final class UserEvents {
       drops.increment(SerfDrop.OVERSIZED);
       return false;
     }
-    if (!clock.witness(event.lTime())) {
+    if (!clock.witness(nowNanos, event.lTime())) {
       drops.increment(SerfDrop.IMPLAUSIBLE_TIME);
       return false;
     }

@@ -34,6 +34,7 @@ public final class Vivaldi {
   private static final double ZERO = 1e-6;
   private static final double RTT_SECONDS_MAX = 10;
   private static final int ADJUSTMENT_WINDOW = 20;
+  private static final double[] NO_VECTOR = new double[DIMENSIONS];
 
   /** Where every member starts, and where gravity pulls. */
   static final Coordinate ORIGIN =
@@ -100,7 +101,7 @@ public final class Vivaldi {
    */
   boolean update(String peer, Coordinate other, long rttNanos) {
     double measured = rttNanos / 1e9;
-    if (!isValid(other) || measured < 0 || measured > RTT_SECONDS_MAX) {
+    if (!isPlausible(other) || measured < 0 || measured > RTT_SECONDS_MAX) {
       return false;
     }
     Peer known = peers.computeIfAbsent(peer, name -> new Peer());
@@ -109,8 +110,8 @@ public final class Vivaldi {
     updateVivaldi(other, Math.max(rtt, ZERO));
     updateAdjustment(rtt - rawDistanceSeconds(other));
     updateGravity();
-    if (!isValid(coordinate())) {
-      reset(); // overflow caused by an extreme peer coordinate
+    if (!isPlausible(coordinate())) {
+      reset(); // peers would ignore it
     }
     return true;
   }
@@ -213,6 +214,15 @@ public final class Vivaldi {
 
   private static double rawDistanceSeconds(double[] vector, double height, Coordinate other) {
     return euclidean(vector, other.vector()) + height + other.height();
+  }
+
+  /** Whether round trips can explain a coordinate. Another would displace this member for hours. */
+  private static boolean isPlausible(Coordinate coordinate) {
+    return isValid(coordinate)
+        && coordinate.error() >= 0
+        && coordinate.height() >= 0
+        && Math.abs(coordinate.adjustment()) <= RTT_SECONDS_MAX
+        && rawDistanceSeconds(NO_VECTOR, 0, coordinate) <= RTT_SECONDS_MAX;
   }
 
   /** Whether a coordinate has our dimensions and only finite numbers. */

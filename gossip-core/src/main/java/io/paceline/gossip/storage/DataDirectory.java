@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  * datacenters    the pool's identity, and the linked datacenters with their gateways
  * keyring        Serf's keyring file, with the changes that operators made
  * key-file-hash  hash of the configured keys that the node was started with
+ * key-time       Lamport time of the last change of the keys, so that a replay is rejected
  * </pre>
  *
  * <p>The keyring and its hash decide which key the node trusts, so they fail closed: see {@link
@@ -65,6 +66,7 @@ final class DataDirectory implements AutoCloseable {
   private final AtomicFile datacenters;
   private final AtomicFile keyring;
   private final AtomicFile keyFileHash;
+  private final AtomicFile keyTime;
 
   private DataDirectory(Path directory, FileChannel lockChannel) {
     this.directory = directory;
@@ -75,6 +77,7 @@ final class DataDirectory implements AutoCloseable {
     this.datacenters = new AtomicFile(directory.resolve("datacenters"));
     this.keyring = new AtomicFile(directory.resolve("keyring"));
     this.keyFileHash = new AtomicFile(directory.resolve("key-file-hash"));
+    this.keyTime = new AtomicFile(directory.resolve("key-time"));
   }
 
   /**
@@ -166,6 +169,15 @@ final class DataDirectory implements AutoCloseable {
 
   void writeDatacenters(List<String> lines) throws IOException {
     datacenters.write(CheckedLines.format(lines));
+  }
+
+  /** The Lamport time of the last change of the keys, 0 if none is known. */
+  long keyTime() throws IOException {
+    return readLines(keyTime, SMALL_BYTES_MAX, Long::valueOf).stream().findFirst().orElse(0L);
+  }
+
+  void writeKeyTime(long lTime) throws IOException {
+    keyTime.write(CheckedLines.format(List.of(Long.toString(lTime))));
   }
 
   /** Whether keys were ever stored here, even if their files are damaged. */

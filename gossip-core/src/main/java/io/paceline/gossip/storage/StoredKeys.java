@@ -35,11 +35,14 @@ public final class StoredKeys implements KeyManager {
   private final @Nullable DataDirectory directory;
 
   private boolean hashIsStale;
+  private long changeTime;
 
-  private StoredKeys(Keyring ring, String configuredHash, @Nullable DataDirectory directory) {
+  private StoredKeys(Keyring ring, String configuredHash, @Nullable DataDirectory directory)
+      throws IOException {
     this.ring = ring;
     this.configuredHash = configuredHash;
     this.directory = directory;
+    this.changeTime = directory == null ? 0 : directory.keyTime();
   }
 
   /**
@@ -128,6 +131,29 @@ public final class StoredKeys implements KeyManager {
     return ring.keys();
   }
 
+  @Override
+  public long changeTime() {
+    return changeTime;
+  }
+
+  @Override
+  public void changeTime(long lTime) {
+    if (directory != null) {
+      try {
+        directory.writeKeyTime(lTime);
+      } catch (IOException e) {
+        throw notStored(e);
+      }
+    }
+    changeTime = lTime;
+  }
+
+  private static IllegalArgumentException notStored(IOException e) {
+    LOG.error("could not store the keyring; rejecting the change: {}", e.toString());
+    return new IllegalArgumentException(
+        "could not store the keyring; nothing was changed: " + e.getMessage(), e);
+  }
+
   /**
    * Stores a change, then makes it. A node that confirmed a key without storing it would be locked
    * out by its next restart; the error stops the rotation while the old key still works.
@@ -143,9 +169,7 @@ public final class StoredKeys implements KeyManager {
         }
         directory.writeKeyring(next, ""); // one file, so all or nothing
       } catch (IOException e) {
-        LOG.error("could not store the keyring; rejecting the change: {}", e.toString());
-        throw new IllegalArgumentException(
-            "could not store the keyring; nothing was changed: " + e.getMessage(), e);
+        throw notStored(e);
       }
     }
     change.accept(ring);

@@ -126,6 +126,17 @@ class IntentsTest {
     assertThat(a.serf.drops().count(SerfDrop.IMPLAUSIBLE_TIME)).isEqualTo(2);
   }
 
+  @Test
+  void a_leave_intent_that_no_leave_follows_expires() {
+    a.knows("b").receive(leave(9, "b"));
+    a.pass(Duration.ofSeconds(29));
+    assertThat(a.status("b")).isEqualTo(MemberStatus.LEAVING);
+
+    a.pass(Duration.ofSeconds(16));
+
+    assertThat(a.status("b")).isEqualTo(MemberStatus.ALIVE);
+  }
+
   // ---- push/pull ----
 
   private static SerfState state(long lTime, Map<String, Long> statusLTimes, String... left) {

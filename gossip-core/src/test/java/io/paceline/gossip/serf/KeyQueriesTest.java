@@ -7,6 +7,7 @@ import io.paceline.gossip.message.KeyRequest;
 import io.paceline.gossip.message.KeyResponse;
 import io.paceline.gossip.message.SerfMessage.QueryMessage;
 import io.paceline.gossip.message.SerfMessage.QueryResponse;
+import io.paceline.gossip.message.SerfMessage.SerfState;
 import io.paceline.gossip.swim.SwimConfig;
 import io.paceline.gossip.wire.SerfCodec;
 import io.paceline.gossip.wire.WireFormatException;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class KeyQueriesTest {
@@ -22,6 +24,7 @@ class KeyQueriesTest {
   /** Keys in a list, the primary first. */
   private static final class ListedKeys implements KeyManager {
     final List<Bytes> keys = new ArrayList<>();
+    long changeTime;
 
     ListedKeys(int count) {
       for (int i = 0; i < count; i++) {
@@ -50,6 +53,16 @@ class KeyQueriesTest {
     @Override
     public List<Bytes> keys() {
       return keys;
+    }
+
+    @Override
+    public long changeTime() {
+      return changeTime;
+    }
+
+    @Override
+    public void changeTime(long lTime) {
+      changeTime = lTime;
     }
   }
 
@@ -185,5 +198,37 @@ class KeyQueriesTest {
     alone.serf.operateKeys(0, KeyOperation.LIST, Bytes.EMPTY, reports::add);
     assertThat(reports).hasSize(1);
     assertThat(reports.get(0).isComplete()).isTrue();
+  }
+
+  private KeyResponse install(TestSerf node, long time) {
+    lTime = time;
+    return ask(node, "_serf_install-key", SerfCodec.encodeKeyRequest(new KeyRequest(key(9))));
+  }
+
+  private static SerfState queryClock(long time) {
+    return new SerfState(1, Map.of(), List.of(), 1, List.of(), time);
+  }
+
+  @Test
+  void a_change_from_before_the_join_is_rejected_as_a_replay() {
+    a.merge(queryClock(7), true);
+    a.merge(queryClock(8), false); // it has overtaken the query of time 7
+
+    assertThat(install(a, 6).message()).contains("replay");
+    assertThat(keys.keys).containsExactly(key(0));
+    assertThat(a.swim.dialed).as("the sender learns the clock").hasSize(1);
+    assertThat(install(a, 7)).isEqualTo(DONE);
+  }
+
+  @Test
+  void a_change_that_is_older_than_the_last_one_is_rejected_also_after_a_restart() {
+    assertThat(install(a, 7)).isEqualTo(DONE);
+    assertThat(install(a, 6).result()).isFalse();
+
+    TestSerf restarted = new TestSerf(SerfConfig.of(SwimConfig.lan()), keys).knows("b");
+
+    assertThat(restarted.localState().queryLTime()).isEqualTo(8);
+    assertThat(install(restarted, 7).result()).isFalse();
+    assertThat(install(restarted, 8)).isEqualTo(DONE);
   }
 }

@@ -2,10 +2,13 @@ package io.paceline.gossip.serf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class LamportClockTest {
-  private final LamportClock clock = new LamportClock();
+  private static final long LIMIT = 1L << 62;
+
+  private final LamportClock clock = new LamportClock(new LamportLimit());
 
   @Test
   void a_clock_starts_at_one() {
@@ -20,29 +23,40 @@ class LamportClockTest {
 
   @Test
   void witnessing_the_same_or_a_later_time_moves_past_it() {
-    clock.witness(1);
+    clock.witness(0, 1);
     assertThat(clock.time()).isEqualTo(2);
-    clock.witness(20);
+    clock.witness(0, 20);
     assertThat(clock.time()).isEqualTo(21);
   }
 
   @Test
   void witnessing_an_earlier_time_changes_nothing() {
-    clock.witness(20);
-    clock.witness(19);
+    clock.witness(0, 20);
+    clock.witness(0, 19);
     assertThat(clock.time()).isEqualTo(21);
   }
 
   @Test
   void one_forged_message_cannot_wrap_the_clock() {
-    assertThat(clock.witness(-1)).as("2^64 - 1 as an unsigned number").isFalse();
-    assertThat(clock.witness(Long.MAX_VALUE)).isFalse();
+    assertThat(clock.witness(0, -1)).as("2^64 - 1 as an unsigned number").isFalse();
+    assertThat(clock.witness(0, Long.MAX_VALUE)).isFalse();
     assertThat(clock.time()).isEqualTo(1);
   }
 
   @Test
-  void a_large_lag_is_caught_up_in_one_step() {
-    assertThat(clock.witness(LamportClock.STEP_MAX)).isTrue();
-    assertThat(clock.time()).isEqualTo(LamportClock.STEP_MAX + 1);
+  void a_clock_that_was_pushed_to_the_limit_can_go_on_counting() {
+    assertThat(clock.witness(0, LIMIT + 1)).isFalse();
+    assertThat(clock.witness(0, LIMIT)).isTrue();
+
+    assertThat(clock.witness(1_000, clock.time())).isTrue();
+  }
+
+  @Test
+  void a_member_that_starts_later_has_the_same_limit() {
+    LamportLimit later = new LamportLimit();
+    later.start(-77, Instant.ofEpochSecond(5));
+
+    assertThat(later.admits(-77, LIMIT + 5_000_000)).isTrue();
+    assertThat(later.admits(-77, LIMIT + 5_000_001)).isFalse();
   }
 }

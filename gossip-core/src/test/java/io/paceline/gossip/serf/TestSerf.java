@@ -17,6 +17,7 @@ import io.paceline.gossip.wire.WireFormatException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -56,7 +57,7 @@ final class TestSerf {
             keys,
             events);
     swim.start(serf);
-    serf.start(nowNanos);
+    serf.start(nowNanos, Instant.EPOCH);
     events.membership.clear();
   }
 

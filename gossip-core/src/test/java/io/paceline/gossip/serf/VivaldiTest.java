@@ -133,17 +133,17 @@ class VivaldiTest {
   }
 
   @Test
-  void an_extreme_peer_coordinate_at_worst_resets_the_local_one() {
+  void a_coordinate_that_no_round_trip_explains_is_ignored() {
     for (int i = 0; i < 3; i++) {
       vivaldi.update("b", PEER, millis(100));
     }
-    Vector vector = Vector.of(1e300, 0, 0, 0, 0, 0, 0, 0);
-    vivaldi.update("b", new Coordinate(vector, 1e-300, 0, 1e300), millis(1));
-    assertThat(vivaldi.coordinate()).isEqualTo(Vivaldi.ORIGIN);
-    Vivaldi fresh = new Vivaldi(new SplittableRandom(1));
-    vivaldi.update("c", PEER, millis(100));
-    fresh.update("c", PEER, millis(100));
-    assertThat(vivaldi.coordinate()).isEqualTo(fresh.coordinate());
+    Coordinate before = vivaldi.coordinate();
+    Vector near = Vector.of(new double[8]);
+    vivaldi.update("b", new Coordinate(Vector.of(11, 0, 0, 0, 0, 0, 0, 0), 1, 0, 0), millis(1));
+    vivaldi.update("b", new Coordinate(near, -1, 0, 0), millis(1));
+    vivaldi.update("b", new Coordinate(near, 1, 1e3, 0), millis(1));
+    vivaldi.update("b", new Coordinate(near, 1, 0, 1e300), millis(1));
+    assertThat(vivaldi.coordinate()).isEqualTo(before);
   }
 
   @Test

@@ -58,6 +58,15 @@ final class StoredKeysTest {
   }
 
   @Test
+  void the_time_of_the_last_change_outlives_a_restart() throws IOException {
+    try (DataDirectory directory = DataDirectory.open(path)) {
+      StoredKeys.open(List.of(OLD), directory).orElseThrow().changeTime(17);
+
+      assertThat(StoredKeys.open(List.of(OLD), directory).orElseThrow().changeTime()).isEqualTo(17);
+    }
+  }
+
+  @Test
   void a_changed_configuration_replaces_the_stored_keyring() throws IOException {
     run(List.of(OLD));
     assertThat(run(List.of(NEW), OTHER)).containsExactly(NEW);

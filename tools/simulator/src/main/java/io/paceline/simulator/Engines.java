@@ -6,6 +6,7 @@ import io.paceline.gossip.engine.LayeredEngine;
 import io.paceline.gossip.engine.Outbox;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.swim.MessageSizer;
+import java.time.Instant;
 import java.util.Map;
 
 /** Makes the engine of a node that starts. */
@@ -28,7 +29,8 @@ interface Engines {
   /** The configuration of the node's engine. */
   static EngineConfig config(Simulation simulation, VirtualNode node, long lastEpoch) {
     return EngineConfig.of(node.name(), node.address(), Map.of(), simulation.options().swim())
-        .withLastEpoch(lastEpoch);
+        .withLastEpoch(lastEpoch)
+        .withStartTime(Instant.EPOCH.plus(simulation.now()));
   }
 
   /** The same with another configuration. */

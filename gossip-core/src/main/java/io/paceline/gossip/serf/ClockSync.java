@@ -1,0 +1,71 @@
+package io.paceline.gossip.serf;
+
+import io.paceline.gossip.cluster.MemberStatus;
+import io.paceline.gossip.swim.SwimView;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Spreads a leap of the event clock or the query clock by push/pulls.
+ *
+ * <p>A member drops events and queries that are 512 behind its clock. A forged message that is not
+ * gossiped would thus cut it off, until the regular push/pulls have carried its clock to all peers.
+ * That takes minutes. Here each member whose clocks leap passes that on within seconds.
+ */
+final class ClockSync {
+  private static final long LEAP = EventBuffer.SLOTS / 2;
+  private static final int PEERS = 4;
+  private static final long DELAY_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+
+  private final SwimView swim;
+  private final MemberDirectory directory;
+  private final RandomGenerator random;
+  private final LongSupplier eventClock;
+  private final LongSupplier queryClock;
+  private long eventsShared;
+  private long queriesShared;
+  private boolean scheduled;
+
+  ClockSync(
+      SwimView swim,
+      MemberDirectory directory,
+      RandomGenerator random,
+      LongSupplier eventClock,
+      LongSupplier queryClock) {
+    this.swim = swim;
+    this.directory = directory;
+    this.random = random;
+    this.eventClock = eventClock;
+    this.queryClock = queryClock;
+  }
+
+  /** The clocks may have advanced. */
+  void check(long nowNanos) {
+    boolean leapt =
+        eventClock.getAsLong() - eventsShared > LEAP
+            || queryClock.getAsLong() - queriesShared > LEAP;
+    if (leapt && !scheduled) {
+      scheduled = true;
+      swim.timers().at(nowNanos + DELAY_NANOS_MIN + random.nextLong(DELAY_NANOS_MIN), this::sync);
+    }
+  }
+
+  /** A peer has the clocks as they are now. */
+  void onShared() {
+    eventsShared = eventClock.getAsLong();
+    queriesShared = queryClock.getAsLong();
+  }
+
+  private void sync(long nowNanos) {
+    scheduled = false;
+    onShared();
+    directory
+        .random(random, PEERS, this::isAlivePeer)
+        .forEach(peer -> swim.pushPull(nowNanos, peer.swim().address(), false));
+  }
+
+  private boolean isAlivePeer(MemberEntry entry) {
+    return entry.status() == MemberStatus.ALIVE && !entry.name().equals(swim.local().name());
+  }
+}

@@ -1,0 +1,28 @@
+package io.paceline.gossip.serf;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * The highest Lamport time that is accepted: 2^62 plus the microseconds since 1970 (ADR 86).
+ *
+ * <p>Without a limit, one forged message could wrap a clock around. A fixed limit leaves no time
+ * after it, and one that depends on the local clock is not the same for a new member. This one is
+ * about the same everywhere, and rises faster than a cluster can count.
+ */
+final class LamportLimit {
+  private static final long BASE = 1L << 62;
+
+  private long startNanos;
+  private long atStart = BASE;
+
+  /** Relates the engine's time to the wall clock. */
+  void start(long nowNanos, Instant wallClock) {
+    startNanos = nowNanos;
+    atStart = BASE + ChronoUnit.MICROS.between(Instant.EPOCH, wallClock);
+  }
+
+  boolean admits(long nowNanos, long lTime) {
+    return lTime >= 0 && lTime <= atStart + (nowNanos - startNanos) / 1_000;
+  }
+}
