@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Many nodes with the production engine, a virtual network and a virtual time that jumps from event
@@ -54,6 +55,7 @@ public final class Simulation {
   private final Map<String, Function<VirtualNode, List<VirtualNode>>> dns = new LinkedHashMap<>();
   private final List<Checker> checkers = new ArrayList<>();
 
+  private @Nullable Forger forger;
   private long nowNanos;
   private long events;
   private long changes;
@@ -167,6 +169,12 @@ public final class Simulation {
     checkers.add(checker);
   }
 
+  /** Lets a node record all traffic from now on, so that it can forge messages. */
+  public Forger corrupt(VirtualNode node) {
+    forger = new Forger(this, node, random.split());
+    return forger;
+  }
+
   /** Partitions the groups from each other. A node in no group reaches all nodes. */
   public void split(List<List<VirtualNode>> groups) {
     note("network: split into " + groups);
@@ -273,6 +281,15 @@ public final class Simulation {
 
   VirtualNetwork network() {
     return network;
+  }
+
+  boolean hasForger() {
+    return forger != null;
+  }
+
+  /** What a node really sends in place of its engine's message. */
+  Message intercept(VirtualNode sender, Message message) {
+    return forger == null ? message : forger.intercept(sender, message);
   }
 
   Trace trace() {

@@ -191,6 +191,11 @@ final class VirtualProcess implements Outbox {
     return id;
   }
 
+  /** A stream whose opener does not read the reply. */
+  void onOneWayStream(Message message) {
+    onStream(new StreamId(false, ++incomingStreams), message);
+  }
+
   void forget(StreamId id) {
     streams.remove(id);
   }
@@ -210,7 +215,11 @@ final class VirtualProcess implements Outbox {
       throw simulation.broken(node, "it sends an empty packet");
     }
     simulation.sent(node, parts);
-    backlog.send(parts.get(0), () -> simulation.network().send(node, to, parts, checksum));
+    List<Message> sent =
+        simulation.hasForger()
+            ? parts.stream().map(part -> simulation.intercept(node, part)).toList()
+            : parts;
+    backlog.send(parts.get(0), () -> simulation.network().send(node, to, sent, checksum));
   }
 
   @Override
@@ -221,7 +230,7 @@ final class VirtualProcess implements Outbox {
     }
     VirtualStream opened = simulation.network().stream(node, stream, to);
     streams.put(stream, opened);
-    backlog.send(first, () -> opened.open(first));
+    backlog.send(first, () -> opened.open(simulation.intercept(node, first)));
   }
 
   @Override
@@ -232,7 +241,7 @@ final class VirtualProcess implements Outbox {
     }
     VirtualStream open = streams.get(stream);
     if (open != null) { // else it broke meanwhile
-      open.reply(message);
+      open.reply(simulation.intercept(node, message));
     }
   }
 
@@ -264,10 +273,12 @@ final class VirtualProcess implements Outbox {
         });
   }
 
-  /** Every peer is a correct engine, and the network forges nothing. */
+  /** Without a {@link Forger}, every peer is a correct engine. */
   @Override
   public void fault(String kind, PeerAddress peer, String detail) {
-    throw simulation.broken(node, "it reports a fault of " + peer + ": " + kind);
+    if (!simulation.hasForger()) {
+      throw simulation.broken(node, "it reports a fault of " + peer + ": " + kind);
+    }
   }
 
   private void requireTransition() {

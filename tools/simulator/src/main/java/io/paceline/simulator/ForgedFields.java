@@ -1,0 +1,201 @@
+package io.paceline.simulator;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.wire.MsgpackReader;
+import io.paceline.gossip.wire.MsgpackWriter;
+import io.paceline.gossip.wire.WireFormatException;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Falsifies random fields of a message. It knows no message: it walks through the components of
+ * records and through the msgpack within their bytes, so a new field is forged as soon as it
+ * exists. Numbers move to and around the limits of the protocols. Not thread-safe.
+ */
+final class ForgedFields {
+  private static final long[] STEPS = {-1, 1, 1, 1, 2, 5, 600, 1L << 24, (1L << 24) + 2, 1L << 40};
+  private static final long[] LIMITS = {0, 1L << 31, (1L << 32) - 3, 1L << 62, Long.MAX_VALUE};
+  private static final double[] REALS = {-1, 0, 9, 1e3, 1e100, Double.NaN};
+
+  /** The longest header before the msgpack of a body: that of a catalog message. */
+  private static final int HEADER_BYTES_MAX = 3;
+
+  private final Simulation simulation;
+  private final SeededRandom random;
+
+  /** Equal numbers of one message often change together, so that it stays valid; looked up only. */
+  private final Map<Long, Long> replaced = new HashMap<>();
+
+  private double probability;
+  private boolean consistent;
+
+  ForgedFields(Simulation simulation, SeededRandom random) {
+    this.simulation = simulation;
+    this.random = random;
+  }
+
+  /**
+   * A copy with some fields changed, or none: that is a replay.
+   *
+   * @throws IllegalArgumentException if the changed fields make no message
+   */
+  Message falsify(Message message) {
+    replaced.clear();
+    probability = 0.4 * random.nextDouble();
+    consistent = random.nextBoolean();
+    return (Message) record((Record) message);
+  }
+
+  private boolean changes() {
+    return random.happens(probability);
+  }
+
+  private Object record(Record value) {
+    RecordComponent[] components = value.getClass().getRecordComponents();
+    Class<?>[] types =
+        Arrays.stream(components).map(RecordComponent::getType).toArray(Class[]::new);
+    @Nullable Object[] fields = new Object[components.length];
+    try {
+      for (int i = 0; i < fields.length; i++) {
+        fields[i] = field(components[i].getAccessor().invoke(value));
+      }
+      return value.getClass().getConstructor(types).newInstance(fields);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalArgumentException(e);
+    }
+  }
+
+  private @Nullable Object field(@Nullable Object value) {
+    if (value instanceof Long number) {
+      return number(number);
+    } else if (value instanceof Integer number) {
+      return random.happens(probability / 8) ? number + 1 : number;
+    } else if (value instanceof Boolean flag) {
+      return flag ^ changes();
+    } else if (value instanceof String name) {
+      return changes() ? name() : name;
+    } else if (value instanceof PeerAddress address) {
+      return changes() ? anyNode().address() : address;
+    } else if (value instanceof Enum<?> state) {
+      Object[] states = state.getDeclaringClass().getEnumConstants();
+      return changes() ? states[random.nextInt(states.length)] : state;
+    } else if (value instanceof Bytes bytes) {
+      return Bytes.wrap(bytes(bytes.toByteArray()));
+    } else if (value instanceof List<?> list) {
+      return list.stream().map(this::field).toList();
+    }
+    return value instanceof Record nested ? record(nested) : value;
+  }
+
+  private long number(long value) {
+    if (consistent && replaced.containsKey(value)) {
+      return replaced.get(value);
+    }
+    if (!changes()) {
+      return value;
+    }
+    long forged =
+        switch (random.nextInt(8)) {
+          case 0, 1, 2 ->
+              Math.max(0, LIMITS[random.nextInt(LIMITS.length)] + random.nextInt(-2, 2));
+          case 3 -> (1L << 62) + simulation.nowNanos() / 1_000 - 1; // the last Lamport time
+          default -> Math.max(0, value + STEPS[random.nextInt(STEPS.length)]);
+        };
+    replaced.put(value, forged);
+    return forged;
+  }
+
+  private String name() {
+    return random.happens(0.1) ? "ghost" : anyNode().name();
+  }
+
+  private VirtualNode anyNode() {
+    return simulation.nodes().get(random.nextInt(simulation.nodes().size()));
+  }
+
+  /** Descends into a msgpack map behind a short header; anything else is a name or opaque. */
+  private byte[] bytes(byte[] value) {
+    for (int header = 0; header <= HEADER_BYTES_MAX && header < value.length; header++) {
+      if (isMap(value[header] & 0xff)) {
+        try {
+          MsgpackWriter out = new MsgpackWriter();
+          for (int i = 0; i < header; i++) {
+            out.rawByte(value[i] & 0xff);
+          }
+          new Copy(value, header, out).value();
+          return out.toBytes().toByteArray();
+        } catch (WireFormatException e) {
+          break; // it only began like a map
+        }
+      }
+    }
+    if (!random.happens(probability / 2)) {
+      return value;
+    }
+    byte[] noise = new byte[value.length];
+    random.nextBytes(noise);
+    return value.length < 4 ? Bytes.utf8(name()).toByteArray() : noise;
+  }
+
+  private static boolean isMap(int format) {
+    return format >> 4 == 0x8 || format == 0xde;
+  }
+
+  /** Copies msgpack, and falsifies values on the way. */
+  private final class Copy {
+    private final byte[] bytes;
+    private final MsgpackReader in;
+    private final MsgpackWriter out;
+
+    Copy(byte[] bytes, int offset, MsgpackWriter out) {
+      this.bytes = bytes;
+      this.in = new MsgpackReader(bytes, offset, bytes.length - offset);
+      this.out = out;
+    }
+
+    void value() throws WireFormatException {
+      if (in.remaining() == 0) {
+        in.skip(); // throws
+      }
+      int format = bytes[bytes.length - in.remaining()] & 0xff;
+      if (isMap(format)) {
+        int entries = in.mapHeader();
+        out.mapHeader(entries);
+        for (int i = 0; i < entries; i++) {
+          out.bytes(in.bytes());
+          value();
+        }
+      } else if (format >> 4 == 0x9 || format == 0xdc) {
+        int elements = in.arrayHeader();
+        out.arrayHeader(elements);
+        for (int i = 0; i < elements; i++) {
+          value();
+        }
+      } else {
+        scalar(format);
+      }
+    }
+
+    private void scalar(int format) throws WireFormatException {
+      if (format == 0xc0) {
+        in.skip();
+        out.nil();
+      } else if (format == 0xc2 || format == 0xc3) {
+        out.bool(in.bool() ^ changes());
+      } else if (format == 0xcb) {
+        double real = in.float64();
+        out.float64(changes() ? REALS[random.nextInt(REALS.length)] : real);
+      } else if (format < 0x80 || (format >= 0xcc && format <= 0xd3)) {
+        out.uint64(number(in.uint(Long.MAX_VALUE)));
+      } else {
+        out.bytes(bytes(in.bytes().toByteArray()));
+      }
+    }
+  }
+}

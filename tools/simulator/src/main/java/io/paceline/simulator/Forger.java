@@ -1,0 +1,118 @@
+package io.paceline.simulator;
+
+import io.paceline.gossip.message.Message;
+import io.paceline.gossip.message.Message.PushPull;
+import io.paceline.gossip.message.Message.UserMessage;
+import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.wire.PacketCodec;
+import io.paceline.gossip.wire.StreamCodec;
+import io.paceline.gossip.wire.WireFormatException;
+import io.paceline.gossip.wire.WireOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * A member that abuses the key. It reads all traffic, changes {@link ForgedFields fields} of what
+ * it has read, and sends the result to any member from any address. It also falsifies the messages
+ * of its own engine. It needs {@link SimulationOptions.WireMode#RECORDS}. Not thread-safe.
+ */
+public final class Forger {
+  private static final int RECORDINGS_PER_KIND = 16;
+  private static final int CATALOG_MESSAGE = 0xc0;
+
+  private record Recording(PeerAddress from, Message message) {}
+
+  private final Simulation simulation;
+  private final VirtualNode node;
+  private final SeededRandom random;
+  private final ForgedFields fields;
+  private final PacketCodec packets = new PacketCodec(WireOptions.plain());
+  private final StreamCodec streams = new StreamCodec(WireOptions.plain());
+  private final Map<String, List<Recording>> recordings = new TreeMap<>();
+  private long activeUntilNanos;
+
+  Forger(Simulation simulation, VirtualNode node, SeededRandom random) {
+    this.simulation = simulation;
+    this.node = node;
+    this.random = random;
+    this.fields = new ForgedFields(simulation, random);
+  }
+
+  /** Sends this many forgeries at random times within the duration, starting now. */
+  public void attack(int forgeries, Duration duration) {
+    activeUntilNanos = simulation.nowNanos() + duration.toNanos();
+    for (int i = 0; i < forgeries; i++) {
+      simulation.after(random.nextLong(duration.toNanos()), this::forge);
+    }
+  }
+
+  /** The kinds of messages that it has recorded, and can therefore forge. */
+  public Set<String> kinds() {
+    return Set.copyOf(recordings.keySet());
+  }
+
+  Message intercept(VirtualNode sender, Message message) {
+    List<Recording> ofKind = recordings.computeIfAbsent(kind(message), kind -> new ArrayList<>());
+    ofKind.add(new Recording(sender.address(), message));
+    if (ofKind.size() > RECORDINGS_PER_KIND) {
+      ofKind.remove(random.nextInt(RECORDINGS_PER_KIND));
+    }
+    boolean forges =
+        sender == node && simulation.nowNanos() < activeUntilNanos && random.happens(0.3);
+    return forges ? falsify(message).orElse(message) : message;
+  }
+
+  private static String kind(Message message) {
+    if (message instanceof UserMessage user && user.body().size() > 2) {
+      return user.body().at(0) == CATALOG_MESSAGE
+          ? "catalog " + user.body().at(2)
+          : "serf " + user.body().at(0);
+    }
+    return message.type().name();
+  }
+
+  /** One forgery goes to one member. The same recording, falsified otherwise, may go to others. */
+  private void forge() {
+    Recording recording = pick(pick(List.copyOf(recordings.values())));
+    do {
+      VirtualNode target = pick(simulation.nodes());
+      PeerAddress from = random.nextBoolean() ? recording.from : pick(simulation.nodes()).address();
+      falsify(recording.message).ifPresent(forged -> send(from, target, forged));
+    } while (random.nextBoolean());
+  }
+
+  private void send(PeerAddress from, VirtualNode target, Message forged) {
+    simulation.note("forged from " + from + " to " + target + ": " + forged);
+    target.whenAwake(
+        () -> {
+          if (forged instanceof PushPull) {
+            target.process().onOneWayStream(forged);
+          } else {
+            target.process().onPacket(from, List.of(forged));
+          }
+        });
+  }
+
+  /** The forgery as its receiver decodes it; empty if it would not get past the codec. */
+  private Optional<Message> falsify(Message message) {
+    try {
+      Message forged = fields.falsify(message);
+      return forged instanceof PushPull
+          ? Optional.ofNullable(
+              streams.decoder(true, skipped -> {}).feed(streams.encode(forged, true)))
+          : packets.decode(packets.encode(List.of(forged), false), skipped -> {}).stream()
+              .findFirst();
+    } catch (WireFormatException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private <T> T pick(List<T> values) {
+    return values.get(random.nextInt(values.size()));
+  }
+}

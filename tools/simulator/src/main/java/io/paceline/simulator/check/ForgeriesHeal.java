@@ -1,0 +1,101 @@
+package io.paceline.simulator.check;
+
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.engine.EngineEvent;
+import io.paceline.gossip.serf.KeyOperation;
+import io.paceline.simulator.Checker;
+import io.paceline.simulator.InvariantViolation;
+import io.paceline.simulator.Simulation;
+import io.paceline.simulator.VirtualNode;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks that forged messages leave no trace after a minute. All members must agree on the truth,
+ * and no counter may be stuck: each must still be able to change its tags and services, and to
+ * reach all others with an event and a key operation.
+ */
+public final class ForgeriesHeal implements Checker {
+  private static final Duration HEALING = Duration.ofMinutes(1);
+  private static final Duration SPREADING = Duration.ofSeconds(1);
+
+  /** Gossip misses a member now and then, and no push/pull repairs a query. */
+  private static final int ATTEMPTS = 3;
+
+  private final Simulation simulation;
+  private final Set<VirtualNode> reached = new HashSet<>(); // looked up only
+  private int rounds;
+  private String eventName = "";
+  private boolean allResponded;
+
+  /** Watches the simulation, all of whose nodes must be up for {@link #verify}. */
+  public ForgeriesHeal(Simulation simulation) {
+    this.simulation = simulation;
+    simulation.watch(this);
+  }
+
+  /** Call it after the last forged message; it runs the simulation. */
+  public void verify() {
+    simulation.run(HEALING);
+    requireTruth("a minute after the last forgery");
+    simulation.nodes().forEach(this::requireVoice);
+    // a broadcast may miss a member, which the next push/pull repairs
+    simulation.runUntil(new Agreement(simulation)::holds, HEALING);
+    requireTruth("after later changes");
+  }
+
+  private void requireTruth(String when) {
+    Optional<String> difference = new Agreement(simulation).difference();
+    if (difference.isPresent()) {
+      throw new InvariantViolation(when + ": " + difference.get());
+    }
+    for (VirtualNode node : simulation.nodes()) {
+      for (VirtualNode other : simulation.nodes()) {
+        Member seen = node.member(other.name()).orElseThrow();
+        if (!seen.address().equals(other.localMember().address())) {
+          throw simulation.broken(node, when + ": it sees " + other + " at " + seen.address());
+        }
+      }
+    }
+  }
+
+  private void requireVoice(VirtualNode node) {
+    node.command(new Command.SetTags(Map.of("round", Integer.toString(++rounds))));
+    node.command(
+        new Command.Register(
+            ServiceInstance.builder("healed").node(node.name()).port(rounds).build()));
+    for (int i = 0; i < ATTEMPTS; i++) {
+      if (reachesAll(node)) {
+        return;
+      }
+    }
+    throw simulation.broken(
+        node, "its " + (allResponded ? "event" : "key operation") + " misses a member");
+  }
+
+  private boolean reachesAll(VirtualNode node) {
+    eventName = "healed-" + ++rounds;
+    reached.clear();
+    allResponded = false;
+    node.command(new Command.FireEvent(eventName, Bytes.EMPTY, false));
+    node.command(new Command.OperateKeys(rounds, KeyOperation.LIST, Bytes.EMPTY));
+    return simulation.runUntil(
+        () -> allResponded && reached.size() == simulation.nodes().size(), SPREADING);
+  }
+
+  @Override
+  public void onEvent(VirtualNode node, EngineEvent event) {
+    if (event instanceof EngineEvent.UserEventReceived received
+        && received.event().name().equals(eventName)) {
+      reached.add(node);
+    } else if (event instanceof EngineEvent.KeysOperated operated && operated.token() == rounds) {
+      allResponded = operated.responses().unresponsive().isEmpty();
+    }
+  }
+}
