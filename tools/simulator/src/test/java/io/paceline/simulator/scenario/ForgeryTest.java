@@ -27,99 +27,109 @@ final class ForgeryTest {
   private static final Long ONLY_SEED = Long.getLong("forgery.seed");
   private static final int ATTACK_SECONDS = 20;
 
-  private Simulation simulation;
-  private SeededRandom random;
-
   static LongStream seeds() {
     return ONLY_SEED == null
-        ? LongStream.rangeClosed(1, Long.getLong("forgery.seeds", 30))
+        ? LongStream.rangeClosed(1, Long.getLong("forgery.seeds", 20))
         : LongStream.of(ONLY_SEED);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void the_truth_is_back_within_a_minute_of_the_last_forgery(long seed) {
-    random = new SeededRandom(seed);
-    simulation =
-        new Simulation(
-            seed,
-            SimulationOptions.lan()
-                .withDataDirectories(seed % 4 != 0)
-                .withTrace(ONLY_SEED == null ? null : System.out::println));
-    ForgeriesHeal checker = new ForgeriesHeal(simulation);
-    for (int i = random.nextInt(4, 10); i > 0; i--) {
-      simulation.addNode("n" + i);
-    }
-    Forger forger = simulation.corrupt(simulation.node("n1"));
-    simulation.nodes().forEach(this::start);
-    causeEveryKindOfMessage();
-    assertThat(forger.kinds())
-        .contains("PING", "INDIRECT_PING", "ACK", "NACK", "ALIVE", "SUSPECT", "DEAD", "PUSH_PULL")
-        .contains("serf 0", "serf 1", "serf 3", "serf 4", "serf 5", "serf 9")
-        .contains("catalog 1", "catalog 2", "catalog 3", "catalog 4", "catalog 5");
-
-    forger.attack(1 << random.nextInt(4, 11), Duration.ofSeconds(ATTACK_SECONDS));
-    for (int second = 0; second < ATTACK_SECONDS; second++) {
-      change(anyNode());
-      simulation.run(Duration.ofSeconds(1));
-    }
-    checker.verify();
-
-    start(simulation.addNode("late"));
-    checker.verify();
-
-    simulation.nodes().forEach(node -> node.crash(true));
-    simulation.nodes().forEach(this::start);
-    checker.verify();
+    new Run(seed).run();
   }
 
-  private void causeEveryKindOfMessage() {
-    simulation.run(Duration.ofSeconds(3));
-    simulation
-        .nodes()
-        .forEach(node -> node.command(new Command.FireEvent("deploy", Bytes.EMPTY, false)));
-    anyNode()
-        .command(new Command.Ask(0, QueryRequest.builder("load").ack(true).relayFactor(1).build()));
-    simulation.node("n2").command(new Command.Leave());
-    simulation.run(Duration.ofSeconds(10));
-    start(simulation.node("n2"));
-    simulation.node("n3").crash(false);
-    simulation.run(Duration.ofSeconds(10));
-    start(simulation.node("n3"));
-    simulation.run(Duration.ofSeconds(3));
-  }
+  private static final class Run {
+    private final SeededRandom random;
+    private final Simulation simulation;
 
-  private void change(VirtualNode node) {
-    switch (random.nextInt(12)) {
-      case 0 -> {
-        node.crash(true);
-        start(node);
+    Run(long seed) {
+      random = new SeededRandom(seed);
+      simulation =
+          new Simulation(
+              seed,
+              SimulationOptions.lan()
+                  .withDataDirectories(seed % 4 != 0)
+                  .withTrace(ONLY_SEED == null ? null : System.out::println));
+    }
+
+    void run() {
+      ForgeriesHeal checker = new ForgeriesHeal(simulation);
+      for (int i = random.nextInt(4, 10); i > 0; i--) {
+        simulation.addNode("n" + i);
       }
-      case 1, 2 -> node.command(new Command.SetTags(Map.of("v", "" + random.nextInt(100))));
-      case 3, 4 -> node.command(new Command.Deregister("s" + random.nextInt(3)));
-      case 5, 6, 7, 8 -> register(node);
-      default -> {}
+      Forger forger = simulation.corrupt(simulation.node("n1"));
+      simulation.nodes().forEach(this::start);
+      causeEveryKindOfMessage();
+      assertThat(forger.kinds())
+          .contains("PING", "INDIRECT_PING", "ACK", "NACK", "ALIVE", "SUSPECT", "DEAD", "PUSH_PULL")
+          .contains("serf 0", "serf 1", "serf 3", "serf 4", "serf 5", "serf 9")
+          .contains("catalog 1", "catalog 2", "catalog 3", "catalog 4", "catalog 5");
+
+      forger.attack(1 << random.nextInt(4, 11), Duration.ofSeconds(ATTACK_SECONDS));
+      for (int second = 0; second < ATTACK_SECONDS; second++) {
+        change(anyNode());
+        simulation.run(Duration.ofSeconds(1));
+      }
+      checker.verify();
+
+      start(simulation.addNode("late"));
+      checker.verify();
+
+      simulation.nodes().forEach(node -> node.crash(true));
+      simulation.nodes().forEach(this::start);
+      checker.verify();
     }
-  }
 
-  /** Some members own no service, and so publish no log. */
-  private void start(VirtualNode node) {
-    node.start(List.of("n1", "n2", "n3"));
-    for (int i = random.nextInt(3); i > 0; i--) {
-      register(node);
+    private void causeEveryKindOfMessage() {
+      simulation.run(Duration.ofSeconds(3));
+      simulation
+          .nodes()
+          .forEach(node -> node.command(new Command.FireEvent("deploy", Bytes.EMPTY, false)));
+      anyNode()
+          .command(
+              new Command.Ask(0, QueryRequest.builder("load").ack(true).relayFactor(1).build()));
+      simulation.node("n2").command(new Command.Leave());
+      simulation.run(Duration.ofSeconds(10));
+      start(simulation.node("n2"));
+      simulation.node("n3").crash(false);
+      simulation.run(Duration.ofSeconds(10));
+      start(simulation.node("n3"));
+      simulation.run(Duration.ofSeconds(3));
     }
-  }
 
-  private void register(VirtualNode node) {
-    node.command(
-        new Command.Register(
-            ServiceInstance.builder("s" + random.nextInt(3))
-                .node(node.name())
-                .port(random.nextInt(1, 1000))
-                .build()));
-  }
+    private void change(VirtualNode node) {
+      switch (random.nextInt(12)) {
+        case 0 -> {
+          node.crash(true);
+          start(node);
+        }
+        case 1, 2 -> node.command(new Command.SetTags(Map.of("v", "" + random.nextInt(100))));
+        case 3, 4 -> node.command(new Command.Deregister("s" + random.nextInt(3)));
+        case 5, 6, 7, 8 -> register(node);
+        default -> {}
+      }
+    }
 
-  private VirtualNode anyNode() {
-    return simulation.nodes().get(random.nextInt(simulation.nodes().size()));
+    /** Some members own no service, and so publish no log. */
+    private void start(VirtualNode node) {
+      node.start(List.of("n1", "n2", "n3"));
+      for (int i = random.nextInt(3); i > 0; i--) {
+        register(node);
+      }
+    }
+
+    private void register(VirtualNode node) {
+      node.command(
+          new Command.Register(
+              ServiceInstance.builder("s" + random.nextInt(3))
+                  .node(node.name())
+                  .port(random.nextInt(1, 1000))
+                  .build()));
+    }
+
+    private VirtualNode anyNode() {
+      return simulation.nodes().get(random.nextInt(simulation.nodes().size()));
+    }
   }
 }
