@@ -62,7 +62,6 @@
     <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>testkit</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -116,6 +116,7 @@ public final class FaultInjection implements Callable<Integer> {
     try {
       testbed.startClients(clients);
       watchForStalls(clients);
+      testbed.watchForStarvation(clients);
       settle();
       testbed.recordResources();
       enter(Phase.Kind.SETTLED);

@@ -7,6 +7,7 @@ import io.paceline.simulator.ConvergedStart;
 import io.paceline.simulator.Simulation;
 import io.paceline.simulator.SimulationOptions;
 import io.paceline.simulator.VirtualNode;
+import io.paceline.testing.ProcessorWait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.paceline.benchmarks.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.gossip.swim.SwimConfig;
+import io.paceline.testing.ProcessorWait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,9 @@ public final class Bounds {
   /** Until a member has declared a silent peer dead, or has noticed that it is cut off itself. */
   static final long DETECTION_MILLIS = 15_000;
 
+  /** Until a member and its peers see each other as alive again after an outage. */
+  static final long REJOIN_MILLIS = 10_000;
+
   /** Until a silent link between datacenters counts as down. */
   static final long LINK_SILENCE_MILLIS = 5_000;
 

@@ -9,7 +9,9 @@ import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
+import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Observer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -94,6 +96,18 @@ public final class GroundTruth {
   /** In the order of time. */
   List<Addressed> addresses(String host) {
     return addresses.getOrDefault(host, List.of());
+  }
+
+  /** The other members of a member's datacenter. */
+  List<String> peers(String host) {
+    List<Observer> all = facts(Watching.class).map(Watching::observer).toList();
+    List<String> own =
+        all.stream().filter(one -> one.host().equals(host)).map(Observer::datacenter).toList();
+    return all.stream()
+        .filter(one -> own.contains(one.datacenter()) && one.api() != Observer.Api.CONSUL)
+        .map(Observer::host)
+        .filter(other -> !other.equals(host))
+        .toList();
   }
 
   /** The outages of these hosts and of the whole machine, in the order of their starts. */

@@ -123,7 +123,7 @@ final class NoDeadInstance implements Guarantee {
       return switch (outage.kind()) {
         case PAUSED -> true;
         case DOWN, STARTING -> notice.needsProbe() && outage.host().equals(instance.owner());
-        case UNREACHABLE -> false;
+        case CUT_OFF, UNREACHABLE -> false;
       };
     }
   }

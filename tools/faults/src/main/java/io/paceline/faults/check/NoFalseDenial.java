@@ -16,7 +16,8 @@ import java.util.Map;
 /**
  * A service is not denied while it has an instance that is healthy, on a member that runs and is
  * connected. The state of the member that answers is no excuse: one that has just started, is cut
- * off or has lost a source must say that it does not know.
+ * off or has lost a source must say that it does not know. The one exception is a member that is
+ * cut off while it misses a peer already: it takes the loss of its last peer for a crash (ADR 70).
  */
 final class NoFalseDenial implements Guarantee {
   private record Key(String host, String service) {}
@@ -30,15 +31,38 @@ final class NoFalseDenial implements Guarantee {
   public Findings check(GroundTruth truth) {
     AnswerTally tally = new AnswerTally(truth);
     Map<Key, List<Span>> promises = new HashMap<>();
+    List<Outage> unwitnessed = cutsWithoutWitness(truth);
     tally
         .answers()
         .filter(answer -> answer.reply().kind() != Reply.Kind.NONE)
+        .filter(answer -> unwitnessed.stream().noneMatch(cut -> affects(cut, answer)))
         .forEach(
             answer -> {
               Key key = new Key(answer.observer().host(), answer.service());
               judge(answer, promises.computeIfAbsent(key, k -> promises(truth, k)), tally);
             });
     return tally.findings();
+  }
+
+  /** The cuts that began while another member of the same datacenter may have counted as dead. */
+  private static List<Outage> cutsWithoutWitness(GroundTruth truth) {
+    return truth
+        .facts(Outage.class)
+        .filter(cut -> cut.kind() == Outage.Kind.CUT_OFF)
+        .filter(
+            cut ->
+                truth.outages(truth.peers(cut.host()).toArray(String[]::new)).stream()
+                    .anyMatch(
+                        other ->
+                            other.atMillis() < cut.atMillis()
+                                && other.untilMillis() + Bounds.REJOIN_MILLIS > cut.atMillis()))
+        .toList();
+  }
+
+  private static boolean affects(Outage cut, Answered answer) {
+    return answer.observer().host().equals(cut.host())
+        && answer.untilMillis() >= cut.atMillis()
+        && answer.atMillis() < cut.untilMillis() + Bounds.REJOIN_MILLIS;
   }
 
   private static void judge(Answered answer, List<Span> promises, AnswerTally tally) {

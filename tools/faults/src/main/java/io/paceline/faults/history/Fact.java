@@ -47,7 +47,9 @@ public sealed interface Fact {
       STARTING,
       /** Its process did not run: it was stopped by a signal, or got no CPU time. */
       PAUSED,
-      /** Its peers may have been unable to reach it. */
+      /** All its packets were dropped. */
+      CUT_OFF,
+      /** Its peers may have been unable to reach it for another reason, such as a restart. */
       UNREACHABLE
     }
 

@@ -61,6 +61,12 @@ final class AgentDaemon implements MemberDaemon {
     return new HealthQuery(http).find(service);
   }
 
+  /** With an empty result: large ones would fill the cache of responses, which may keep 2 MiB. */
+  @Override
+  public void touch(String service) throws IOException {
+    http.get("/v1/health/service/" + service + "?tag=none");
+  }
+
   @Override
   public void register(Deployment deployment) throws IOException {
     String interval = Deployment.CHECK_INTERVAL.toSeconds() + "s";

@@ -12,6 +12,7 @@ import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Recorder;
 import io.paceline.faults.history.Recorder.OpenOutage;
 import io.paceline.testing.IsolatedHost;
+import io.paceline.testing.ProcessorWait;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class Machine {
   static final String DISK = "/run/disk";
   static final String DATA = DISK + "/data";
+
+  private static final double STARVED_SHARE = 0.75;
 
   private static final int CLONE_NEWNET = 0x40000000;
   private static final int O_CLOEXEC = 0x80000;
@@ -184,13 +187,13 @@ public final class Machine {
 
   /** Drops all its packets at the switch. Its interface stays up. */
   public void cutOff(Step meanwhile) throws IOException {
-    OpenOutage unreachable = recorder.begin(name, Outage.Kind.UNREACHABLE);
+    OpenOutage cut = recorder.begin(name, Outage.Kind.CUT_OFF);
     try {
       lan.disconnect(name);
       meanwhile.run();
       lan.connect(name);
     } finally {
-      unreachable.end();
+      cut.end();
     }
   }
 
@@ -225,9 +228,39 @@ public final class Machine {
     recorder.add(new Measured(recorder.nowMillis(), name, heapKib, count("task"), count("fd")));
   }
 
+  /**
+   * Records a pause if a thread of the daemon was mostly waiting for a processor in the meantime.
+   * Its peers may then declare it dead, although it still answers local queries.
+   */
+  void noticeStarvation(Step meanwhile) throws IOException {
+    OpenOutage starved = recorder.begin(name, Outage.Kind.PAUSED);
+    ProcessorWait wait;
+    try {
+      wait = new ProcessorWait(List.of(procFolder()));
+    } catch (IOException down) {
+      meanwhile.run();
+      return;
+    }
+    meanwhile.run();
+    try {
+      if (wait.share() > STARVED_SHARE) {
+        starved.end();
+      }
+    } catch (IOException down) {
+      // It has ended meanwhile, which is recorded as well.
+    }
+  }
+
+  private Path procFolder() throws IOException {
+    Process running = process;
+    if (running == null) {
+      throw new IOException(name + " is down");
+    }
+    return Path.of("/proc", Long.toString(running.pid()));
+  }
+
   private long count(String folder) throws IOException {
-    String pid = Long.toString(requireNonNull(process).pid());
-    try (Stream<Path> entries = Files.list(Path.of("/proc", pid, folder))) {
+    try (Stream<Path> entries = Files.list(procFolder().resolve(folder))) {
       return entries.count();
     }
   }

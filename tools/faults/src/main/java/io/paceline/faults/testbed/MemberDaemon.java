@@ -11,6 +11,11 @@ interface MemberDaemon extends Machine.Daemon, Registrar, Lookup {
   /** The API that {@link #find} uses. Every member serves DNS as well. */
   Observer.Api api();
 
+  /** Asks for a service only so that the member caches something about it. */
+  default void touch(String service) throws IOException {
+    find(service);
+  }
+
   /** The live heap, after a full collection. */
   long heapKib() throws IOException;
 

@@ -62,7 +62,7 @@ public final class MemberHost {
     String name = "preview-" + machine.name() + "-" + ++namesUsed;
     Deployment preview = new Deployment(name, 80, List.of(), false, BULKY_META);
     Retry.untilDone(name + " is registered", () -> daemon.register(preview));
-    Retry.untilDone(name + " is answered", () -> daemon.find(name));
+    Retry.untilDone(name + " is answered", () -> daemon.touch(name));
     Retry.untilDone(name + " is answered by DNS", () -> new LocalDns(machine).find(name));
     Retry.untilDone(name + " is deregistered", () -> daemon.deregister(preview));
   }

@@ -38,6 +38,9 @@ public final class Testbed implements AutoCloseable {
   private static final Duration RECONCILE_PAUSE = Duration.ofMillis(500);
   private static final Duration CHURN_PAUSE = Duration.ofSeconds(12);
 
+  /** Half of the shortest time in which a member is declared dead. */
+  private static final Duration STARVATION_WINDOW = Duration.ofSeconds(2);
+
   private final Path jar;
   private final Path directory;
   private final Recorder recorder;
@@ -199,6 +202,21 @@ public final class Testbed implements AutoCloseable {
     recorder.add(new Answered(startMillis, recorder.nowMillis(), observer, service, reply));
   }
 
+  /** Records the times in which a member gets too little CPU time. */
+  public void watchForStarvation(Background threads) {
+    for (MemberHost member : members()) {
+      Machine machine = member.machine();
+      threads.repeat(
+          machine.name(),
+          Duration.ZERO,
+          () -> machine.noticeStarvation(() -> threads.sleep(STARVATION_WINDOW)));
+    }
+  }
+
+  private List<MemberHost> members() {
+    return Stream.concat(paris.members().stream(), berlin.members().stream()).toList();
+  }
+
   /** Lets each machine replace one of its instances now and then. */
   public void startChurn(Background threads, SplittableRandom random) {
     for (Applications all : applications.values()) {
@@ -210,10 +228,8 @@ public final class Testbed implements AutoCloseable {
 
   /** Records the heap, threads and descriptors of each member. */
   public void recordResources() throws IOException {
-    for (GossipPool pool : List.of(paris, berlin)) {
-      for (MemberHost member : pool.members()) {
-        member.recordResources();
-      }
+    for (MemberHost member : members()) {
+      member.recordResources();
     }
   }
 

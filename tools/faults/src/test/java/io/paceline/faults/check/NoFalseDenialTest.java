@@ -12,7 +12,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.faults.history.Fact.Answered;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,9 +41,7 @@ class NoFalseDenialTest {
 
   @Test
   void a_member_that_has_restarted_is_cut_off_or_was_paused_must_not_deny() {
-    history
-        .outage(10, 20, "peer", Outage.Kind.DOWN)
-        .outage(30, 90, "peer", Outage.Kind.UNREACHABLE);
+    history.outage(10, 20, "peer", Outage.Kind.DOWN).outage(30, 90, "peer", Outage.Kind.CUT_OFF);
     history.outage(100, 120, "peer", Outage.Kind.PAUSED).answers(PEER, DENIED, 20, 80, 120);
 
     assertThat(history.violations(guarantee)).containsExactly(20, 80, 120);
@@ -53,6 +53,15 @@ class NoFalseDenialTest {
     history.outage(12, 15, "owner", Outage.Kind.DOWN).answers(PEER, DENIED, 9, 10, 49, 50);
 
     assertThat(history.violations(guarantee)).containsExactly(9, 50);
+  }
+
+  @Test
+  void a_member_that_is_cut_off_from_its_last_peer_may_deny() {
+    history.add(new Watching(0, new Observer("third", "paris", Observer.Api.DNS), List.of()));
+    history.outage(5, 10, "third", Outage.Kind.DOWN).outage(15, 30, "peer", Outage.Kind.CUT_OFF);
+    history.outage(50, 60, "peer", Outage.Kind.CUT_OFF).answers(PEER, DENIED, 25, 39, 40, 55);
+
+    assertThat(history.violations(guarantee)).containsExactly(40, 55);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.paceline.benchmarks.faults;
+package io.paceline.testing;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -12,7 +12,7 @@ import java.util.Map;
  * How long the threads of some processes were runnable without running, from Linux's {@code
  * schedstat}. The load average is too coarse for a trial of 15 seconds.
  */
-final class ProcessorWait {
+public final class ProcessorWait {
   private final List<Path> processes;
   private final long startNanos = System.nanoTime();
   private final Map<Path, Long> before;
@@ -22,13 +22,13 @@ final class ProcessorWait {
    *
    * @param processes their folders in {@code /proc}
    */
-  ProcessorWait(List<Path> processes) throws IOException {
+  public ProcessorWait(List<Path> processes) throws IOException {
     this.processes = processes;
     this.before = waitedNanos();
   }
 
   /** The share of the time since the start that the worst thread has waited. */
-  double share() throws IOException {
+  public double share() throws IOException {
     long worstNanos = 0;
     for (Map.Entry<Path, Long> thread : waitedNanos().entrySet()) {
       worstNanos =
