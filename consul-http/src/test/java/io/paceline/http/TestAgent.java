@@ -1,5 +1,7 @@
 package io.paceline.http;
 
+import static org.awaitility.Awaitility.await;
+
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.NodeEntry;
@@ -67,7 +69,10 @@ public final class TestAgent implements AutoCloseable {
     return node.catalog();
   }
 
-  /** Returns when this agent's catalog has all nodes of the peer's. */
+  /**
+   * Returns when this agent's catalog has all nodes of the peer's, and is current again. The nodes
+   * arrive first, and a list is refused until the join is complete.
+   */
   public void join(TestAgent peer) {
     Collection<NodeEntry> expected = peer.local.catalog().nodes();
     CompletableFuture<Void> known = new CompletableFuture<>();
@@ -82,6 +87,9 @@ public final class TestAgent implements AutoCloseable {
             ForkJoinPool.commonPool());
     node.join(List.of(PeerAddress.of(peer.node.localMember().address()).toString())).join();
     known.orTimeout(1, TimeUnit.MINUTES).join();
+    await()
+        .atMost(1, TimeUnit.MINUTES)
+        .until(() -> node.catalog().snapshot().freshness().isCurrent());
   }
 
   /** Single quotes in the body stand for double quotes. */

@@ -158,7 +158,7 @@ class AgentOptionsTest {
           --mdns-publish web          | need --mdns
           --mdns-proxy web            | need --mdns
           --mdns 127.0.0.1:5353       | --mdns takes no port
-          --mdns 10.0.0.1 --mdns-browse ipp | must look like _ipp._tcp
+          --mdns 10.0.0.1 --mdns-browse ipp | mDNS type (ipp) must be _NAME._tcp
           """)
   void usage_errors_name_the_option_and_the_value(String line, String reason) {
     assertThat(Agents.error(2, line)).contains(reason);
