@@ -18,6 +18,7 @@ public abstract class DnsStatistics {
         counters.malformed.sum(),
         counters.refused.sum(),
         counters.nxdomain.sum(),
+        counters.servfail.sum(),
         counters.truncated.sum(),
         counters.rateLimited.sum(),
         counters.forwarded.sum(),
@@ -54,6 +55,9 @@ public abstract class DnsStatistics {
 
   /** NXDOMAIN responses. */
   public abstract long nxdomain();
+
+  /** SERVFAIL responses to queries, except those relayed from a recursor. */
+  public abstract long servfail();
 
   /** Responses that were truncated to fit. */
   public abstract long truncated();

@@ -17,6 +17,7 @@ public final class DnsCounters {
   public final LongAdder malformed = new LongAdder();
   public final LongAdder refused = new LongAdder();
   public final LongAdder nxdomain = new LongAdder();
+  public final LongAdder servfail = new LongAdder();
   public final LongAdder truncated = new LongAdder();
   public final LongAdder rateLimited = new LongAdder();
   public final LongAdder forwarded = new LongAdder();
@@ -37,6 +38,7 @@ public final class DnsCounters {
       case Rcode.FORMERR -> malformed.increment();
       case Rcode.REFUSED -> refused.increment();
       case Rcode.NXDOMAIN -> nxdomain.increment();
+      case Rcode.SERVFAIL -> servfail.increment();
       default -> {}
     }
   }

@@ -216,6 +216,7 @@ public final class Agent implements AutoCloseable {
                 metrics.add(
                     Metric.of(
                         "paceline.http.faults", Map.of("kind", kind), Metric.Kind.COUNTER, count)));
+    paceline.dns().ifPresent(dns -> metrics.addAll(DnsMetrics.of(dns.statistics())));
     paceline.consul().ifPresent(consul -> addMetrics(consul, metrics));
     paceline.mdns().ifPresent(mdns -> addMetrics(mdns.status(), metrics));
     return metrics;

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.sidecar.cli.Agents;
 import io.paceline.testing.Interop;
+import io.paceline.testing.Ports;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
@@ -37,6 +40,20 @@ class AgentDnsTest {
   void option_adds_tags_and_meta_to_txt() throws Exception {
     assertThat(txtOfAgent("--dns-txt-tags-and-meta"))
         .endsWith("path=/cart", "tag.0=v2", "meta.owner=shop");
+  }
+
+  @Test
+  void a_servfail_shows_in_the_metrics() throws Exception {
+    try (Agent agent = Agents.start("n", "--join 127.0.0.1:" + Ports.free())) {
+      assertThat(query(agent, "web.service.consul.", Type.A).getRcode()).isEqualTo(Rcode.SERVFAIL);
+      URI metrics = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + "/metrics");
+      assertThat(metrics.toURL().openStream())
+          .asString(StandardCharsets.UTF_8)
+          .contains(
+              "paceline_dns_errors_total{node=\"n\",rcode=\"servfail\"} 1.0",
+              "paceline_dns_queries_total{node=\"n\",transport=\"udp\"} 1.0",
+              "paceline_dns_bugs_total{node=\"n\"} 0.0");
+    }
   }
 
   @Test
@@ -89,14 +106,17 @@ class AgentDnsTest {
   private static List<String> txtOfAgent(String options) throws Exception {
     try (Agent agent = Agents.start("n", options)) {
       register(agent, WEB);
-      var resolver = new SimpleResolver(agent.dnsAddress());
-      resolver.setTimeout(Duration.ofMinutes(1));
-      Name name = Name.fromString("_web._tcp.service.consul.");
-      Message response =
-          resolver.send(Message.newQuery(Record.newRecord(name, Type.TXT, DClass.IN)));
+      Message response = query(agent, "_web._tcp.service.consul.", Type.TXT);
       assertThat(response.getSection(Section.ANSWER)).hasSize(1);
       return ((TXTRecord) response.getSection(Section.ANSWER).get(0)).getStrings();
     }
+  }
+
+  private static Message query(Agent agent, String name, int type) throws IOException {
+    var resolver = new SimpleResolver(agent.dnsAddress());
+    resolver.setTimeout(Duration.ofMinutes(1));
+    return resolver.send(
+        Message.newQuery(Record.newRecord(Name.fromString(name), type, DClass.IN)));
   }
 
   private static void register(Agent agent, String json) throws Exception {
