@@ -18,10 +18,12 @@ import io.paceline.http.catalog.PrometheusTargetsApi;
 import io.paceline.http.changes.ChangesApi;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.cluster.ClusterApi;
+import io.paceline.http.cluster.ConsulMemberView;
 import io.paceline.http.cluster.CoordinateApi;
 import io.paceline.http.cluster.DatacentersApi;
 import io.paceline.http.cluster.KeyringApi;
 import io.paceline.http.cluster.MembersApi;
+import io.paceline.http.cluster.SelfApi;
 import io.paceline.http.events.EventApi;
 import io.paceline.http.health.HealthApi;
 import io.paceline.http.local.LocalAgent;
@@ -131,7 +133,7 @@ public final class HttpApi implements HttpHandler {
       return this;
     }
 
-    /** The version in {@code /v1/agent/self}. Default: that of this library. */
+    /** {@code PacelineVersion} in {@code /v1/agent/self}. Default: that of this library. */
     public Builder version(String value) {
       version = requireNonNull(value, "version");
       return this;
@@ -235,7 +237,9 @@ public final class HttpApi implements HttpHandler {
       }
       if (gossip.isPresent()) {
         GossipNode member = gossip.get();
-        new MembersApi(agent, member, version, clientAddress).addTo(routes);
+        ConsulMemberView members = new ConsulMemberView(agent, /* server= */ passThrough.isEmpty());
+        new SelfApi(agent, member, members, version, clientAddress).addTo(routes);
+        new MembersApi(agent, member, members).addTo(routes);
         new ClusterApi(member, datacenter).addTo(routes);
         new KeyringApi(member, datacenter).addTo(routes);
         new DatacentersApi(member, catalog).addTo(routes);

@@ -39,6 +39,7 @@ public final class ClusterApi {
   public void addTo(Router.Builder routes) {
     routes
         .write("/v1/agent/force-leave/", Right.OPERATE, this::forceLeave)
+        .get("/v1/paceline/members", Right.READ, this::members)
         .get("/v1/paceline/why/", Right.READ, this::why)
         .get("/v1/paceline/rtt/", Right.READ, this::rtt)
         .put("/v1/paceline/query/", Right.OPERATE, this::query)
@@ -50,6 +51,12 @@ public final class ClusterApi {
       throw new HttpProblem(500, "agent: No node found with name '" + call.rest() + "'");
     }
     return node.forceLeave(call.rest(), call.has("prune")).thenApply(left -> HttpReply.empty());
+  }
+
+  /** With the tags as they are gossiped; {@code /v1/agent/members} adds Consul's. */
+  private CompletionStage<HttpReply> members(HttpCall call) {
+    return CompletableFuture.completedStage(
+        HttpReply.json(call, node.members().stream().map(MemberJson::of).toList()));
   }
 
   /** Also returns the history of a member that has been reaped. */

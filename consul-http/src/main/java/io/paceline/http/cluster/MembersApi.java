@@ -1,9 +1,6 @@
 package io.paceline.http.cluster;
 
-import com.google.gson.annotations.SerializedName;
 import io.paceline.catalog.HostAndPort;
-import io.paceline.catalog.NodeEntry;
-import io.paceline.consul.json.RawJson;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.message.PeerAddress;
@@ -15,85 +12,31 @@ import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpProblem;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
-import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Consul's endpoints that show the local member and its peers, and the one that joins them. */
+/** Consul's endpoints that list the members, and the one that joins them. */
 public final class MembersApi {
   private final LocalAgent agent;
   private final GossipNode node;
-  private final String version;
-  private final InetAddress clientAddress;
+  private final ConsulMemberView view;
 
-  public MembersApi(LocalAgent agent, GossipNode node, String version, InetAddress clientAddress) {
+  public MembersApi(LocalAgent agent, GossipNode node, ConsulMemberView view) {
     this.agent = agent;
     this.node = node;
-    this.version = version;
-    this.clientAddress = clientAddress;
+    this.view = view;
   }
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/v1/agent/self", Right.READ, call -> CompletableFuture.completedStage(self(call)))
         .get("/v1/agent/members", Right.READ, this::members)
         .write("/v1/agent/join/", Right.OPERATE, this::join)
         .get(
             "/v1/status/leader", Right.READ, call -> CompletableFuture.completedStage(leader(call)))
         .get("/v1/status/peers", Right.READ, call -> CompletableFuture.completedStage(peers(call)));
-  }
-
-  private record Self(
-      Config config,
-      DebugConfig debugConfig,
-      RawJson coord,
-      MemberJson member,
-      Map<String, Map<String, String>> stats,
-      @SerializedName("xDS") RawJson xds,
-      Map<String, String> meta) {}
-
-  private record Config(
-      String datacenter,
-      String primaryDatacenter,
-      String nodeName,
-      @SerializedName("NodeID") String nodeId,
-      String revision,
-      boolean server,
-      String version,
-      String buildDate,
-      String bindAddr) {}
-
-  private record DebugConfig(
-      List<String> clientAddrs, @SerializedName("SerfAdvertiseAddrLAN") String serfAdvertiseAddr) {}
-
-  /** The agent calls itself a server, because like one it holds the whole catalog. */
-  private HttpReply self(HttpCall call) {
-    Member self = node.localMember();
-    MemberJson member = MemberJson.of(self);
-    String datacenter = agent.datacenter();
-    return HttpReply.json(
-        call,
-        new Self(
-            new Config(
-                datacenter,
-                datacenter,
-                self.name(),
-                "",
-                "",
-                true,
-                version,
-                "1970-01-01T00:00:01Z",
-                member.addr()),
-            new DebugConfig(List.of(clientAddress.getHostAddress()), "tcp://" + address(self)),
-            RawJson.NULL,
-            member,
-            Map.of("consul", Map.of("leader_addr", leader())),
-            RawJson.NULL,
-            agent.catalog().node(self.name()).map(NodeEntry::meta).orElse(self.tags())));
   }
 
   /** With {@code ?wan}, the gateways of all datacenters. */
@@ -102,7 +45,7 @@ public final class MembersApi {
     CompletionStage<Stream<MemberJson>> members =
         call.has("wan")
             ? node.wan().status().thenApply(wan -> wan.allGateways().stream().map(MemberJson::of))
-            : CompletableFuture.completedStage(node.members().stream().map(MemberJson::of));
+            : CompletableFuture.completedStage(node.members().stream().map(view::show));
     return members.thenApply(all -> HttpReply.json(call, all.filter(filter).toList()));
   }
 
@@ -131,10 +74,10 @@ public final class MembersApi {
    */
   private HttpReply leader(HttpCall call) {
     Datacenters.requireKnown(call, agent);
-    return HttpReply.json(call, leader());
+    return HttpReply.json(call, leader(agent, node));
   }
 
-  private String leader() {
+  static String leader(LocalAgent agent, GossipNode node) {
     return agent.catalog().sourceFreshness().isCurrent() ? address(node.localMember()) : "";
   }
 

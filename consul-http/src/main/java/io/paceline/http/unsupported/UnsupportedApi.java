@@ -21,6 +21,10 @@ public final class UnsupportedApi {
         routes,
         "Paceline has no WAN coordinates; /v1/paceline/datacenters has the round trips",
         "coordinate/datacenters");
+    routes.get(
+        "/v1/agent/metrics/stream",
+        Right.READ,
+        call -> missing("Paceline does not stream metrics: read /metrics"));
     refuse(routes, MESH, "connect/", "agent/connect/", "config", "config/", "discovery-chain/");
     refuse(routes, MESH, "catalog/gateway-services/", "peering/", "peerings", "exported-services");
   }

@@ -169,7 +169,7 @@ public final class Agent implements AutoCloseable {
             .clientAddress(checked.httpBind.getAddress())
             .checkTargets(options.security.checkTargets())
             .gossip(node)
-            .routes(new AgentProcessApi(AgentVersion.text(), this::reload, this::leave)::addTo)
+            .routes(new AgentProcessApi(this::reload, this::leave)::addTo)
             .routes(new MetricsApi(node, paceline.catalog(), this::otherMetrics)::addTo)
             .routes(owner::addTo)
             .routes(new MonitorApi()::addTo)

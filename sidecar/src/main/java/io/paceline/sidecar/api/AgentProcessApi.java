@@ -2,7 +2,6 @@ package io.paceline.sidecar.api;
 
 import com.google.gson.annotations.SerializedName;
 import io.paceline.http.access.Right;
-import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.Router;
 import java.util.LinkedHashMap;
@@ -15,7 +14,6 @@ import java.util.function.Supplier;
 
 /** The endpoints of {@code /v1/agent/} that describe, reload and end the agent's process. */
 public final class AgentProcessApi {
-  private final String version;
   private final Supplier<CompletableFuture<List<String>>> onReload;
   private final Supplier<CompletableFuture<Void>> onLeave;
 
@@ -26,10 +24,8 @@ public final class AgentProcessApi {
    * @param onLeave leaves the cluster and stops the agent; completes after the leave broadcast
    */
   public AgentProcessApi(
-      String version,
       Supplier<CompletableFuture<List<String>>> onReload,
       Supplier<CompletableFuture<Void>> onLeave) {
-    this.version = version;
     this.onReload = onReload;
     this.onLeave = onLeave;
   }
@@ -41,10 +37,6 @@ public final class AgentProcessApi {
             Right.OPERATE,
             call -> onLeave.get().thenApply(left -> HttpReply.empty()))
         .get(
-            "/v1/agent/version",
-            Right.READ,
-            call -> CompletableFuture.completedStage(version(call)))
-        .get(
             "/v1/agent/host",
             Right.READ,
             call -> CompletableFuture.completedStage(HttpReply.json(call, host())))
@@ -52,16 +44,6 @@ public final class AgentProcessApi {
             "/v1/agent/reload",
             Right.OPERATE,
             call -> onReload.get().thenApply(AgentProcessApi::reloaded));
-  }
-
-  private record Version(
-      @SerializedName("SHA") String sha,
-      String buildDate,
-      String humanVersion,
-      @SerializedName("FIPS") String fips) {}
-
-  private HttpReply version(HttpCall call) {
-    return HttpReply.json(call, new Version("", "1970-01-01T00:00:01Z", version, ""));
   }
 
   private record HostInfo(

@@ -22,7 +22,7 @@ final class MembersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
-    String json = agent.client().get("/v1/agent/members");
+    String json = agent.client().get("/v1/paceline/members");
     agent.print(json, MembersCommand::table);
     return ExitCode.OK.status();
   }

@@ -41,7 +41,7 @@ class ConsulCliIT {
         RunningAgent.start(directory, "a", "--http-tokens", tokens.toString())) {
       assertThat(run(agent, Path.of("/dev/null"), "catalog", "nodes").err())
           .contains("Permission denied");
-      assertThat(ok(agent, token, "members")).contains("a ", "alive");
+      assertThat(ok(agent, token, "members")).containsPattern("a .* alive +server +1.22.7 +dc1");
       assertThat(ok(agent, token, "catalog", "datacenters")).isEqualTo("dc1\n");
       ok(agent, token, "services", "register", definition.toString());
       ok(agent, token, "services", "register", "-name=db", "-port=5432");
@@ -53,6 +53,8 @@ class ConsulCliIT {
           .doesNotContain("a ");
       assertThat(ok(agent, token, "watch", "-type=service", "-service=web", "-passingonly=true"))
           .contains("\"web-ttl\"", "\"passing\"", "8080");
+      assertThat(ok(agent, token, "info")).contains("services = 2", "checks = 1", "members = 1");
+      debug(agent, token);
       maintenance(agent, token);
       ok(agent, token, "services", "deregister", "-id=db");
       assertThat(ok(agent, token, "catalog", "services")).isEqualTo("consul\nweb\n");
@@ -62,6 +64,20 @@ class ConsulCliIT {
       assertThat(agent.awaitEnd()).isZero();
       assertThat(agent.log()).doesNotContain("correct-horse");
     }
+  }
+
+  private void debug(RunningAgent agent, Path token) {
+    Path bundle = directory.resolve("debug");
+    ok(
+        agent,
+        token,
+        "debug",
+        "-capture=agent",
+        "-capture=host",
+        "-archive=false",
+        "-output=" + bundle);
+    assertThat(bundle.resolve("agent.json")).content().contains("PacelineVersion");
+    assertThat(bundle.resolve("host.json")).content().contains("kernelVersion");
   }
 
   private void maintenance(RunningAgent agent, Path token) {

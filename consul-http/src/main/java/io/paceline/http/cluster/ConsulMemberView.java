@@ -1,0 +1,53 @@
+package io.paceline.http.cluster;
+
+import io.paceline.catalog.NodeEntry;
+import io.paceline.catalog.snapshot.MemberNode;
+import io.paceline.gossip.cluster.Member;
+import io.paceline.http.local.LocalAgent;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Presents Paceline's members as Consul agents, with the tags from which Consul's clients read the
+ * type, version and datacenter (ADR 95). These tags are not gossiped. Thread-safe.
+ */
+public final class ConsulMemberView {
+  /** The version of Consul whose recorded responses the API is tested against. */
+  static final String VERSION = "1.22.7";
+
+  private final LocalAgent agent;
+  private final boolean server;
+
+  /**
+   * The members as one agent sees them.
+   *
+   * @param server whether the members hold the catalog themselves, without Consul's servers
+   */
+  public ConsulMemberView(LocalAgent agent, boolean server) {
+    this.agent = agent;
+    this.server = server;
+  }
+
+  boolean isServer() {
+    return server;
+  }
+
+  /** A member's own tags take precedence. A plain Serf member serves no API, and gets no tags. */
+  MemberJson show(Member member) {
+    if (!member.tags().containsKey(MemberNode.PROTOCOL_TAG)) {
+      return MemberJson.of(member);
+    }
+    String datacenter =
+        agent
+            .ownedNodes()
+            .node(member.name())
+            .map(NodeEntry::datacenter)
+            .orElse(agent.datacenter());
+    Map<String, String> tags = new TreeMap<>(member.tags());
+    tags.putIfAbsent("role", server ? "consul" : "node");
+    tags.putIfAbsent("dc", datacenter);
+    tags.putIfAbsent("build", VERSION + ":"); // VERSION:REVISION
+    tags.putIfAbsent("segment", "");
+    return MemberJson.of(member.toBuilder().tags(tags).build());
+  }
+}
