@@ -22,6 +22,9 @@ public enum RealProgram {
   SERF_OLD("serf", "0.9.4", "SERF_OLD_BIN"),
   CONSUL("consul", "1.14.11", "CONSUL_BIN"),
   CONSUL_TEMPLATE("consul-template", "0.41.1", "CONSUL_TEMPLATE_BIN"),
+  /** An open-source version; 1.7 and later are not. */
+  NOMAD("nomad", "1.6.3", "NOMAD_BIN"),
+  TRAEFIK("traefik", "3.7.1", "TRAEFIK_BIN"),
   /** A bare member of the library that serf is built on; the program is in {@code .ci}. */
   MEMBERLIST("memberlist", "0.5.2", "MEMBERLIST_BIN"),
   /** A folder: the applications of {@code .ci/frameworks}, built. */
