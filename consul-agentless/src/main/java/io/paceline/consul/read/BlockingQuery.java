@@ -52,6 +52,9 @@ final class BlockingQuery {
   private static final int IDLE_ANSWERS_MAX = 10;
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
+  /** An owner notices that its node is lost at the next renewal of its session, within 11 s. */
+  private static final long REFILL_NANOS = Duration.ofSeconds(20).toNanos();
+
   private final List<String> path;
   private final ReadConsistency consistency;
   private final Duration maxStale;
@@ -75,6 +78,7 @@ final class BlockingQuery {
   private long entriesIndex;
   private @Nullable LeaderContact contact; // null while there are no entries
   private @Nullable Kind failure;
+  private OptionalLong dataLostAt = OptionalLong.empty();
 
   /** The wait is that of a blocking request, shared with the other queries of the catalog. */
   BlockingQuery(
@@ -154,6 +158,9 @@ final class BlockingQuery {
     if (doubtful) {
       return false;
     }
+    if (confirmed && foundIndex < entriesIndex) { // the leader itself has gone back
+      dataLostAt = OptionalLong.of(nowNanos);
+    }
     // A server fills in the headers before it blocks, and again only after a change.
     long sampledAt = blocking && foundIndex == entriesIndex ? askedAt : nowNanos;
     observe(LeaderContact.of(requireNonNull(server), sampledAt, headers, consistency));
@@ -226,9 +233,13 @@ final class BlockingQuery {
 
   synchronized Freshness freshness(long nowNanos) {
     String reason = failure == Kind.DENIED ? DENIED.reason() : LeaderContact.NO_RESPONSE;
-    return contact == null
-        ? Freshness.unknown(reason)
-        : contact.freshness(nowNanos, maxStale, reason);
+    if (contact == null) {
+      return Freshness.unknown(reason);
+    }
+    Freshness freshness = contact.freshness(nowNanos, maxStale, reason);
+    return dataLostAt.isPresent() && nowNanos - dataLostAt.getAsLong() < REFILL_NANOS
+        ? freshness.and(Freshness.stale(dataLostAt.getAsLong(), "Consul has lost data"))
+        : freshness;
   }
 
   @Override

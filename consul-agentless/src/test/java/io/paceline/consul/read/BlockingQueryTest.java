@@ -135,6 +135,18 @@ final class BlockingQueryTest {
   }
 
   @Test
+  void catalog_that_has_lost_data_is_stale_until_the_owners_could_register_again()
+      throws ConsulException {
+    answer(index(42), ONE);
+    answer(index(7), List.of());
+    ask(A);
+    answer(index(7), List.of());
+    assertThat(freshness().reason()).isEqualTo("Consul has lost data");
+    clock.advance(Duration.ofSeconds(20));
+    assertThat(freshness().isCurrent()).isTrue();
+  }
+
+  @Test
   void index_of_one_server_is_never_shown_to_another() throws ConsulException {
     ask(A);
     answer(index(42), ONE);
