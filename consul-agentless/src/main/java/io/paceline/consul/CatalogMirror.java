@@ -1,6 +1,7 @@
 package io.paceline.consul;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.registry.ServiceRegistry;
@@ -147,7 +148,12 @@ public final class CatalogMirror implements AutoCloseable {
       keepCarried(wanted);
     }
     if (source != null) {
-      source.overlay(new OwnInstances(node, node.entries(wanted.values())));
+      String address =
+          snapshot
+              .node(cluster.localName())
+              .map(NodeEntry::address)
+              .orElse(registration.config().address());
+      source.overlay(new OwnInstances(node, address, node.entries(wanted.values())));
     }
     become(
         exported,

@@ -2,6 +2,7 @@ package io.paceline.consul.read;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.mapping.ServiceMeta;
@@ -16,11 +17,22 @@ import java.util.stream.Stream;
 /**
  * The instances that this process wants on its node in Consul. They update or hide Consul's copies,
  * which are a round trip behind. They add none, because Consul's ACLs may reject it (ADR 27).
+ *
+ * @param address of the node
  */
-public record OwnInstances(OwnNode node, NodeEntries wanted) {
+public record OwnInstances(OwnNode node, String address, NodeEntries wanted) {
+  /** A node of Consul's catalog as it will be after the pending writes. */
+  NodeEntry update(NodeEntry copy) {
+    return isOurs(copy) ? copy.toBuilder().address(address).build() : copy;
+  }
+
+  private boolean isOurs(NodeEntry copy) {
+    return node.isOurs(copy.id().orElse(""), copy.meta());
+  }
+
   /** An entry of Consul's catalog as it will be after the pending writes; empty if removed. */
   Optional<ServiceEntry> update(ServiceEntry copy) {
-    if (!node.isOurs(copy.node().id().orElse(""), copy.node().meta())) {
+    if (!isOurs(copy.node())) {
       return Optional.of(copy);
     }
     ServiceInstance local = wanted.services().get(copy.instance().id());
@@ -34,7 +46,8 @@ public record OwnInstances(OwnNode node, NodeEntries wanted) {
         .forEach(checks::add);
     node.nodeChecks(wanted).forEach(check -> checks.add(check.toReport()));
     node.checks(local).forEach(check -> checks.add(check.toReport()));
-    return Optional.of(ServiceEntry.of(describe(local, copy).checks(checks).build(), copy.node()));
+    return Optional.of(
+        ServiceEntry.of(describe(local, copy).checks(checks).build(), update(copy.node())));
   }
 
   /** In Consul the liveness is critical before the session exists, and after a false failure. */
@@ -57,7 +70,8 @@ public record OwnInstances(OwnNode node, NodeEntries wanted) {
   }
 
   private Stream<String> missingIn(OwnInstances other) {
-    boolean all = !wanted.nodeChecks().equals(other.wanted.nodeChecks());
+    boolean all =
+        !address.equals(other.address) || !wanted.nodeChecks().equals(other.wanted.nodeChecks());
     return wanted.services().values().stream()
         .filter(instance -> all || !instance.equals(other.wanted.services().get(instance.id())))
         .map(ServiceInstance::service);

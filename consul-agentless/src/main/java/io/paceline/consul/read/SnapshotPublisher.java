@@ -81,6 +81,9 @@ public final class SnapshotPublisher {
     Collection<String> changed =
         before == null || now == null ? services.keySet() : now.changedSince(before);
     changed.forEach(service -> showService(Names.lowerCase(service)));
+    if (before == null || now == null || !before.address().equals(now.address())) {
+      replaceNodes(shown);
+    }
     publish();
   }
 
@@ -129,7 +132,9 @@ public final class SnapshotPublisher {
         .map(NodeEntry::name)
         .filter(name -> !names.contains(name))
         .forEach(builder::removeNode);
-    nodes.forEach(builder::putNode);
+    for (NodeEntry node : nodes) {
+      builder.putNode(own == null ? node : own.update(node));
+    }
   }
 
   /** Only if something changed, or the mirror would wake itself indefinitely. */

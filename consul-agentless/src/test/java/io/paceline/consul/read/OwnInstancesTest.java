@@ -30,7 +30,7 @@ final class OwnInstancesTest {
             .id(node.id())
             .meta(Map.of("member", "a", "gossip", cluster))
             .build();
-    return new OwnInstances(node, node.entries(List.of(local)))
+    return new OwnInstances(node, "10.0.0.1", node.entries(List.of(local)))
         .update(ServiceEntry.of(inConsul, at))
         .orElseThrow()
         .instance();
@@ -47,6 +47,18 @@ final class OwnInstancesTest {
     assertThat(shown(WEB, withCriticalNodeCheck(node.livenessId())).health()).isEqualTo(PASSING);
     assertThat(shown(WEB, withCriticalNodeCheck("disk")).health()).isEqualTo(PASSING);
     assertThat(shown(withCriticalNodeCheck("disk"), WEB).health()).isEqualTo(CRITICAL);
+  }
+
+  @Test
+  void own_instance_has_the_new_address_before_consul_does() {
+    NodeEntry old =
+        NodeEntry.builder("paceline-a", "10.0.0.1", "dc1")
+            .id(node.id())
+            .meta(Map.of("member", "a", "gossip", ""))
+            .build();
+    OwnInstances moved = new OwnInstances(node, "10.0.0.2", node.entries(List.of(WEB)));
+    assertThat(moved.update(ServiceEntry.of(WEB, old)).orElseThrow().address())
+        .isEqualTo("10.0.0.2");
   }
 
   @Test
