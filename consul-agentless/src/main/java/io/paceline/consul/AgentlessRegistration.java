@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.consul.client.Cancellation;
@@ -59,6 +60,7 @@ public final class AgentlessRegistration implements AutoCloseable {
   private final List<Waiter> waiters = new ArrayList<>();
   private String address;
   private boolean changed;
+  private boolean recovered;
   private boolean closed;
   private State state = State.of(false, Optional.empty(), 0);
 
@@ -205,8 +207,15 @@ public final class AgentlessRegistration implements AutoCloseable {
     return state;
   }
 
+  private synchronized void onRecovery() {
+    recovered = true;
+    changed = true;
+    notifyAll();
+  }
+
   private void run() {
-    try {
+    Subscription recoveries = servers.onRecovery(this::onRecovery);
+    try (recoveries) {
       while (takeWanted()) {
         long now = servers.nanoTime();
         long next = loop.tick(now);
@@ -224,6 +233,10 @@ public final class AgentlessRegistration implements AutoCloseable {
     loop.want(wanted);
     tokens.forEach(loop::useToken);
     loop.wantAddress(address);
+    if (recovered) {
+      recovered = false;
+      loop.onRecovery(servers.nanoTime());
+    }
     return !closed;
   }
 

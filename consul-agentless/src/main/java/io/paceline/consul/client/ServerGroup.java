@@ -1,5 +1,6 @@
 package io.paceline.consul.client;
 
+import io.paceline.catalog.Subscription;
 import io.paceline.consul.config.ConsulAddress;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.status.ConsulException;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -40,6 +42,9 @@ public final class ServerGroup implements AutoCloseable {
   private final ConsulTransport transport;
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
+
+  private final AtomicBoolean outage = new AtomicBoolean();
+  private final List<Runnable> recoveryListeners = new CopyOnWriteArrayList<>();
 
   private final LongAdder requests = new LongAdder();
   private final Map<ConsulAddress, CircuitBreaker> breakers = new LinkedHashMap<>();
@@ -116,13 +121,40 @@ public final class ServerGroup implements AutoCloseable {
         throw refusal(server, request, response);
       }
       onSuccess(server);
+      if (!request.token().isPresent()
+          && response.headers().knownLeader().orElse(true)
+          && outage.getAndSet(false)) {
+        recoveryListeners.forEach(Runnable::run);
+      }
       return response;
     } catch (ConsulException e) {
       if (isServersFault(e)) {
         onFailure(server, e);
       }
+      if (!request.token().isPresent() && isOutage(e)) {
+        outage.set(true);
+      }
       throw e;
     }
+  }
+
+  /** Whether every write of this process would fail now, whatever it contains. */
+  private synchronized boolean isOutage(ConsulException e) {
+    long now = nanoTime.getAsLong();
+    String text = String.valueOf(e.getMessage());
+    return text.contains("No cluster leader")
+        || text.contains("ACL not found")
+        || (e.kind() == Kind.UNREACHABLE
+            && breakers.values().stream().noneMatch(breaker -> breaker.allows(now)));
+  }
+
+  /**
+   * Runs the listener when a request succeeds after an outage: of all servers, of the leader, or of
+   * this process's token. It must not block.
+   */
+  public Subscription onRecovery(Runnable listener) {
+    recoveryListeners.add(listener);
+    return () -> recoveryListeners.remove(listener);
   }
 
   /** Sends to this server only. The reader gets the response, whatever its status. */

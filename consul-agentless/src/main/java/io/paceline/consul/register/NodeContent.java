@@ -326,6 +326,12 @@ final class NodeContent {
     }
   }
 
+  /** Replaces the backoffs of the failed writes. */
+  void retryAt(long at) {
+    failures.replaceAll(
+        (action, last) -> new Failure(last.content(), last.reason(), last.backoff(), at));
+  }
+
   // Comparing.
 
   /** Reads the node, and compares it with what was written. */

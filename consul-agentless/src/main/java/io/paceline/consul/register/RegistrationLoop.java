@@ -117,6 +117,18 @@ public final class RegistrationLoop {
     }
   }
 
+  /**
+   * Ends all backoffs, and compares the node: readers trust the catalog again, which has missed
+   * changes or lost its data.
+   */
+  public void onRecovery(long nowNanos) {
+    long soon = nowNanos + spread(SPREAD_MAX_NANOS);
+    writeAt = earlier(writeAt, soon);
+    sessionAt = earlier(sessionAt, soon);
+    verifyAt = earlier(verifyAt, soon);
+    content.retryAt(soon);
+  }
+
   /** Runs the due tasks and returns the next deadline. */
   public long tick(long nowNanos) {
     renew(nowNanos);

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.FakeConsul;
 import io.paceline.consul.ManualClock;
+import io.paceline.consul.client.ConsulRequest;
 import io.paceline.consul.client.ConsulResponse;
+import io.paceline.consul.client.ServerGroup;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.status.ConsulException;
@@ -298,6 +301,28 @@ final class RegistrationLoopTest {
     assertThat(sent)
         .containsExactly(
             "/v1/catalog/register own", "/v1/catalog/deregister own", "/v1/catalog/deregister ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"403,ACL not found", "500,No cluster leader", "0,"})
+  void backoff_ends_when_another_request_of_the_process_succeeds(int status, String reason)
+      throws ConsulException {
+    ServerGroup servers = consul.servers(1);
+    loop = new RegistrationLoop(servers, CONFIG, clock.getAsLong());
+    want(service("a"));
+    run(Duration.ofSeconds(1));
+    consul.down = status == 0;
+    consul.refusal = request -> Optional.of(FakeConsul.error(status, reason));
+    want(service("b"));
+    run(Duration.ofSeconds(45));
+
+    consul.down = false;
+    consul.refusal = request -> Optional.empty();
+    Subscription recoveries = servers.onRecovery(() -> loop.onRecovery(clock.getAsLong()));
+    servers.call(ConsulRequest.get(Duration.ofSeconds(1), "health", "node", "_probe"));
+    recoveries.close();
+    run(Duration.ofMillis(50));
+    assertThat(consul.services(NODE)).containsExactly("b");
   }
 
   @Test
