@@ -5,7 +5,6 @@ import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
 import io.paceline.consul.mapping.NodeIdentity;
-import io.paceline.validation.Names;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -34,11 +33,11 @@ public record NodeEntries(
     // A check of the node would also apply to mirrored instances, which run on other hosts.
     boolean hostsOthers = instances.stream().anyMatch(MirroredInstances::isMirrored);
     Map<String, CheckReport> nodeChecks = new LinkedHashMap<>();
-    Map<String, Integer> uses = new TreeMap<>(Names.ORDER); // as in Consul
+    Map<String, Integer> uses = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Consul
     uses.put(livenessId, 1);
     uses.put(
         NodeIdentity.SERF_HEALTH, 1); // the servers remove its node if that is not in their pool
-    Set<String> reserved = new TreeSet<>(Names.ORDER);
+    Set<String> reserved = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     reserved.addAll(uses.keySet());
     for (ServiceInstance instance : instances) {
       for (CheckReport check : instance.checks()) {

@@ -9,7 +9,6 @@ import io.paceline.consul.json.RegisterJson;
 import io.paceline.consul.json.ServiceDefinitionJson;
 import io.paceline.consul.proxy.AclAuthorizer.Permission;
 import io.paceline.http.routing.HttpCall;
-import io.paceline.validation.Names;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -105,7 +104,8 @@ record RoutePermissions(ServiceRegistry registry) {
     ServiceInstance instance = definition.toInstance();
     return Stream.concat(
             Stream.of(instance),
-            registry.registrations().stream().filter(old -> Names.equal(old.id(), instance.id())))
+            registry.registrations().stream()
+                .filter(old -> old.id().equalsIgnoreCase(instance.id())))
         .map(service -> writeService(service.service()));
   }
 
