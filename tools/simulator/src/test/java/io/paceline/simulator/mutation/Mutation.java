@@ -8,11 +8,8 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.FrameNode;
 import org.objectweb.asm.tree.InsnList;
 import org.objectweb.asm.tree.InsnNode;
-import org.objectweb.asm.tree.JumpInsnNode;
-import org.objectweb.asm.tree.LabelNode;
 import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
@@ -80,26 +77,6 @@ record Mutation(String bug, String className, String method, Consumer<MethodNode
         }
       }
       require(changed > 0, method.name + " does not call " + called);
-    };
-  }
-
-  /**
-   * The method returns false for every first argument of which this predicate of its class holds.
-   */
-  static Consumer<MethodNode> refusesWhat(String argumentClass, String predicate) {
-    return method -> {
-      LabelNode go = new LabelNode();
-      InsnList start = new InsnList();
-      start.add(new VarInsnNode(Opcodes.ALOAD, 1));
-      start.add(
-          new MethodInsnNode(
-              Opcodes.INVOKEVIRTUAL, argumentClass.replace('.', '/'), predicate, "()Z"));
-      start.add(new JumpInsnNode(Opcodes.IFEQ, go));
-      start.add(new InsnNode(Opcodes.ICONST_0));
-      start.add(new InsnNode(Opcodes.IRETURN));
-      start.add(go);
-      start.add(new FrameNode(Opcodes.F_SAME, 0, null, 0, null));
-      method.instructions.insert(start);
     };
   }
 

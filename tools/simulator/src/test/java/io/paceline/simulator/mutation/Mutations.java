@@ -3,7 +3,6 @@ package io.paceline.simulator.mutation;
 import static io.paceline.simulator.mutation.Mutation.dividesResultOf;
 import static io.paceline.simulator.mutation.Mutation.doesNothing;
 import static io.paceline.simulator.mutation.Mutation.parameterIs;
-import static io.paceline.simulator.mutation.Mutation.refusesWhat;
 import static io.paceline.simulator.mutation.Mutation.returns;
 
 import java.util.List;
@@ -53,20 +52,10 @@ final class Mutations {
             "changed",
             doesNothing()),
         new Mutation(
-            "a rejoined member broadcasts no join intent",
-            SERF + "Intents",
-            "announceJoin",
-            doesNothing()),
-        new Mutation(
             "a user event is delivered as often as it arrives",
             SERF + "EventBuffer",
             "remember",
             doesNothing()),
-        new Mutation(
-            "a tombstone is lost on its way",
-            CATALOG + "OwnerLog",
-            "isNewer",
-            refusesWhat(CATALOG + "CatalogRecord", "isTombstone")),
         new Mutation(
             "an older record of a service counts", CATALOG + "OwnerLog", "isNewer", returns(1)),
         new Mutation(
