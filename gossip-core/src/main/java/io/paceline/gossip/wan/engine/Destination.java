@@ -145,7 +145,7 @@ final class Destination {
 
   /** A gateway that was restarted without seeds would remove the services of all its peers. */
   boolean isOnlyPart(PoolInfo claimant) {
-    return claimant.alone() && !route.pool().alone() && route.pool().members() > 1;
+    return claimant.alone() && !hasEnded() && !route.pool().alone() && route.pool().members() > 1;
   }
 
   /** Takes what a peer remembers, if that is clearly later; returns whether anything changed. */

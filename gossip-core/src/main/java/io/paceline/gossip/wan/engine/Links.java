@@ -116,8 +116,8 @@ final class Links {
       routes.onHello(hello.self());
     }
     if (!link.inPool && routes.isUnlinked(hello.self())) {
-      refuseUnlinked(
-          link, hello); // after the local hello, which tells the peer to forget this side
+      // The peer has had the local hello, which tells it to forget this side.
+      refuseUnlinked(link, hello);
     } else if (isObsolete(link, hello)) {
       close(link, null);
     } else if (!isWanted(link, hello)) {
@@ -279,7 +279,6 @@ final class Links {
       dialer.onClosed(link, failure);
     }
     if (state.gatewayLinks.remove(link) || link.dialled) {
-
       routes.reconsider(link);
       onTopologyChanged.run();
     }

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * each gateway announces its best routes, and ignores those that already pass through it.
  */
 final class Routes {
-
   private final WanState state;
   private final Exports exports;
   private final Runnable onChanged;

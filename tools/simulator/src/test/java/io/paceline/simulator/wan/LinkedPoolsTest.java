@@ -535,6 +535,20 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void the_first_member_that_returns_after_a_goodbye_is_the_whole_datacenter() {
+    pool(WEST, config -> config);
+    pool(EAST, joining(WEST));
+    List<WanMember> east = federation.members(EAST);
+    east.forEach(member -> federation.node(member).command(new Command.Leave()));
+    run(15);
+    assertLinked(WEST);
+
+    federation.start(east.get(0), List.of());
+    run(5);
+    assertLinked(WEST, EAST);
+  }
+
+  @Test
   void a_gateway_that_leaves_while_it_is_cut_off_from_its_pool_says_no_goodbye() {
     link();
     WanMember gateway = members(WEST, true).get(0);
