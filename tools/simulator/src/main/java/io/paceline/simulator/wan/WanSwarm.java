@@ -294,7 +294,7 @@ public final class WanSwarm implements SeedRun {
                   .id("i" + registrations++)
                   .node(node.name())
                   .build()));
-    } else if (random.nextBoolean()) {
+    } else if (random.nextBoolean() || node.index() % nodes == nodes - 1) { // a lasting instance
       node.command(new Command.Register(own.toBuilder().port(own.port() + 1).build()));
     } else {
       node.command(new Command.Deregister(own.id()));

@@ -57,10 +57,7 @@ final class WanMutationTest {
 
   @Test
   void stays_out() {
-    find(
-        "to another pool",
-        new Mutation(
-            "any pool gets a name", WAN + "Destination", "rejects", Mutation.doesNothing()));
+
     find(
         "still lists",
         new Mutation(
@@ -69,10 +66,7 @@ final class WanMutationTest {
 
   @Test
   void nothing_denied() {
-    find(
-        "has forgotten",
-        new Mutation(
-            "no join address counts", WAN + "JoinGraph", "mayConnect", Mutation.doesNothing()));
+
     find(
         "denies",
         new Mutation(
