@@ -132,12 +132,23 @@ final class Routes {
     choose(name, state.nowNanos - route.ageNanos());
     Destination destination = destination(name);
     boolean hadEnded = destination.hasEnded();
-    if (accepted && route.isWithdrawn() && destination.onWithdrawn(route)) {
+    boolean credible = accepted && (!route.ended() || mayEnd(link, destination));
+    if (credible && route.isWithdrawn() && destination.onWithdrawn(route)) {
       if (state.serving && !hadEnded && destination.hasEnded()) {
         state.out.info("datacenter " + name + " has left, or was unlinked");
       }
       onChanged.run();
     }
+  }
+
+  /** A peer that is being separated ends all datacenters on this side, which says nothing here. */
+  private boolean mayEnd(Link link, Destination destination) {
+    String peer = link.peer().datacenter();
+    if (link.inPool || peer.equals(destination.name())) {
+      return true;
+    }
+    boolean direct = destination.isReachable() && via(destination.route).isEmpty();
+    return !direct && joinGraph().mayConnect(state.pool.datacenter(), peer);
   }
 
   /**

@@ -4,7 +4,7 @@ import io.paceline.catalog.RemoteDatacenter;
 import java.util.List;
 
 /**
- * After the heal, a pool that was unlinked or shut down is not listed, and lists no datacenter
+ * After the heal, a pool that was unlinked or shut down is not listed, and reaches no datacenter
  * itself. No member ever shows the gateways of a second pool with a linked datacenter's name.
  */
 final class StaysOut implements WanChecker {
@@ -31,7 +31,7 @@ final class StaysOut implements WanChecker {
     for (WanMember member : federation.members()) {
       boolean inside = federation.linkedSites().contains(member.site);
       for (RemoteDatacenter remote : member.datacenters()) {
-        if (!inside || !linked.contains(remote.name())) {
+        if (inside ? !linked.contains(remote.name()) : remote.freshness().isCurrent()) {
           throw federation.broken(member, "still lists " + remote.name());
         }
       }

@@ -48,11 +48,7 @@ final class WanMutationTest {
   void equal_after_the_heal() {
     find(
         "after the heal",
-        new Mutation(
-            "all copies have the same digest",
-            WAN + "TopicContent",
-            "digest",
-            Mutation.doesNothing()));
+        new Mutation("no standby serves", WAN + "Standby", "isActive", Mutation.doesNothing()));
   }
 
   @Test

@@ -37,6 +37,12 @@ final class WanSwarmTest {
   }
 
   @Test
+  void a_datacenter_that_is_being_separated_makes_no_other_one_forgotten() {
+    SwarmReport report = run(1012);
+    assertThat(report.passed()).as(report.text()).isTrue();
+  }
+
+  @Test
   void a_seed_gives_the_same_run() {
     assertThat(run(1)).isEqualTo(run(1));
   }
