@@ -2,6 +2,7 @@ package io.paceline.http.proxy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.stream.Collectors.toSet;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -113,6 +114,10 @@ public final class ConsulAcls implements AutoCloseable {
       return handler.handle(call);
     }
     Set<Permission> needed = toWrite.apply(call);
+    // In Consul too, write access to a node allows removing all of its services.
+    if (vetted && needed.stream().noneMatch(RoutePermissions::isOfNode)) {
+      call.caller().restrictTo(needed.stream().map(Permission::segment).collect(toSet()));
+    }
     HttpCall later = given.map(secret -> withToken(call, secret)).orElse(call);
     return (vetted ? require(call, caller, needed) : Futures.DONE)
         .thenCompose(ok -> registers ? foresee(call, writer, needed) : Futures.DONE)

@@ -33,6 +33,10 @@ record RoutePermissions(ServiceRegistry registry) {
     return new Permission("node", name, "read");
   }
 
+  static boolean isOfNode(Permission permission) {
+    return permission.resource().equals("node");
+  }
+
   private static Permission writeService(String name) {
     return new Permission("service", name, "write");
   }

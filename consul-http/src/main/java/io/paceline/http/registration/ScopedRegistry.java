@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 
 /**
  * The registry as the client of one request may change it: only the services that its rights cover,
- * and a node only if they cover all. Handlers change the registry in no other way.
+ * and a node only if they cover all. Consul's ACLs may restrict it further. Handlers change the
+ * registry in no other way.
  *
  * <p>Each record is checked inside the change that writes it, so an ID cannot get another owner in
  * between. A refusal fails the whole change with 403.
@@ -36,11 +37,13 @@ public final class ScopedRegistry {
   private final ServiceRegistry registry;
   private final HttpCall call;
   private final Rights rights;
+  private final Optional<Set<String>> restriction;
 
   public ScopedRegistry(ServiceRegistry registry, HttpCall call) {
     this.registry = registry;
     this.call = call;
     this.rights = call.caller().identity().rights();
+    this.restriction = call.caller().restriction();
   }
 
   /** See {@link ServiceRegistry#change}. The audit log gets the records that it writes. */
@@ -76,14 +79,15 @@ public final class ScopedRegistry {
     return id.equals(RegisteredService.NODE) || NodeRecord.is(record);
   }
 
-  private boolean covers(String id, ServiceInstance record) {
-    return isNode(id, record) ? rights.coversAllServices() : rights.covers(record.service());
-  }
-
   private void requireCovered(String id, ServiceInstance record) {
-    if (!covers(id, record)) {
+    boolean node = isNode(id, record);
+    if (node ? !rights.coversAllServices() : !rights.covers(record.service())) {
+      throw call.refuse("lacks the right register:" + (node ? "*" : record.service()));
+    }
+    if (restriction.isPresent() && (node || !restriction.get().contains(record.service()))) {
       throw call.refuse(
-          "lacks the right register:" + (isNode(id, record) ? "*" : record.service()));
+          "has no Consul token that was checked for "
+              + (node ? "the node" : "service " + record.service()));
     }
   }
 
@@ -156,7 +160,7 @@ public final class ScopedRegistry {
       Optional<RegisteredService> before = admit(id);
       step.run();
       RegisteredService after = admit(id).orElseThrow();
-      if (!rights.coversAllServices()) {
+      if (!rights.coversAllServices() || restriction.isPresent()) {
         requireOwnIds(before.map(RegisteredService::instance), after.instance());
       }
     }

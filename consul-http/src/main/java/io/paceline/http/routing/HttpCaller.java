@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class HttpCaller {
   private final AuditLog audit;
   private @Nullable Runnable onDisconnect;
   private volatile @Nullable String change = ""; // null if the request has changed nothing
+  private volatile @Nullable Set<String> vettedServices; // null if there is no such restriction
 
   /**
    * The client of a request that a server has read.
@@ -48,6 +50,19 @@ public final class HttpCaller {
   /** The name of the client's token, and its rights at this agent. For any thread. */
   public Identity identity() {
     return identity;
+  }
+
+  /**
+   * Lets the request change only the services that Consul's ACLs were asked about, and no node.
+   * Another request may give an ID to another service before this one is applied. For any thread.
+   */
+  public void restrictTo(Set<String> services) {
+    vettedServices = Set.copyOf(services);
+  }
+
+  /** The services of {@link #restrictTo}; absent if only the rights apply. For any thread. */
+  public Optional<Set<String>> restriction() {
+    return Optional.ofNullable(vettedServices);
   }
 
   /** Names for the audit log what the request changes, if its path does not. For any thread. */

@@ -1,0 +1,96 @@
+package io.paceline.http.proxy;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.ServiceToken;
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.http.HttpApi;
+import io.paceline.http.TestAgent;
+import io.paceline.http.access.TestClient;
+import io.paceline.http.routing.HttpReply;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Requests that need no decision of a server. The agent's tests ask a real one. */
+class ConsulAclsTest {
+  private static final String SECRET = "5f1c0de5-3ec2-4e7a-9d55-0b6a7f3c1e42";
+
+  private final TestAgent agent = new TestAgent("a");
+  private final TestClient client = new TestClient("operate");
+  private final ConsulServers servers =
+      ConsulServers.of(ConsulConfig.builder("127.0.0.1:1").token(ConsulToken.of(SECRET)).build());
+  private final ConsulAcls acls =
+      new ConsulAcls(servers, ConsulToken.NONE, false, Optional.of("a"));
+  private final HttpApi api =
+      HttpApi.builder(agent.node.catalog(), agent.registry(), "a").acls(acls).build();
+
+  @AfterEach
+  void close() {
+    acls.close();
+    servers.close();
+    agent.close();
+  }
+
+  @Test
+  void a_caller_without_a_token_cannot_change_a_service_whose_registration_is_still_queued() {
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    var registered =
+        agent
+            .registry()
+            .change(
+                draft -> {
+                  gate.join();
+                  draft.register(ServiceInstance.builder("db").id("db-1").build(), List.of());
+                  return true;
+                });
+    List<CompletableFuture<HttpReply>> replies =
+        List.of(
+            put("service/maintenance/db-1?enable=true", ""),
+            put("check/register", "{'Name': 'c', 'ServiceID': 'db-1', 'TTL': '1h'}"),
+            put("service/deregister/db-1", ""));
+    gate.complete(null);
+    registered.join();
+
+    assertThat(replies).extracting(reply -> reply.join().status()).containsOnly(403);
+    assertThat(agent.registry().service("db-1").orElseThrow().instance().checks()).isEmpty();
+    assertThat(put("service/deregister/absent", "").join().status()).isEqualTo(404);
+  }
+
+  @Test
+  void the_token_of_a_service_is_kept_but_not_gossiped_audited_or_shown() {
+    String web = "{'Name': 'web', 'Check': {'TTL': '1h'}}";
+    assertThat(put("service/register?token=" + SECRET, web).join().status()).isEqualTo(200);
+
+    Optional<ServiceToken> kept = agent.registry().service("web").orElseThrow().token();
+    assertThat(kept.map(ServiceToken::secret)).contains(SECRET);
+    assertThat(kept.toString()).doesNotContain(SECRET);
+    assertThat(client.audited).singleElement().asString().doesNotContain(SECRET);
+    for (String path : List.of("services", "service/web", "checks", "health/service/id/web")) {
+      assertThat(agent.get("/v1/agent/" + path).body().utf8())
+          .contains("web")
+          .doesNotContain(SECRET);
+    }
+    try (TestAgent peer = new TestAgent("b")) {
+      peer.join(agent);
+      await()
+          .atMost(1, MINUTES)
+          .untilAsserted(
+              () ->
+                  assertThat(peer.get("/v1/health/service/web").body().utf8())
+                      .contains("service:web")
+                      .doesNotContain(SECRET));
+    }
+  }
+
+  private CompletableFuture<HttpReply> put(String path, String body) {
+    return api.handle(client.call("PUT", "/v1/agent/" + path, body)).toCompletableFuture();
+  }
+}
