@@ -14,6 +14,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the client of a request, and rejects by the headers what no route would accept. The
@@ -33,17 +36,25 @@ final class AccessGuard {
     this.anonymous = Identity.anonymous(security.anonymous());
   }
 
+  /**
+   * The client of a request.
+   *
+   * @param isCurrent whether its token still has the same name and rights
+   */
+  record Client(HttpCaller caller, BooleanSupplier isCurrent) {}
+
   /** A token that the server does not know may be Consul's, so it counts as none. */
-  HttpCaller caller(HttpRequest request, Map<String, List<String>> query, AuditLog audit) {
-    Identity identity = anonymous;
-    for (String secret : HttpCaller.tokens(request.headers()::get, query)) {
+  Client identify(HttpRequest request, Map<String, List<String>> query, AuditLog audit) {
+    Function<String, @Nullable String> headers = request.headers()::get;
+    for (String secret : HttpCaller.tokens(headers, query)) {
       Optional<Identity> known = security.tokens().apply(secret);
       if (known.isPresent()) {
-        identity = known.get();
-        break;
+        return new Client(
+            new HttpCaller(headers, HttpTokens::isOwn, known.get(), audit),
+            () -> security.tokens().apply(secret).equals(known));
       }
     }
-    return new HttpCaller(request.headers()::get, HttpTokens::isOwn, identity, audit);
+    return new Client(new HttpCaller(headers, HttpTokens::isOwn, anonymous, audit), () -> true);
   }
 
   /** The reason for rejection; absent if the request is admitted. */

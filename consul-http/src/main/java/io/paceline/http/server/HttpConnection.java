@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
+import io.paceline.concurrent.LoggedTask;
 import io.paceline.gossip.transport.Faults;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpCaller;
@@ -24,7 +25,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +45,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
 
   /** All that is kept of a request until its reply, which can take minutes. */
-  private record Pending(int bodyBytes, boolean keepAlive) {}
+  private record Pending(int bodyBytes, boolean keepAlive, BooleanSupplier tokenIsCurrent) {}
 
   private final HttpHandler handler;
   private final RequestReader reader;
@@ -143,7 +147,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         ctx.read(); // NIO notices a closed connection only while it reads
       }
     }
-    Pending asked = new Pending(RequestReader.heapBytes(next.call().body()), next.keepAlive());
+    Pending asked =
+        new Pending(
+            RequestReader.heapBytes(next.call().body()), next.keepAlive(), next.tokenIsCurrent());
     reply.whenComplete((made, failure) -> answered(ctx, made, failure, asked));
   }
 
@@ -164,7 +170,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     waiting = null;
     reader.release(asked.bodyBytes());
     if (reply.stream().isPresent()) {
-      stream(ctx, reply, reply.stream().get());
+      stream(ctx, reply, reply.stream().get(), asked);
     } else {
       write(ctx, reply, asked.keepAlive() && !closing);
     }
@@ -212,7 +218,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private void stream(ChannelHandlerContext ctx, HttpReply reply, HttpStream stream) {
+  private void stream(
+      ChannelHandlerContext ctx, HttpReply reply, HttpStream stream, Pending asked) {
     queue.clear();
     if (closing || !ctx.channel().isActive()) {
       stream.close();
@@ -223,7 +230,25 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       write(ctx, HttpReply.text(503, "too many open streams"), false);
     } else {
       streaming = StreamWriter.start(ctx, reply, stream);
+      closeWhenRevoked(ctx, asked.tokenIsCurrent());
     }
+  }
+
+  /** A stream has no end of its own, so it would outlive its token indefinitely. */
+  private void closeWhenRevoked(ChannelHandlerContext ctx, BooleanSupplier tokenIsCurrent) {
+    Runnable check =
+        () -> {
+          if (!tokenIsCurrent.getAsBoolean()) {
+            faults.count(
+                "stream closed: token revoked",
+                ctx.channel().remoteAddress(),
+                "its line was removed or changed");
+            ctx.close();
+          }
+        };
+    Future<?> checks =
+        ctx.executor().scheduleWithFixedDelay(LoggedTask.of(check), 1, 1, TimeUnit.SECONDS);
+    ctx.channel().closeFuture().addListener(closed -> checks.cancel(false));
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,13 @@ final class RequestReader {
    * @param call without its body if it was rejected
    * @param rejection why no handler is to see it
    * @param keepAlive whether the client may send another one
+   * @param tokenIsCurrent whether the client's token still has the same name and rights
    */
-  record Received(HttpCall call, Optional<Rejection> rejection, boolean keepAlive) {}
+  record Received(
+      HttpCall call,
+      Optional<Rejection> rejection,
+      boolean keepAlive,
+      BooleanSupplier tokenIsCurrent) {}
 
   /** A value of a parsed body, such as a tag, until the request is answered. */
   private static final int VALUE_HEAP_BYTES = 64;
@@ -53,6 +59,7 @@ final class RequestReader {
 
   private @Nullable HttpCall call; // without its body, while that is read
   private boolean keepAlive;
+  private BooleanSupplier tokenIsCurrent = () -> false;
   private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private int taken; // bytes of the budget, for all requests of this connection
 
@@ -105,7 +112,9 @@ final class RequestReader {
       QueryStringDecoder uri =
           new QueryStringDecoder(
               head.uri(), StandardCharsets.UTF_8, true, HttpLimits.QUERY_PARAMETERS_MAX);
-      caller = guard.caller(head, uri.parameters(), audit);
+      AccessGuard.Client sender = guard.identify(head, uri.parameters(), audit);
+      caller = sender.caller();
+      tokenIsCurrent = sender.isCurrent();
       call =
           HttpCall.of(head.method().name(), uri.path(), "", uri.parameters(), Bytes.EMPTY, caller);
     } catch (IllegalArgumentException e) {
@@ -146,7 +155,7 @@ final class RequestReader {
     }
     call = null;
     body = new ByteArrayOutputStream(0);
-    return new Received(begun.withBody(whole), Optional.empty(), keepAlive);
+    return new Received(begun.withBody(whole), Optional.empty(), keepAlive, tokenIsCurrent);
   }
 
   private Received reject(Rejection cause) {
@@ -155,7 +164,7 @@ final class RequestReader {
     body = new ByteArrayOutputStream(0);
     HttpCall seen = call == null ? UNREADABLE : call;
     call = null;
-    return new Received(seen, Optional.of(cause), false);
+    return new Received(seen, Optional.of(cause), false, tokenIsCurrent);
   }
 
   private static Rejection malformed(Throwable cause) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.transport.Faults;
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Rights;
 import io.paceline.http.routing.HttpReply;
 import io.paceline.http.routing.HttpStream;
 import java.io.BufferedReader;
@@ -22,10 +24,11 @@ import org.junit.jupiter.api.Test;
 /** Streaming responses over real loopback sockets. */
 class HttpStreamTest {
   private static final int WAIT_MILLIS_MAX = 20_000;
-  private static final String GET = "GET /x HTTP/1.1\r\nHost: localhost\r\n\r\n";
+  private static final String GET = "GET /x?token=s HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final HttpStream stream = new HttpStream(self -> closed.complete(null));
+  private volatile HttpTokens tokens = HttpTokens.of("s", Identity.ofToken("t", Rights.OPERATE));
   private HttpServer server;
 
   @BeforeEach
@@ -34,7 +37,7 @@ class HttpStreamTest {
         HttpServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             call -> CompletableFuture.completedStage(HttpReply.following("text/plain", stream)),
-            HttpSecurity.NONE,
+            HttpSecurity.NONE.withTokens(secret -> tokens.identify(secret)),
             new Faults(HttpServer.class));
   }
 
@@ -103,6 +106,17 @@ class HttpStreamTest {
       readUntil(in, "");
       server.close();
       assertThat(in.readLine()).isEqualTo("0");
+    }
+    await(closed);
+  }
+
+  @Test
+  void stream_is_closed_when_its_token_is_revoked() throws IOException {
+    try (Socket client = connect()) {
+      BufferedReader in = reader(client);
+      readUntil(in, "");
+      tokens = HttpTokens.NONE;
+      assertThat(in.readLine()).isNull();
     }
     await(closed);
   }
