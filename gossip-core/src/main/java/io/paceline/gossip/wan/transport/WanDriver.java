@@ -20,9 +20,6 @@ import io.paceline.gossip.wan.engine.WanEngine;
 import io.paceline.gossip.wan.engine.WanMemory;
 import io.paceline.gossip.wan.engine.WanOutbox;
 import io.paceline.gossip.wan.engine.WanStream;
-import io.paceline.gossip.wan.limits.WanLimits;
-import io.paceline.ratelimit.TokenBucket;
-import io.paceline.validation.DisplayText;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -195,9 +192,7 @@ public final class WanDriver implements Executor, AutoCloseable {
 
   private final class Output implements WanOutbox {
     private final Consumer<List<String>> store;
-
-    /** A remote gateway can cause events at will. The engine itself limits its warnings. */
-    private final TokenBucket lines = new TokenBucket(0.2, 2 * WanLimits.DATACENTERS);
+    private final WanEventLog events = new WanEventLog(line -> LOG.info("{}", line), faults);
 
     Output(Consumer<List<String>> store) {
       this.store = store;
@@ -215,11 +210,7 @@ public final class WanDriver implements Executor, AutoCloseable {
 
     @Override
     public void info(String text) {
-      if (!lines.tryTake(System.nanoTime())) {
-        faults.count("WAN event not logged: too many", "unknown", text);
-        return;
-      }
-      LOG.info("{}", DisplayText.excerpt(text));
+      events.log(System.nanoTime(), text);
     }
 
     @Override
