@@ -13,6 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +26,7 @@ import jdk.jfr.Recording;
 
 /**
  * {@code /debug/}: JVM diagnostics for images without the JDK's tools. Disabled by default, because
- * a histogram pauses the process and a recording exposes its environment. Thread-safe.
+ * a histogram pauses the process. Thread-safe.
  */
 public final class DiagnosticsApi {
   private static final int RECORDING_SECONDS_MAX = 300;
@@ -83,6 +84,14 @@ public final class DiagnosticsApi {
   private static final class FlightRecording {
     private static final long BYTES_MAX = 8 << 20; // the response is built in memory
 
+    /** The environment may hold Consul's token, and any command line may hold a password. */
+    private static final List<String> EVENTS_WITH_SECRETS =
+        List.of(
+            "jdk.InitialEnvironmentVariable",
+            "jdk.InitialSystemProperty",
+            "jdk.JVMInformation",
+            "jdk.SystemProcess");
+
     private final Recording recording;
 
     private FlightRecording(Recording recording) {
@@ -92,6 +101,7 @@ public final class DiagnosticsApi {
     static FlightRecording start() {
       try {
         Recording recording = new Recording(Configuration.getConfiguration("profile"));
+        EVENTS_WITH_SECRETS.forEach(recording::disable);
         recording.setMaxSize(BYTES_MAX);
         recording.start();
         return new FlightRecording(recording);

@@ -7,6 +7,8 @@ import io.paceline.http.access.Identity;
 import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
 import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -100,8 +102,11 @@ public final class OwnerToken implements AutoCloseable {
     }
     InetAddress bound = InetAddress.getByName(agent.address());
     InetAddress called = server.getAddress();
+    // Beside the wildcard of IPv4, another user can listen on the same port with IPv6.
+    boolean hasFamily = bound instanceof Inet6Address || called instanceof Inet4Address;
     return bound.equals(called)
         || (bound.isAnyLocalAddress()
+            && hasFamily
             && (called.isLoopbackAddress() || NetworkInterface.getByInetAddress(called) != null));
   }
 

@@ -119,6 +119,26 @@ class AgentTokensTest {
     }
   }
 
+  @Test
+  void the_default_rights_reach_neither_the_keys_nor_another_web_site() throws Exception {
+    try (Agent agent = Agents.start("a", "--http-anonymous operate")) {
+      assertThat(status(agent, "GET /v1/operator/keyring", "")).isEqualTo(403);
+      assertThat(status(agent, "PUT /v1/paceline/query/_serf_list-keys", "")).isEqualTo(400);
+
+      URI self = URI.create("http://127.0.0.1:" + agent.httpAddress().getPort() + "/v1/agent/self");
+      for (String method : List.of("GET", "OPTIONS")) {
+        HttpRequest fromPage =
+            HttpRequest.newBuilder(self)
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .header("Origin", "http://example.org")
+                .build();
+        HttpResponse<Void> response = HTTP.send(fromPage, HttpResponse.BodyHandlers.discarding());
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
+      }
+    }
+  }
+
   private Path tokens(String lines) throws IOException {
     return Secrets.write(directory.resolve("tokens"), lines);
   }

@@ -36,7 +36,11 @@ class PageApiTest {
     HttpReply page = get("/ui/");
     assertThat(page.body().utf8()).contains("<title>Paceline</title>");
     assertThat(page.headers().get("Content-Security-Policy"))
-        .contains("default-src 'none'", "frame-ancestors 'none'")
+        .contains(
+            "default-src 'none'",
+            "connect-src 'self'",
+            "frame-ancestors 'none'",
+            "trusted-types 'none'")
         .doesNotContain("unsafe");
   }
 

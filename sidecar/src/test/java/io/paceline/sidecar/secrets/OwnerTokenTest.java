@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,26 @@ class OwnerTokenTest {
       owner.publish(new InetSocketAddress(8500));
       assertThat(OwnerToken.read(file, AGENT)).isPresent();
       assertThat(OwnerToken.read(file, new InetSocketAddress("203.0.113.1", 8500))).isEmpty();
+
+      owner.publish(new InetSocketAddress("0.0.0.0", 8500));
+      assertThat(OwnerToken.read(file, AGENT)).isPresent();
+      InetAddress ipv6Loopback = InetAddress.getAllByName("::1")[0];
+      assertThat(OwnerToken.read(file, new InetSocketAddress(ipv6Loopback, 8500))).isEmpty();
+    }
+  }
+
+  @Test
+  void only_its_owner_can_read_the_file_and_it_ends_with_the_process() throws IOException {
+    String secret;
+    try (OwnerToken owner = new OwnerToken(Optional.of(directory))) {
+      Path file = owner.publish(AGENT);
+      assertThat(Files.getPosixFilePermissions(file))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+      secret = OwnerToken.read(file, AGENT).orElseThrow();
+    }
+    try (OwnerToken restarted = new OwnerToken(Optional.of(directory))) {
+      restarted.publish(AGENT);
+      assertThat(restarted.identify(secret)).isEmpty();
     }
   }
 
