@@ -93,6 +93,13 @@ final class AntiEntropy {
     return new Digest(localName, range, replicas.folds(range), asks);
   }
 
+  /** Asks a peer whose log is hidden here for the state of that log. */
+  void askOwner(CatalogPeer owner, OwnerLog hidden) {
+    remind(owner); // an owner that has restarted without services publishes only on such a claim
+    HashRange range = new HashRange(hidden.hash(), hidden.hash());
+    transmitter.send(owner, new Summary(localName, List.of(range), List.of()));
+  }
+
   /** Sends a peer the state of the local replica of its own log. */
   void remind(CatalogPeer peer) {
     OwnerLog log = replicas.log(peer.name());

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link BlockReceiver}: incoming changes
  *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
  *   <li>{@link CatchUp}: whether all logs have arrived
+ *   <li>{@link ReturnedOwners}: whether the kept log of a member that was down is current
  *   <li>{@link CatalogView}: what readers see
  * </ul>
  */
@@ -66,6 +67,7 @@ public final class CatalogProtocol {
   private final CatalogBroadcasts broadcasts;
   private final AntiEntropy antiEntropy;
   private final CatchUp catchUp;
+  private final ReturnedOwners returned;
   private final BlockReceiver blockReceiver;
   private final LogPublisher publication;
   private final DigestSchedule digests;
@@ -94,6 +96,7 @@ public final class CatalogProtocol {
     broadcasts = new CatalogBroadcasts(config, timers, replicas, peers, transmitter);
     antiEntropy = new AntiEntropy(config, localName, replicas, peers, refused, transmitter);
     catchUp = new CatchUp(localName, timers, peers, antiEntropy);
+    returned = new ReturnedOwners(timers, peers, replicas, view, antiEntropy);
 
     publication =
         new LogPublisher(
@@ -145,11 +148,14 @@ public final class CatalogProtocol {
       return;
     }
     peers.put(peer);
-    replicas.onUp(peer);
+    OwnerLog kept = replicas.onUp(peer);
+    if (kept != null) {
+      returned.onReturned(nowNanos, kept);
+    }
     if (!peer.isCapable()) {
       refused.forget(peer.name());
-    }
-    if (peer.isCapable()) {
+      returned.forget(peer.name());
+    } else {
       publication.onPeerAvailable(nowNanos);
       blockReceiver.onOwnerUp(nowNanos, peer.name());
       catchUp.onPeerAvailable(nowNanos);
@@ -168,6 +174,7 @@ public final class CatalogProtocol {
     peers.remove(name);
     replicas.onDown(nowNanos, name);
     refused.forget(name);
+    returned.forget(name);
   }
 
   /**
@@ -335,6 +342,7 @@ public final class CatalogProtocol {
   private void onMessage(long nowNanos, @Nullable PeerAddress from, CatalogMessage message) {
     if (message instanceof Blocks blocks) {
       blockReceiver.onBlocks(nowNanos, peers.capableAt(from), blocks);
+      returned.onBlocks(nowNanos, blocks.blocks());
       catchUp.onProgress(nowNanos);
       return;
     }
@@ -378,6 +386,7 @@ public final class CatalogProtocol {
     if (requested) {
       digests.expedite(nowNanos);
     }
+    returned.onSummary(nowNanos, summary, requested);
     catchUp.onSummary(nowNanos, summary, requested);
   }
 

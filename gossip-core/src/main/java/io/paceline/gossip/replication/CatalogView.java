@@ -48,7 +48,7 @@ final class CatalogView {
   void show(CatalogPeer peer, List<ServiceInstance> instances) {
     nodes.put(peer.node());
     external.onMember(peer.name());
-    incomplete.onMember(peer.name(), peer.node().meta());
+    incomplete.onTags(peer.name(), peer.isCapable() ? peer.node().meta() : Map.of());
     for (ServiceInstance instance : instances) {
       put(peer, instance);
     }
@@ -62,7 +62,7 @@ final class CatalogView {
     nodes.remove(name);
     hideServices(name, instances);
     external.onMember(name);
-    incomplete.onMember(name, Map.of());
+    incomplete.onTags(name, Map.of());
   }
 
   /** Hides the services of a member that stays visible. */
@@ -84,6 +84,16 @@ final class CatalogView {
     }
   }
 
+  /** The hidden instances of a member may be alive: their services are stale. */
+  void showUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
+    incomplete.onUnconfirmed(nowNanos, member, hidden);
+  }
+
+  /** Ends {@link #showUnconfirmed}. */
+  void endUnconfirmed(String member) {
+    incomplete.endUnconfirmed(member);
+  }
+
   /** How current the catalog is, apart from its limits. */
   void freshness(Freshness value) {
     replicated = value;
@@ -103,7 +113,9 @@ final class CatalogView {
   }
 
   private void showFreshness() {
-    builder.freshness(replicated.and(limited).and(members));
+    Freshness all = replicated.and(limited).and(members);
+    builder.freshness(all);
+    incomplete.onCatalog(all);
   }
 
   CatalogSnapshot snapshot() {

@@ -1,51 +1,103 @@
 package io.paceline.gossip.replication;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.validation.Names;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Makes a service unknown while a visible member announces that it may have more instances than it
- * has registered (ADR 81). The size limit of tags bounds what one member can announce.
+ * The services that may have more instances than the catalog shows, because of one member. A
+ * service is unknown while a member announces that its imports are incomplete (ADR 81), and stale
+ * while a member's log is hidden after its return ({@link ReturnedOwners}). The size limits of tags
+ * and logs bound the services of one member.
  */
 final class IncompleteServices {
+  /** The worse one first. */
+  private enum Kind {
+    ANNOUNCED,
+    UNCONFIRMED
+  }
+
+  private record Cause(Kind kind, String member) {
+    static final Comparator<Cause> ORDER =
+        Comparator.comparing(Cause::kind).thenComparing(Cause::member);
+  }
+
   private final SnapshotBuilder builder;
-  private final Map<String, List<String>> byMember = new TreeMap<>();
-  private final Map<String, SortedSet<String>> byService = new TreeMap<>();
+  private final Map<Cause, List<String>> byCause = new TreeMap<>(Cause.ORDER);
+  private final Map<String, NavigableMap<Cause, Freshness>> byService = new TreeMap<>();
+
+  private Freshness catalog = Freshness.CURRENT;
 
   IncompleteServices(SnapshotBuilder builder) {
     this.builder = builder;
   }
 
   /** A member is shown with these tags, or is hidden if there are none. */
-  void onMember(String member, Map<String, String> tags) {
-    String tag = tags.getOrDefault(CatalogProtocol.INCOMPLETE_TAG, "");
-    List<String> before = byMember.remove(member);
-    if (before != null) {
-      before.forEach(service -> update(service, members -> members.remove(member)));
-    }
-    if (!tag.isEmpty()) {
-      List<String> services = List.of(Names.lowerCase(tag).split(","));
-      byMember.put(member, services);
-      services.forEach(service -> update(service, members -> members.add(member)));
+  void onTags(String member, Map<String, String> tags) {
+    Cause cause = new Cause(Kind.ANNOUNCED, member);
+    remove(cause);
+    String tag = tags.get(CatalogProtocol.INCOMPLETE_TAG);
+    if (tag != null) {
+      add(
+          cause,
+          Stream.of(tag.split(",")).filter(Names::isValid),
+          Freshness.unknown("the imports of " + member + " are incomplete"));
     }
   }
 
-  private void update(String service, Consumer<SortedSet<String>> change) {
-    SortedSet<String> members = byService.computeIfAbsent(service, name -> new TreeSet<>());
-    change.accept(members);
-    if (members.isEmpty()) {
-      byService.remove(service);
-      builder.resetFreshness(service);
-    } else {
-      builder.freshness(
-          service, Freshness.unknown("the imports of " + members.first() + " are incomplete"));
+  void onUnconfirmed(long nowNanos, String member, List<ServiceInstance> hidden) {
+    add(
+        new Cause(Kind.UNCONFIRMED, member),
+        hidden.stream().map(ServiceInstance::service),
+        Freshness.stale(nowNanos, "loading the services of " + member + ", which has returned"));
+  }
+
+  void endUnconfirmed(String member) {
+    remove(new Cause(Kind.UNCONFIRMED, member));
+  }
+
+  /** No service is fresher than the whole catalog. */
+  void onCatalog(Freshness value) {
+    if (!value.equals(catalog)) {
+      catalog = value;
+      byService.forEach(this::show);
     }
+  }
+
+  private void add(Cause cause, Stream<String> names, Freshness freshness) {
+    List<String> services = names.map(Names::lowerCase).distinct().toList();
+    byCause.put(cause, services);
+    for (String service : services) {
+      var causes = byService.computeIfAbsent(service, name -> new TreeMap<>(Cause.ORDER));
+      causes.put(cause, freshness);
+      show(service, causes);
+    }
+  }
+
+  private void remove(Cause cause) {
+    for (String service : requireNonNullElse(byCause.remove(cause), List.<String>of())) {
+      NavigableMap<Cause, Freshness> causes = requireNonNull(byService.get(service));
+      causes.remove(cause);
+      if (causes.isEmpty()) {
+        byService.remove(service);
+        builder.resetFreshness(service);
+      } else {
+        show(service, causes);
+      }
+    }
+  }
+
+  private void show(String service, NavigableMap<Cause, Freshness> causes) {
+    builder.freshness(service, causes.firstEntry().getValue().and(catalog));
   }
 }

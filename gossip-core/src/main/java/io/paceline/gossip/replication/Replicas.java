@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * All logs of the cluster that this node holds. Those of capable owners that are alive or suspect
  * are <em>shown</em>: they take part in digests and are visible. Those of dead or left owners are
- * kept for a while, hidden and read-only.
+ * kept for a while, hidden and read-only. If the owner returns, {@link ReturnedOwners} decides when
+ * its log is shown again.
  */
 final class Replicas {
   /** The result of merging a block. */
@@ -122,7 +123,6 @@ final class Replicas {
   }
 
   private void add(OwnerLog log) {
-
     logs.put(log.owner(), log);
     show(log);
   }
@@ -133,38 +133,42 @@ final class Replicas {
     }
   }
 
-  /** Whether it was shown. */
-  private boolean hide(OwnerLog log) {
-    boolean wasShown = shown.remove(RingKey.of(log)) != null;
-    if (wasShown) {
+  private void hide(OwnerLog log) {
+    if (shown.remove(RingKey.of(log)) != null) {
       folds.remove(log);
     }
-    return wasShown;
   }
 
   // Membership changes.
 
-  void onUp(CatalogPeer peer) {
+  /** Returns the peer's log if it was kept while the peer was down. It stays hidden. */
+  @Nullable OwnerLog onUp(CatalogPeer peer) {
     OwnerLog log = logs.get(peer.name());
-    List<ServiceInstance> instances = log == null ? List.of() : log.instances();
-    view.show(peer, peer.isCapable() ? instances : List.of());
-    if (log == null) {
-      return;
-    }
-    downSince.remove(peer.name());
-    if (peer.isCapable()) {
-      show(log);
-    } else { // its place was taken by a program without a catalog
-      view.hideServices(peer.name(), instances);
+    List<ServiceInstance> visible = visibleInstances(log);
+    view.show(peer, peer.isCapable() ? visible : List.of());
+    if (log != null && !peer.isCapable()) { // its place was taken by a program without a catalog
+      view.hideServices(peer.name(), visible);
       forget(log);
     }
+    return downSince.remove(peer.name()) == null ? null : log;
+  }
+
+  /** Shows the log of an owner that has returned. */
+  void onConfirmed(OwnerLog log) {
+    show(log);
+    log.instances().forEach(instance -> view.change(log.owner(), null, instance));
+  }
+
+  private List<ServiceInstance> visibleInstances(@Nullable OwnerLog log) {
+    return log != null && isShown(log) ? log.instances() : List.of();
   }
 
   void onDown(long nowNanos, String name) {
     OwnerLog log = logs.get(name);
-    view.hide(name, log == null ? List.of() : log.instances());
-    if (log != null && hide(log)) {
-      downSince.put(name, nowNanos);
+    view.hide(name, visibleInstances(log));
+    if (log != null) {
+      hide(log);
+      downSince.putIfAbsent(name, nowNanos);
     }
     if (downSince.size() > CatalogLimits.LOGS_DOWN) {
       forgetLongestDown();
@@ -240,7 +244,12 @@ final class Replicas {
   private OwnerLog newLog(LogBlock block) {
     String owner = block.owner();
     OwnerLog log = new OwnerLog(owner, new LogId(-1, 0)); // precedes every generation
-    log.listener((before, after) -> view.change(owner, before, after));
+    log.listener(
+        (before, after) -> {
+          if (isShown(log)) {
+            view.change(owner, before, after);
+          }
+        });
     add(log);
     heapBytes += log.heapBytes();
     return log;

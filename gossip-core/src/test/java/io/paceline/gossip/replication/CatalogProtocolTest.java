@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class CatalogProtocolTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration SETTLED = Duration.ofSeconds(30);
+  private static final Duration ROUND_TRIP = Duration.ofMillis(5);
 
   private final VirtualCatalogs cluster = new VirtualCatalogs(7);
 
@@ -94,6 +95,7 @@ class CatalogProtocolTest {
     assertThat(node("n2").shown()).isEmpty();
     assertThat(node("n2").snapshot().node("n1")).isEmpty();
     cluster.notifyUp(node("n2"), node("n1"), false);
+    cluster.runFor(ROUND_TRIP);
     assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
     assertThat(node("n2").snapshot().node("n1")).isPresent();
   }
@@ -126,6 +128,7 @@ class CatalogProtocolTest {
     cluster.inject(node("n2"), node("n1").address, CatalogCodec.encode(answer));
     assertThat(node("n2").catalog.counters().count(CatalogCounter.UNKNOWN_OWNER)).isEqualTo(1);
     cluster.notifyUp(node("n2"), node("n1"), false);
+    cluster.runFor(ROUND_TRIP);
     assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
   }
 
@@ -191,6 +194,7 @@ class CatalogProtocolTest {
     cluster.runFor(SETTLED);
     node("n2").catalog.onMemberDown(cluster.now, "n1");
     cluster.notifyUp(node("n2"), node("n1"), false);
+    cluster.runFor(ROUND_TRIP);
     assertThat(node("n2").shown()).containsExactly("web/n1/w1:80");
   }
 

@@ -1,0 +1,153 @@
+package io.paceline.gossip.replication;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.gossip.replication.CatalogMessage.Completeness;
+import io.paceline.gossip.replication.CatalogMessage.LogState;
+import io.paceline.gossip.replication.CatalogMessage.Summary;
+import io.paceline.gossip.swim.DeadlineQueue;
+import io.paceline.gossip.swim.DeadlineQueue.Timer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members that are up again after they were dead or had left, until their kept logs are known
+ * to be current. Any instance in such a log may have ended meanwhile, or may still run. So the log
+ * stays hidden, and its services are stale (ADR 70).
+ *
+ * <p>A log is shown when it has reached a state that its owner has reported since the return. The
+ * report of a peer with a complete catalog counts too. It confirms many logs at once after a
+ * partition, and those of owners that only other members can reach.
+ */
+final class ReturnedOwners {
+  private static final int OWNERS_PER_ROUND = 16;
+
+  /** An owner drops requests until it knows this member, so the first retries come soon. */
+  private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final class Unconfirmed {
+    final OwnerLog log;
+    @Nullable LogState reported;
+
+    Unconfirmed(OwnerLog log) {
+      this.log = log;
+    }
+  }
+
+  private final DeadlineQueue timers;
+  private final PeerTable peers;
+  private final Replicas replicas;
+  private final CatalogView view;
+  private final AntiEntropy antiEntropy;
+
+  /** In the order in which they are asked next. */
+  private final Map<String, Unconfirmed> byOwner = new LinkedHashMap<>();
+
+  private @Nullable Timer round;
+  private long retryNanos;
+
+  ReturnedOwners(
+      DeadlineQueue timers,
+      PeerTable peers,
+      Replicas replicas,
+      CatalogView view,
+      AntiEntropy antiEntropy) {
+    this.timers = timers;
+    this.peers = peers;
+    this.replicas = replicas;
+    this.view = view;
+    this.antiEntropy = antiEntropy;
+  }
+
+  void onReturned(long nowNanos, OwnerLog kept) {
+    byOwner.put(kept.owner(), new Unconfirmed(kept));
+    view.showUnconfirmed(nowNanos, kept.owner(), kept.instances());
+    if (byOwner.size() <= OWNERS_PER_ROUND) {
+      askOwner(kept);
+    }
+    if (byOwner.size() == 1) {
+      retryNanos = FIRST_RETRY_NANOS;
+      retryAt(nowNanos + retryNanos);
+    }
+  }
+
+  /** The member's log is shown, or the member is down or has no catalog. */
+  void forget(String owner) {
+    if (byOwner.remove(owner) != null) {
+      view.endUnconfirmed(owner);
+    }
+  }
+
+  /**
+   * A summary has arrived.
+   *
+   * @param requested whether logs were requested because of it
+   */
+  void onSummary(long nowNanos, Summary summary, boolean requested) {
+    boolean complete = summary.completeness() == Completeness.COMPLETE;
+    boolean reports = false;
+    for (LogState state : summary.logs()) {
+      Unconfirmed pending = byOwner.get(state.owner());
+      if (pending != null && (complete || state.owner().equals(summary.sender()))) {
+        reports = true;
+        pending.reported = state;
+        showIfCurrent(nowNanos, pending);
+      }
+    }
+    if (reports && requested && complete) {
+      retryAt(nowNanos + RETRY_NANOS); // an earlier request would transfer many logs twice
+    }
+  }
+
+  /** These blocks have been merged or rejected. */
+  void onBlocks(long nowNanos, List<LogBlock> blocks) {
+    for (LogBlock block : blocks) {
+      Unconfirmed pending = byOwner.get(block.owner());
+      if (pending != null) {
+        showIfCurrent(nowNanos, pending);
+      }
+    }
+  }
+
+  private void showIfCurrent(long nowNanos, Unconfirmed pending) {
+    LogState reported = pending.reported;
+    // An owner that reports an earlier generation has restarted, and is about to raise its epoch.
+    if (reported != null
+        && !pending.log.logId().isAfter(reported.logId())
+        && !antiEntropy.wants(nowNanos, reported)) {
+      replicas.onConfirmed(pending.log);
+      forget(reported.owner());
+    }
+  }
+
+  private void retry(long nowNanos) {
+    round = null;
+    if (byOwner.isEmpty()) {
+      return;
+    }
+    peers.randomOne().ifPresent(peer -> antiEntropy.compareWith(peer, true));
+    for (Unconfirmed pending : byOwner.values().stream().limit(OWNERS_PER_ROUND).toList()) {
+      askOwner(pending.log);
+      byOwner.remove(pending.log.owner());
+      byOwner.put(pending.log.owner(), pending);
+    }
+    retryNanos = Math.min(2 * retryNanos, RETRY_NANOS);
+    retryAt(nowNanos + retryNanos);
+  }
+
+  private void askOwner(OwnerLog log) {
+    antiEntropy.askOwner(requireNonNull(peers.capable(log.owner())), log);
+  }
+
+  private void retryAt(long atNanos) {
+    if (round != null) {
+      round.cancel();
+    }
+    round = timers.at(atNanos, this::retry);
+  }
+}

@@ -1,0 +1,127 @@
+package io.paceline.gossip.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceView;
+import io.paceline.gossip.replication.VirtualCatalogs.Node;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class ReturnedOwnersTest {
+  private static final Duration SETTLED = Duration.ofSeconds(20);
+  private static final Duration ROUND_TRIPS = Duration.ofMillis(20);
+
+  private final VirtualCatalogs cluster = new VirtualCatalogs(1);
+  private final Node owner;
+  private final Node reader;
+
+  ReturnedOwnersTest() {
+    cluster.startMany(3);
+    owner = cluster.node("n1");
+    reader = cluster.node("n2");
+    owner.register("web", "w1");
+    owner.register("db", "d1");
+    cluster.runFor(SETTLED);
+  }
+
+  @Test
+  void old_instances_are_neither_shown_nor_denied_until_the_current_log_has_arrived() {
+    cluster.notifyDown("n1");
+    cluster.loss = 1;
+    owner.deregister("w1");
+    cluster.runFor(SETTLED);
+    cluster.announce(owner);
+    cluster.runFor(SETTLED);
+    assertThat(reader.shown()).isEmpty();
+    assertThat(view("web").freshness().isStale()).isTrue();
+    assertThat(view("db").freshness().isStale()).isTrue();
+    assertThat(view("other").isAbsent()).isTrue();
+
+    cluster.loss = 0;
+    cluster.runUntil(all -> view("db").freshness().isCurrent(), Duration.ofSeconds(2));
+    assertThat(reader.shown()).containsExactly("db/n1/d1:80");
+    assertThat(view("web").isAbsent()).isTrue();
+  }
+
+  @Test
+  void an_unchanged_log_is_confirmed_by_its_owner() {
+    cluster.notifyDown("n1");
+    cluster.announce(owner);
+    cluster.runFor(ROUND_TRIPS);
+    assertThat(reader.shown()).containsExactly("db/n1/d1:80", "web/n1/w1:80");
+    assertThat(view("web").freshness()).isEqualTo(Freshness.CURRENT);
+  }
+
+  @Test
+  void an_owner_that_returns_without_services_ends_the_wait() {
+    cluster.kill(owner);
+    cluster.notifyDown("n1");
+    cluster.announce(cluster.start("n1", 0));
+    cluster.runUntil(all -> view("web").isAbsent(), Duration.ofSeconds(2));
+    assertThat(reader.shown()).isEmpty();
+  }
+
+  @Test
+  void a_peer_with_a_complete_catalog_confirms_the_log_of_an_owner_that_does_not_respond() {
+    reader.catalog.onMemberDown(cluster.now, "n1");
+    owner.catalog.onMemberDown(cluster.now, "n2"); // it drops the reader's requests
+    owner.deregister("w1");
+    cluster.runFor(SETTLED);
+    cluster.notifyUp(reader, owner, false);
+    cluster.runUntil(all -> view("web").isAbsent(), SETTLED);
+    assertThat(reader.shown()).containsExactly("db/n1/d1:80");
+  }
+
+  @Test
+  void a_peer_that_is_behind_itself_confirms_nothing() {
+    cluster.kill(owner);
+    reader.catalog.onMemberDown(cluster.now, "n1");
+    cluster.node("n3").catalog.knowsMembers(false);
+    cluster.notifyUp(reader, owner, false);
+    cluster.runFor(SETTLED);
+    assertThat(reader.shown()).isEmpty();
+  }
+
+  @Test
+  void a_restart_before_the_owner_is_declared_dead_leaves_no_gap() {
+    ServiceView before = view("web");
+    cluster.kill(owner);
+    cluster.notifyUp(reader, owner, true);
+    Node again = cluster.start("n1", 1);
+    again.register("web", "w1");
+    cluster.announce(again);
+    cluster.runUntil(
+        all -> {
+          assertThat(view("web").entries()).isEqualTo(before.entries());
+          assertThat(view("web").freshness()).isEqualTo(Freshness.CURRENT);
+          return view("db").isAbsent();
+        },
+        SETTLED);
+  }
+
+  @Test
+  void an_owner_that_dies_again_is_denied_and_its_log_expires() {
+    cluster.kill(owner);
+    cluster.notifyDown("n1");
+    cluster.notifyUp(reader, owner, false);
+    cluster.notifyDown("n1");
+    assertThat(view("web").isAbsent()).isTrue();
+    cluster.runFor(VirtualCatalogs.CONFIG.downKeep().plus(SETTLED));
+    assertThat(reader.records()).isZero();
+  }
+
+  @Test
+  void a_service_is_never_fresher_than_its_catalog() {
+    cluster.notifyDown("n1");
+    cluster.notifyUp(reader, owner, false);
+    reader.catalog.freshness(Freshness.unknown("joining"));
+    assertThat(view("web").freshness().isUnknown()).isTrue();
+    reader.catalog.freshness(Freshness.CURRENT);
+    assertThat(view("web").freshness().isStale()).isTrue();
+  }
+
+  private ServiceView view(String service) {
+    return reader.snapshot().service(service);
+  }
+}
