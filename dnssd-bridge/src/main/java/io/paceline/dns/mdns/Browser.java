@@ -53,10 +53,16 @@ final class Browser implements AutoCloseable {
   static final long FIRST_RESPONSES_MILLIS = 3_000;
 
   /**
+   * After this time without its link, a node is no longer a source, as if it had failed. Otherwise
+   * one unplugged member would keep its types unknown in the whole cluster.
+   */
+  static final long DOWN_MILLIS_MAX = 120_000;
+
+  /**
    * The result of a scan.
    *
-   * @param complete whether the link is up and has had time to respond, and the limit is not
-   *     reached
+   * @param complete whether the link has had time to respond or has been down for long, and the
+   *     limit is not reached
    * @param beyondLimit the instances that exceed {@link #INSTANCES_MAX}
    */
   record Scan(
@@ -85,6 +91,7 @@ final class Browser implements AutoCloseable {
   private Map<String, Resolved> resolved = Map.of();
   private long completeAt = MdnsResponder.NEVER;
   private boolean complete;
+  private long lastUp;
   private long unicastUntil = Long.MIN_VALUE;
 
   /**
@@ -178,8 +185,12 @@ final class Browser implements AutoCloseable {
   private void follow(long now, List<LinkAddress> link) {
     if (link.isEmpty()) {
       completeAt = MdnsResponder.NEVER;
-      complete = false;
-    } else if (completeAt == MdnsResponder.NEVER || !link.equals(subnets)) {
+      complete = now - lastUp >= DOWN_MILLIS_MAX;
+      return;
+    }
+    lastUp = now;
+    if (completeAt == MdnsResponder.NEVER || !link.equals(subnets)) {
+      complete &= completeAt != MdnsResponder.NEVER; // a new address alone loses nothing
       completeAt = now + FIRST_RESPONSES_MILLIS;
       subnets = link;
       schedule.restart();

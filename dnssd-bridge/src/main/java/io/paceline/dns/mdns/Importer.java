@@ -168,6 +168,10 @@ final class Importer {
         });
     droppedIds = ids;
     status = new Status(List.copyOf(imports().keySet()), dropped);
+    announce(missing);
+  }
+
+  private void announce(Set<String> missing) {
     if (!missing.equals(incomplete)) {
       try {
         incompleteListener.accept(missing);
@@ -180,8 +184,12 @@ final class Importer {
     }
   }
 
-  /** Deregisters the imports, including those whose registration is still under way. */
+  /**
+   * Deregisters the imports, including those whose registration is still under way. The node may go
+   * on running, so no service stays incomplete.
+   */
   void close() {
+    changes = changes.whenComplete((done, failure) -> announce(Set.of()));
     var unused =
         registry.change(
             draft -> {

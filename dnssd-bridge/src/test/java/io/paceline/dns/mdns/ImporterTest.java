@@ -80,6 +80,14 @@ class ImporterTest {
   }
 
   @Test
+  void a_closed_importer_leaves_no_service_incomplete() {
+    Importer importer = importer();
+    importer.reconcile(0, scan(false));
+    importer.close();
+    assertThat(incomplete).containsExactly(Set.of("ipp"), Set.of());
+  }
+
+  @Test
   void an_import_that_was_deregistered_returns() {
     Importer importer = importer();
     reconcileUntil(importer, 0, scan(true, A), () -> assertThat(registered()).hasSize(1));
