@@ -3,6 +3,7 @@ package io.paceline.gossip.engine;
 import io.paceline.catalog.Freshness;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.gossip.serf.SerfProtocol;
+import io.paceline.gossip.swim.SwimProtocol;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class CatalogFreshness {
   private static final String ISOLATED = "this member has lost contact with most of its peers";
   private static final String STOPPED = "this member has left or stopped";
 
+  private final SwimProtocol swim;
   private final SerfProtocol serf;
   private final CatalogProtocol catalog;
   private final ClusterSearch search;
@@ -33,7 +35,12 @@ public final class CatalogFreshness {
   private @Nullable Long staleSinceNanos;
 
   CatalogFreshness(
-      SerfProtocol serf, CatalogProtocol catalog, SeedJoiner seeds, IsolationDetector isolation) {
+      SwimProtocol swim,
+      SerfProtocol serf,
+      CatalogProtocol catalog,
+      SeedJoiner seeds,
+      IsolationDetector isolation) {
+    this.swim = swim;
     this.serf = serf;
     this.catalog = catalog;
     this.search = new ClusterSearch(seeds);
@@ -72,7 +79,7 @@ public final class CatalogFreshness {
     int peersUp = Math.max(0, serf.membersUp() - 1);
     boolean wasIsolated = isolation.isolatedSinceNanos() != null;
     isolation.judge(nowNanos, peersUp);
-    search.judge(nowNanos, peersUp);
+    search.judge(nowNanos, peersUp, swim.isVerifying());
     Long isolatedSince = isolation.isolatedSinceNanos();
     boolean isolated = isolatedSince != null;
     if ((wasIsolated && !isolated) || nowNanos - lastInputNanos >= PAUSE.toNanos()) {

@@ -49,8 +49,10 @@ final class ClusterSearch {
    * Renews the verdict at the end of an input.
    *
    * @param peersUp how many peers are alive or suspect
+   * @param verifying whether names wait for their first ack. The first peers to respond may be Serf
+   *     agents, which would make an empty catalog look complete
    */
-  void judge(long nowNanos, int peersUp) {
+  void judge(long nowNanos, int peersUp, boolean verifying) {
     if (!searching) {
       return;
     }
@@ -62,6 +64,6 @@ final class ClusterSearch {
         (peersUp > 0 && seeds.leadToPeer(nowNanos))
             || (rememberedPeers > 0 && 2 * peersUp >= rememberedPeers);
     boolean awaitsMore = awaitsSeed || rememberedPeers > 0 || seeds.isTrying();
-    searching = !found && awaitsMore && nowNanos - sinceNanos < PATIENCE.toNanos();
+    searching = (!found || verifying) && awaitsMore && nowNanos - sinceNanos < PATIENCE.toNanos();
   }
 }

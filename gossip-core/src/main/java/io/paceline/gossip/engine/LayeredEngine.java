@@ -121,7 +121,7 @@ public final class LayeredEngine implements GossipEngine {
             config.name(), config.catalog(), swim.timers(), random, new CatalogOutput());
     seeds = new SeedJoiner(serf, swim, random, out);
     rejoiner = new Rejoiner(serf, swim, random);
-    freshness = new CatalogFreshness(serf, catalog, seeds, isolation);
+    freshness = new CatalogFreshness(swim, serf, catalog, seeds, isolation);
   }
 
   // ---- inputs ----

@@ -255,6 +255,11 @@ public final class SwimProtocol implements SwimView {
     return pushPulls.isAnyOpen() || membership.isVerifying();
   }
 
+  /** Whether a name waits for the ack that makes it a member. */
+  public boolean isVerifying() {
+    return membership.isVerifying();
+  }
+
   @Override
   public void leave(long nowNanos) {
     local.leave(nowNanos);

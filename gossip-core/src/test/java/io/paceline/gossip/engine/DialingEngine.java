@@ -1,6 +1,7 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.catalog.Freshness;
 import io.paceline.gossip.message.Message;
 import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Ping;
@@ -124,6 +125,16 @@ final class DialingEngine implements Outbox {
   void shows(PeerAddress address, String name, String other, PeerAddress otherAddress) {
     up.put(address, name);
     shown.put(address, List.of(node(name, address), node(other, otherAddress)));
+  }
+
+  /** The process there opens a push/pull, with the members that it shows. */
+  void pushesFrom(PeerAddress address) {
+    PushPull state = new PushPull(true, shown.getOrDefault(address, List.of()), Bytes.EMPTY);
+    engine.onStream(nowNanos, new StreamId(false, laters++), state);
+  }
+
+  Freshness freshness() {
+    return engine.catalog().freshness();
   }
 
   /** The process there ends, and its host with it. */
