@@ -38,6 +38,7 @@ public interface ServiceCatalog {
    * Completes when the first complete catalog has arrived, that is, when {@link
    * CatalogSnapshot#sourceFreshness()} is no longer unknown. It does not complete while no source
    * is reachable, so wait for it with a time limit. Cancelling it ends the wait and nothing else.
+   * It fails with an {@link IllegalStateException} if the catalog is closed before that.
    */
   default CompletableFuture<Void> ready() {
     CompletableFuture<Void> ready = new CompletableFuture<>();

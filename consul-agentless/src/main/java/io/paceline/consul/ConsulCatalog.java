@@ -59,6 +59,11 @@ public final class ConsulCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Void> ready() {
+    return publisher.watches().ready();
+  }
+
+  @Override
   public CompletableFuture<Void> load(String service) {
     return followers.load(service);
   }

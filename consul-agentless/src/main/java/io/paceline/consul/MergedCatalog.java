@@ -184,6 +184,11 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Void> ready() {
+    return watches.ready();
+  }
+
+  @Override
   public CompletableFuture<Void> load(String service) {
     CompletableFuture<Void> theirs = consul.load(service);
     if (!snapshot().service(service).freshness().isUnknown()) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,21 @@ final class GossipNodeTest {
     assertThat(first.join(List.of(seedOf(first))).join()).isZero();
     assertThat(nodes.start(config("other").seeds(seedOf(gone))).catalog().ready()).isNotDone();
     assertThat(nodes.start(config("without")).catalog().ready()).isDone();
+  }
+
+  @Test
+  void waiting_for_the_first_catalog_fails_when_the_node_closes() throws Exception {
+    GossipNode gone = nodes.start(config("gone"));
+    gone.shutdown();
+    GossipNode node = nodes.start(config("node").seeds(seedOf(gone)));
+    var before = node.catalog().ready();
+    node.shutdown();
+    for (var ready : List.of(before, node.catalog().ready())) {
+      assertThat(ready)
+          .failsWithin(PATIENCE)
+          .withThrowableOfType(ExecutionException.class)
+          .withCauseInstanceOf(IllegalStateException.class);
+    }
   }
 
   @Test

@@ -59,6 +59,11 @@ public final class MemberServiceCatalog implements ServiceCatalog {
   }
 
   @Override
+  public CompletableFuture<Void> ready() {
+    return node.catalog().ready();
+  }
+
+  @Override
   public CompletableFuture<Void> load(String service) {
     return node.catalog().load(service);
   }

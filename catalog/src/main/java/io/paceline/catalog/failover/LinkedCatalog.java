@@ -82,6 +82,11 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Void> ready() {
+    return local.ready();
+  }
+
+  @Override
   public CompletableFuture<Void> load(String service) {
     CompletableFuture<Void> here = local.load(service);
     if (here.isDone()) {

@@ -10,7 +10,9 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.concurrent.CoalescedTask;
+import io.paceline.concurrent.SharedThreads;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -30,12 +32,34 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
   private final Set<SnapshotWatch> wholeWatches = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<Void>> awaitingReady = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
   private volatile CatalogSnapshot current = new SnapshotBuilder().snapshot();
 
   /** The last published snapshot; initially an empty catalog with version 0. */
   @Override
   public CatalogSnapshot snapshot() {
     return current;
+  }
+
+  @Override
+  @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
+  public CompletableFuture<Void> ready() {
+    CompletableFuture<Void> ready = ServiceCatalog.super.ready();
+    awaitingReady.add(ready); // before the check, so that a concurrent close finds it
+    var unused = ready.whenComplete((done, failure) -> awaitingReady.remove(ready));
+    if (closed) {
+      endWait(ready);
+    }
+    return ready;
+  }
+
+  private void endWait(CompletableFuture<Void> ready) {
+    if (current.sourceFreshness().isUnknown()) {
+      SharedThreads.fail(ready, new IllegalStateException("the catalog is closed"));
+    } else {
+      SharedThreads.complete(ready, null);
+    }
   }
 
   /** Makes a snapshot the current one and wakes the watches whose service differs. */
@@ -77,9 +101,11 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
     return watch;
   }
 
-  /** Closes every watch. */
+  /** Closes every watch, and ends every wait for {@link #ready}. */
   @Override
   public void close() {
+    closed = true;
+    awaitingReady.forEach(this::endWait);
     wholeWatches.forEach(SnapshotWatch::close);
     watches.forEach(Watch::close);
   }

@@ -78,6 +78,11 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Void> ready() {
+    return linked.ready();
+  }
+
+  @Override
   public CompletableFuture<Void> load(String service) {
     CompletableFuture<Void> remote = linked.load(service);
     CompletableFuture<Void> here = loadLocal(service);
