@@ -77,23 +77,26 @@ final class BrowsingZone implements Zone {
     if (SentHostRecords.isFree(lookup.labels())) {
       NameRecords sent = SentHostRecords.find(lookup.name(), lookup.index());
       if (sent != null || lookup.index().hasHostBelow(lookup.name())) {
-        return sent == null ? NameRecords.NONE : sent;
+        lookup.read().add(lookup.catalog().sourceFreshness());
+        return sent == null ? lookup.withoutRecords(true) : sent;
       }
     }
     ConsulName name = ConsulName.parse(lookup.labels());
-    if (name == null) {
-      return null;
-    }
-    if (!hosts.isDatacenter(name.datacenter(), lookup.index())) {
-      lookup.dependOnSources();
-      return null;
+    if (name == null || !hosts.isDatacenter(name.datacenter(), lookup.index())) {
+      return missingHost(lookup);
     }
     return switch (name.kind()) {
       case NODE -> hosts.node(name, lookup);
       case ADDRESS -> hosts.address(name, lookup);
       case DATACENTER -> NameRecords.NONE;
-      case SERVICE, SERVICE_IMPLIED, QUERY -> null;
+      case SERVICE, SERVICE_IMPLIED, QUERY -> missingHost(lookup);
     };
+  }
+
+  /** An update at any member may have used the name. */
+  private static @Nullable NameRecords missingHost(Lookup lookup) {
+    lookup.dependOnSources();
+    return null;
   }
 
   /** Below {@code _dns-sd._udp}: all types (section 9), and the domains to use (section 11). */

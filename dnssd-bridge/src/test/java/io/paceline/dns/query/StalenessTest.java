@@ -98,6 +98,8 @@ class StalenessTest {
     "_v2._sub._web._tcp.dnssd.consul, PTR, NXDOMAIN 0",
     "no._web._tcp.dnssd.consul, SRV, NXDOMAIN 0",
     "no.node.dc1.dnssd.consul, A, NXDOMAIN 0",
+    "printer.floor1.dnssd.consul, A, NXDOMAIN 0",
+    "printer.service.dnssd.consul, A, NXDOMAIN 0",
     "n1.node.paris.dnssd.consul, A, NXDOMAIN 0"
   })
   void only_a_current_catalog_denies_a_name(String name, String type, String denial) {
