@@ -1,5 +1,6 @@
 package io.paceline.consul.register;
 
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.consul.client.Backoff;
 import io.paceline.consul.config.ConsulToken;
@@ -8,6 +9,7 @@ import io.paceline.consul.json.CheckJson;
 import io.paceline.consul.json.ServiceJson;
 import io.paceline.consul.status.ConsulException;
 import io.paceline.consul.status.ConsulException.Kind;
+import io.paceline.validation.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -94,9 +96,16 @@ final class NodeContent {
 
   private List<Change> serviceRemovals() {
     return present.stream()
-        .filter(id -> !wanted.services().containsKey(id))
+        .filter(id -> !wanted.services().containsKey(id) || isRenamed(id))
         .map(id -> new Change("deregister service " + id, id, () -> removeService(id)))
         .toList();
+  }
+
+  /** If a write changes the name, Consul does not answer the blocking queries for the old one. */
+  private boolean isRenamed(String id) {
+    ServiceInstance before = written.get(id);
+    ServiceInstance after = wanted.services().get(id);
+    return before != null && after != null && !Names.equal(before.service(), after.service());
   }
 
   private List<Change> nodeCheckWrites() {
@@ -115,7 +124,7 @@ final class NodeContent {
     return new Change(
         "register service " + service.id(),
         List.of(service, token.secret()),
-        () -> write(List.of(service), token));
+        () -> writeOrWithdraw(service, token));
   }
 
   /** A check stays until its service is written: its replacement may be critical too. */
@@ -243,6 +252,33 @@ final class NodeContent {
     if (!failures.isEmpty()) {
       failures.keySet().retainAll(new HashSet<>(pending().stream().map(Change::action).toList()));
     }
+  }
+
+  /**
+   * A service that has failed must not stay healthy in Consul because its token was deleted. It is
+   * removed instead, for which the right to write the node is enough.
+   */
+  private void writeOrWithdraw(ServiceInstance service, ConsulToken token) throws ConsulException {
+    try {
+      write(List.of(service), token);
+    } catch (ConsulException e) {
+      if (e.kind() == Kind.DENIED && isCritical(service) && maySeemHealthy(service.id())) {
+        removeService(service.id());
+      }
+      throw e;
+    }
+  }
+
+  /** Reads the node, because an earlier run may have written the service. */
+  private boolean maySeemHealthy(String id) throws ConsulException {
+    ServiceInstance last = written.get(id);
+    return last == null
+        ? writer.readNode(ReadConsistency.CONSISTENT).services().containsKey(id)
+        : !isCritical(last);
+  }
+
+  private static boolean isCritical(ServiceInstance service) {
+    return service.health() == HealthStatus.CRITICAL;
   }
 
   private void write(List<ServiceInstance> services, ConsulToken token) throws ConsulException {

@@ -303,6 +303,44 @@ final class RegistrationLoopTest {
             "/v1/catalog/register own", "/v1/catalog/deregister own", "/v1/catalog/deregister ");
   }
 
+  @Test
+  void failed_service_does_not_stay_passing_when_its_token_is_deleted() {
+    want(checked("job", "ttl", HealthStatus.PASSING), service("a"));
+    loop.useToken("job", ConsulToken.of("own"));
+    run(Duration.ofSeconds(1));
+    consul.refusal =
+        request ->
+            Optional.of(FakeConsul.error(403, "ACL not found"))
+                .filter(deleted -> request.token().secret().equals("own"));
+
+    want(checked("job", "ttl", HealthStatus.WARNING), service("a"));
+    run(Duration.ofSeconds(5));
+    assertThat(consul.services(NODE)).as("it still works").containsExactly("a", "job");
+
+    want(checked("job", "ttl", HealthStatus.CRITICAL), service("a"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.services(NODE)).containsExactly("a");
+    int before = consul.raftEntries;
+    run(Duration.ofMinutes(5));
+    assertThat(consul.raftEntries).as("it is removed once").isEqualTo(before);
+
+    loop.useToken("job", ConsulToken.of("new"));
+    run(Duration.ofSeconds(1));
+    assertThat(consul.status(NODE, "ttl")).isEqualTo("critical");
+  }
+
+  @Test
+  void renamed_service_is_deregistered_first_so_that_watches_of_the_old_name_return() {
+    want(service("a"));
+    run(Duration.ofSeconds(1));
+    consul.requests.clear();
+    want(ServiceInstance.builder("api").id("a").node(NODE).port(80).build());
+    run(Duration.ofSeconds(1));
+    assertThat(consul.requests)
+        .containsExactly("PUT /v1/catalog/deregister", "PUT /v1/catalog/register");
+    assertThat(consul.services(NODE)).containsExactly("a");
+  }
+
   @ParameterizedTest
   @CsvSource({"403,ACL not found", "500,No cluster leader", "0,"})
   void backoff_ends_when_another_request_of_the_process_succeeds(int status, String reason)
