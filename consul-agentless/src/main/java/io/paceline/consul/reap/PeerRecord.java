@@ -90,8 +90,9 @@ record PeerRecord(NodeJson node, Optional<CheckJson> liveness) {
         ConsulRequest.get(DEADLINE, api, "node", node).with(ReadConsistency.CONSISTENT));
   }
 
-  long incarnation() {
-    return NodeIdentity.incarnation(node.meta());
+  /** Changes with each registration. The incarnation starts again when the node is removed. */
+  long version() {
+    return node.modifyIndex();
   }
 
   boolean isCritical() {

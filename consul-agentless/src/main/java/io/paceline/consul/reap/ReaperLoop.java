@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * by compare-and-set, if there is evidence that its process has ended:
  *
  * <ol>
- *   <li>Gossip has reported the member as failed or left, and the node still has the incarnation
- *       that it had then. This takes seconds: five members act in turn, 3 s apart.
+ *   <li>Gossip has reported the member as failed or left, and the node has not been registered
+ *       again since. This takes seconds: five members act in turn, 3 s apart.
  *   <li>The node has no session. This needs no history, so it covers every other case: missed
  *       events, a mass failure, a member that this one never knew. A process that runs outside this
  *       cluster, or is cut off from it, renews its session and is not touched.
@@ -74,7 +74,7 @@ public final class ReaperLoop {
     final Backoff backoff = new Backoff(RETRY_FIRST, RETRY_LONGEST, servers.random());
     Report report;
     long inspectAt;
-    long incarnation = -1; // until the node is read
+    long version = -1; // of its node; negative until the node is read
     long removeAt;
     boolean denialLogged;
 
@@ -239,8 +239,8 @@ public final class ReaperLoop {
     PeerRecord record = PeerRecord.read(servers, config, orphan.member);
     if (record == null) {
       orphans.remove(orphan.member);
-    } else if (record.incarnation() != orphan.incarnation) {
-      onRegistration(now, orphan, record.incarnation());
+    } else if (record.version() != orphan.version) {
+      onRegistration(now, orphan, record.version());
     } else if (!record.isCritical()) {
       record.turnCritical(servers);
       marked++;
@@ -257,11 +257,11 @@ public final class ReaperLoop {
   }
 
   /** Nothing is written at first sight: the member may refute, or be about to open its session. */
-  private void onRegistration(long now, Orphan orphan, long incarnation) {
-    if (orphan.incarnation >= 0) {
+  private void onRegistration(long now, Orphan orphan, long version) {
+    if (orphan.version >= 0) {
       orphan.report = Report.NONE; // the process has registered since, so it was running
     }
-    orphan.incarnation = incarnation;
+    orphan.version = version;
     orphan.inspectAt = now + SECOND + 3 * SECOND * orphan.rank + servers.random().nextLong(SECOND);
     long after = config.reapAfter().toNanos();
     long kept = after * 3 / 4 + servers.random().nextLong(after / 2 + 1) + MINUTE * orphan.rank;

@@ -204,6 +204,19 @@ final class ReaperLoopTest {
   }
 
   @Test
+  void node_that_a_new_process_has_created_after_a_leave_is_left_alone() throws ConsulException {
+    emit(member("m3", Status.LEFT));
+    run(Duration.ofMillis(200)); // the reapers read the old node
+    consul.put("catalog/deregister", "{\"Node\":\"paceline-m3\"}");
+    RegistrationConfig again =
+        RegistrationConfig.builder("m3", "10.0.0.1").expectedProcesses(1).build();
+    registrations.put("m3", new RegistrationLoop(consul.servers(99), again, clock.getAsLong()));
+    run(Duration.ofMinutes(1)); // it has the same incarnation, and has not joined yet
+    assertThat(transactions()).isZero();
+    assertThat(liveness("m3")).isEqualTo("passing");
+  }
+
+  @Test
   void node_of_a_member_that_no_reaper_ever_knew_is_marked_and_removed() {
     silent.add("m3");
     restartReapersWithout("m3");
