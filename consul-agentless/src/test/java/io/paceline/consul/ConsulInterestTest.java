@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -113,6 +114,33 @@ final class ConsulInterestTest {
     assertThat(server.requests(EVERYTHING)).isNotEmpty();
     assertThat(server.requests("/health/service/").stream().filter(one -> !one.contains("index=")))
         .hasSizeLessThanOrEqualTo(64);
+  }
+
+  @Test
+  void names_that_do_not_exist_make_room_before_everything_is_followed() {
+    current(catalog, "web");
+    catalog.watch("watched", event -> {});
+    List<String> typos = IntStream.range(0, 62).mapToObj(i -> "typo" + i).toList();
+    typos.forEach(catalog::lookup);
+    typos.forEach(name -> current(catalog, name));
+    skippedNanos.addAndGet(Duration.ofSeconds(30).toNanos());
+
+    current(catalog, "db");
+    assertThat(catalog.snapshot().service("typo0").isUnknown()).isTrue();
+    assertThat(catalog.snapshot().service("web").entries()).hasSize(1);
+    assertThat(catalog.snapshot().service("watched").isUnknown()).isFalse();
+    assertThat(server.requests(EVERYTHING)).isEmpty();
+  }
+
+  @Test
+  void load_ends_although_its_service_is_denied_after_the_query_for_everything() {
+    server.deny("db");
+    Subscription lists = catalog.retain(LISTS);
+    eventually().until(() -> catalog.snapshot().freshness().isCurrent());
+    catalog.lookup("db");
+    lists.close();
+    eventually().until(() -> catalog.snapshot().freshness().isUnknown());
+    assertThat(catalog.load("db")).succeedsWithin(Duration.ofSeconds(60));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.paceline.consul.read;
 import static io.paceline.consul.read.Interest.ALL;
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.Subscription;
@@ -46,6 +47,9 @@ public final class Followers implements AutoCloseable {
 
   /** Each takes a connection. Four remain for the query for everything, and for aborted ones. */
   static final int SINGLES_MAX = WireRequest.Pool.WATCHES.connections() - 4;
+
+  /** The idle time of a name that Consul does not have, while there are too many names. */
+  private static final Duration ABSENT_IDLE = Duration.ofSeconds(30);
 
   private static final Duration LOAD_WAIT = Duration.ofSeconds(1);
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -114,7 +118,9 @@ public final class Followers implements AutoCloseable {
   }
 
   private void startWait(CompletableFuture<Void> wait) {
-    if (!showsAll) {
+    if (showsAll) {
+      wait.complete(null); // a later lookup may find it when showsAll is false again
+    } else {
       var unused = loop.schedule(() -> end(wait), LOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS);
       update.wake();
     }
@@ -180,6 +186,11 @@ public final class Followers implements AutoCloseable {
   }
 
   private Set<String> wanted() {
+    if (needsAll(interest.names())) {
+      // Typing errors and search domains must not add up to the query for everything.
+      CatalogSnapshot shown = publisher.current();
+      interest.forget(name -> !name.equals(ALL) && shown.service(name).isAbsent(), ABSENT_IDLE);
+    }
     Set<String> names = interest.names();
     keptDuringOutage().forEach(names::add);
     if (showsAll && !names.contains(ALL)) {
@@ -187,12 +198,11 @@ public final class Followers implements AutoCloseable {
       showsAll = false;
       names.addAll(interest.names());
     }
-    long singles = names.stream().filter(name -> !name.equals(ALL)).count();
-    if (singles > SINGLES_MAX || !names.stream().allMatch(OneService::canRead)) {
+    if (needsAll(names)) {
       if (names.add(ALL) && !running.containsKey(ALL)) {
         log.warn(
             "following all of Consul's catalog, which costs the servers more: {}",
-            singles > SINGLES_MAX
+            names.stream().allMatch(OneService::canRead)
                 ? "more than " + SINGLES_MAX + " services are in use"
                 : "a service in use has a name that does not fit in a URL");
       }
@@ -200,6 +210,12 @@ public final class Followers implements AutoCloseable {
       var unused = interest.onLookup(ALL, onFirstLookup);
     }
     return names;
+  }
+
+  /** Whether these services cannot have a query each. */
+  private static boolean needsAll(Set<String> names) {
+    return names.size() - (names.contains(ALL) ? 1 : 0) > SINGLES_MAX
+        || !names.stream().allMatch(OneService::canRead);
   }
 
   /** A query ends only when its successors can answer, so that no wanted service is forgotten. */

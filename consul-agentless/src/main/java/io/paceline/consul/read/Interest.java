@@ -2,6 +2,7 @@ package io.paceline.consul.read;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Policy.FixedExpiration;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The services that clients want: those that are watched, and those that were looked up recently.
@@ -55,6 +57,16 @@ final class Interest {
     }
     onFirst.accept(first);
     return first;
+  }
+
+  /** Forgets the lookups of those names that have been idle for this long. Watches stay. */
+  void forget(Predicate<String> names, Duration idle) {
+    FixedExpiration<String, ?> expiry = lookups.policy().expireAfterAccess().orElseThrow();
+    for (String name : lookups.asMap().keySet()) {
+      if (expiry.ageOf(name).orElse(Duration.ZERO).compareTo(idle) >= 0 && names.test(name)) {
+        lookups.invalidate(name);
+      }
+    }
   }
 
   void onWatch(String name) {
