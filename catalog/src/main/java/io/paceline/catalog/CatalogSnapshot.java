@@ -10,6 +10,16 @@ import java.util.function.Predicate;
  * A whole catalog at one moment. Immutable: a reader that holds one sees a consistent state as long
  * as it likes. Names are compared without regard to ASCII letter case, as in DNS and in Consul.
  *
+ * <p>Each part has its own {@link Freshness}, because some sources send only what is requested:
+ *
+ * <ul>
+ *   <li>the lists of services and nodes: {@link #freshness()};
+ *   <li>one service: {@link ServiceView#freshness()}, or {@link #freshness(String)} to include the
+ *       failover datacenters;
+ *   <li>one node: {@link #nodeFreshness};
+ *   <li>the contact with the sources, for readiness and monitoring: {@link #sourceFreshness}.
+ * </ul>
+ *
  * <p>Only {@link #remotes}, {@link #remote} and {@link #preferred} show linked datacenters.
  */
 public interface CatalogSnapshot {

@@ -14,6 +14,27 @@ import java.util.function.Predicate;
 /**
  * The read side of a catalog of services. Every method is safe for use by many threads and none
  * blocks.
+ *
+ * <p>An application needs three methods: {@link #ready} once after the start, then {@link #lookup}
+ * or {@link #watch}.
+ *
+ * <p>Gossip replicates every service of its datacenter. Consul and linked datacenters send a
+ * service only on demand, and until it has been idle for some minutes. So a first lookup may be
+ * unknown; {@link #load} waits for the answer. The methods differ in what they ask for:
+ *
+ * <table>
+ *   <caption>What a call requests from the sources</caption>
+ *   <tr><th></th><th>until idle</th><th>until closed</th></tr>
+ *   <tr><td>a service, from all datacenters</td>
+ *       <td>{@link #lookup}, {@link #load}</td><td>{@link #watch}</td></tr>
+ *   <tr><td>a service, from this datacenter</td>
+ *       <td>{@link #loadLocal}</td><td>{@link #retain}</td></tr>
+ *   <tr><td>everything in this datacenter</td>
+ *       <td>{@code loadLocal(LISTS)}</td><td>{@link #watchAll}, {@code retain(LISTS)}</td></tr>
+ * </table>
+ *
+ * <p>{@link #snapshot} and {@link #watchLoaded} request nothing. They are for servers, such as DNS
+ * and HTTP, that answer from snapshots and request what each query needs.
  */
 public interface ServiceCatalog {
   /**
@@ -23,7 +44,7 @@ public interface ServiceCatalog {
    */
   String LISTS = "";
 
-  /** The current state: one volatile read. */
+  /** The current state: one volatile read. It may lack a service that nobody has requested. */
   CatalogSnapshot snapshot();
 
   /**
@@ -80,7 +101,10 @@ public interface ServiceCatalog {
     return Optional.empty();
   }
 
-  /** Keeps what {@link #loadLocal} loads from expiring, until the subscription is closed. */
+  /**
+   * Requests a service, or {@link #LISTS}, from the local datacenter's sources, and keeps it in the
+   * snapshots until the subscription is closed. It is a watch without a listener.
+   */
   default Subscription retain(String service) {
     return () -> {};
   }
@@ -124,6 +148,8 @@ public interface ServiceCatalog {
    * Watches the whole catalog. The listener first gets the current snapshot, then the newest one
    * after each change, always on the executor and one call at a time. A slow listener skips
    * snapshots. Exceptions are logged; the listener keeps receiving snapshots.
+   *
+   * <p>It retains {@link #LISTS}, which is expensive for Consul's servers.
    */
   Subscription watchAll(Consumer<? super CatalogSnapshot> listener, Executor executor);
 
