@@ -57,10 +57,16 @@ import java.util.function.UnaryOperator;
 public final class HttpApi implements HttpHandler {
   private static final String ACL_POLICY = "X-Consul-Default-Acl-Policy";
 
-  private final Router router;
+  /** What Consul reports as the default policy if it has no ACLs. */
+  private static final Optional<String> NO_ACLS = Optional.of("allow");
 
-  private HttpApi(Router router) {
+  private final Router router;
+  private final UnaryOperator<HttpReply> addAclPolicy;
+
+  private HttpApi(Router router, Optional<ConsulAcls> acls) {
     this.router = router;
+    this.addAclPolicy =
+        reply -> withAclPolicy(reply, acls.isPresent() ? acls.get().defaultPolicy() : NO_ACLS);
   }
 
   /**
@@ -93,15 +99,14 @@ public final class HttpApi implements HttpHandler {
   /** Never fails: an error becomes a response with a status of 400 or above. */
   @Override
   public CompletionStage<HttpReply> handle(HttpCall call) {
-    return router.handle(call).thenApply(HttpApi::withAclPolicy);
+    return router.handle(call).thenApply(addAclPolicy);
   }
 
-  /**
-   * The agent has no ACLs, which Consul calls a default policy of "allow". A forwarded response
-   * keeps its own.
-   */
-  private static HttpReply withAclPolicy(HttpReply reply) {
-    return reply.headers().containsKey(ACL_POLICY) ? reply : reply.withHeader(ACL_POLICY, "allow");
+  /** A forwarded response keeps its own policy. */
+  private static HttpReply withAclPolicy(HttpReply reply, Optional<String> policy) {
+    return policy.isEmpty() || reply.headers().containsKey(ACL_POLICY)
+        ? reply
+        : reply.withHeader(ACL_POLICY, policy.get());
   }
 
   /** Collects what the API answers from. Not thread-safe. */
@@ -197,8 +202,11 @@ public final class HttpApi implements HttpHandler {
       LocalAgent agent =
           new LocalAgent(
               node, datacenter, catalog, registry, gossip, roundTripsFrom, new PoolDatacenters());
+      // The servers' policy may change, so a cached response must not contain it.
+      Optional<String> cachedPolicy = acls.isPresent() ? Optional.empty() : NO_ACLS;
       BlockingQueries blocking =
-          new BlockingQueries(catalog, RequestPool.EXECUTOR, HttpApi::withAclPolicy);
+          new BlockingQueries(
+              catalog, RequestPool.EXECUTOR, reply -> withAclPolicy(reply, cachedPolicy));
       agent.watch(blocking::onChange);
 
       Router.Builder routes = Router.builder().afterWrite(catalog::caughtUp);
@@ -215,7 +223,7 @@ public final class HttpApi implements HttpHandler {
       } else {
         addOwnRoutes(routes, agent, blocking);
       }
-      return new HttpApi(routes.build());
+      return new HttpApi(routes.build(), acls);
     }
 
     /** The endpoints that the agent answers itself. */

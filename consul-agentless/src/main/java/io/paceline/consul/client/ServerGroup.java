@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -47,6 +48,7 @@ public final class ServerGroup implements AutoCloseable {
   private final List<Runnable> recoveryListeners = new CopyOnWriteArrayList<>();
 
   private final LongAdder requests = new LongAdder();
+  private volatile Optional<String> defaultAclPolicy = Optional.empty();
   private final Map<ConsulAddress, CircuitBreaker> breakers = new LinkedHashMap<>();
 
   /** Fields that this cluster's servers do not know; left out from then on. */
@@ -81,6 +83,11 @@ public final class ServerGroup implements AutoCloseable {
   /** The number of requests sent to all servers, including failed ones. */
   public long requests() {
     return requests.sum();
+  }
+
+  /** "allow" or "deny", as in the last successful response; absent before the first. */
+  public Optional<String> defaultAclPolicy() {
+    return defaultAclPolicy;
   }
 
   /**
@@ -121,6 +128,7 @@ public final class ServerGroup implements AutoCloseable {
         throw refusal(server, request, response);
       }
       onSuccess(server);
+      defaultAclPolicy = Optional.of(response.headers().defaultDeny() ? "deny" : "allow");
       if (!request.token().isPresent()
           && response.headers().knownLeader().orElse(true)
           && outage.getAndSet(false)) {

@@ -43,6 +43,7 @@ public final class ConsulAcls implements AutoCloseable {
   private static final String FILTERED = "X-Consul-Results-Filtered-By-Acls";
   private static final int BODIES_MAX = 256;
 
+  private final ServerGroup servers;
   private final AclAuthorizer authorizer;
   private final ConsulToken defaultToken;
   private final boolean showsConsul;
@@ -61,10 +62,16 @@ public final class ConsulAcls implements AutoCloseable {
    */
   public ConsulAcls(
       ConsulServers servers, ConsulToken defaultToken, boolean showsConsul, Optional<String> node) {
-    this.authorizer = new AclAuthorizer(servers.unwrap(ServerGroup.class));
+    this.servers = servers.unwrap(ServerGroup.class);
+    this.authorizer = new AclAuthorizer(this.servers);
     this.defaultToken = defaultToken;
     this.showsConsul = showsConsul;
     this.node = node;
+  }
+
+  /** The servers' default policy, "allow" or "deny"; absent until one has responded. */
+  public Optional<String> defaultPolicy() {
+    return servers.defaultAclPolicy();
   }
 
   /** The handler of a route that the agent answers itself, behind the ACLs that apply to it. */
@@ -181,11 +188,13 @@ public final class ConsulAcls implements AutoCloseable {
             () -> neededFor.get(reply.body(), body -> filter.needed()), RequestPool.EXECUTOR)
         .thenCompose(needed -> denied(token, needed))
         .thenApply(
-            denied ->
-                denied.isEmpty()
-                    ? reply
-                    : HttpReply.of(200, reply.headers(), filter.without(denied))
-                        .withHeader(FILTERED, "true"));
+            denied -> denied.isEmpty() ? reply : filtered(reply, filter.without(denied), token));
+  }
+
+  /** As in Consul, an anonymous caller is not told that something was hidden. */
+  private static HttpReply filtered(HttpReply reply, Bytes body, ConsulToken token) {
+    HttpReply shorter = HttpReply.of(200, reply.headers(), body);
+    return token.isPresent() ? shorter.withHeader(FILTERED, "true") : shorter;
   }
 
   // Decisions.

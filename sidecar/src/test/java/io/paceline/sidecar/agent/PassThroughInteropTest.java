@@ -95,6 +95,17 @@ class PassThroughInteropTest {
   }
 
   @Test
+  void own_responses_state_the_servers_policy_and_hide_filtering_from_anonymous_callers() {
+    String path = "health/service/consul";
+    await().until(() -> asRoot("GET", path, "").body().contains("\"Service\""));
+    HttpResponse<String> anonymous = send(request(agent, "GET", path, ""));
+    assertThat(anonymous.body().strip()).isEqualTo("[]");
+    assertThat(anonymous.headers().allValues("X-Consul-Results-Filtered-By-Acls")).isEmpty();
+    assertThat(anonymous.headers().allValues("X-Consul-Default-Acl-Policy"))
+        .containsExactly("deny");
+  }
+
+  @Test
   void large_binary_value_is_streamed_unchanged() {
     StringBuilder value = new StringBuilder();
     IntStream.range(0, 500_000).forEach(i -> value.append((char) (i % 251)));
