@@ -148,15 +148,20 @@ final class Destination {
     return claimant.alone() && !hasEnded() && !route.pool().alone() && route.pool().members() > 1;
   }
 
-  /** Takes what a peer remembers, if that is clearly later; returns whether anything changed. */
+  /**
+   * Takes what a peer remembers, if that is clearly later; returns whether peers must be told. The
+   * data directory has no times, so what was restored from it has the greatest age.
+   */
   boolean onWithdrawn(Route remembered) {
     long atNanos = state.nowNanos - remembered.ageNanos();
     if (remembered.ended()) {
-      boolean later = !hasEnded() && (endedNanos == null || atNanos - endedNanos > 0);
+      boolean hadEnded = hasEnded();
+      boolean later = endedNanos == null || atNanos - endedNanos > 0;
       endedNanos = later ? Long.valueOf(atNanos) : endedNanos;
-      return later;
+      return later && !hadEnded;
     }
-    boolean later = !isReachable() && atNanos - lostNanos > WanLimits.TIMEOUT_NANOS;
+    boolean isDated = remembered.ageNanos() < WanLimits.AGE_NANOS;
+    boolean later = !isReachable() && isDated && atNanos - lostNanos > WanLimits.TIMEOUT_NANOS;
     if (later) {
       route = remembered;
       lostNanos = atNanos;

@@ -187,11 +187,15 @@ final class Links {
   private void refuseUnlinked(Link link, Hello peer) {
     boolean here = state.pool.unlinked().contains(peer.datacenter());
     String local = state.pool.datacenter();
-    refuse(
-        link,
-        peer,
+    String reason =
         "datacenter %s has unlinked %s"
-            .formatted(here ? local : peer.datacenter(), here ? peer.datacenter() : local));
+            .formatted(here ? local : peer.datacenter(), here ? peer.datacenter() : local);
+    if (link.dialled) {
+      refuse(link, peer, reason);
+    } else { // no problem of this side: only the dialer can remove its join address
+      link.send(new Refusal(reason));
+      close(link, null);
+    }
   }
 
   /** Only the dialer judges: it has learned of the peer, and so knows how the two are connected. */

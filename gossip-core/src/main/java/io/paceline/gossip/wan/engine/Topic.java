@@ -41,6 +41,7 @@ final class Topic {
   private final FairBudget<String> budget;
 
   private @Nullable Link upstream;
+  private long upstreamSinceNanos;
   private long serial;
   private boolean pending;
   private OptionalLong rejectedNanos = OptionalLong.empty();
@@ -53,7 +54,8 @@ final class Topic {
   private String opener = "";
   private long openerBytes;
 
-  private boolean hadCopy;
+  private boolean hadResponse;
+  private boolean hasCopy;
 
   /** Whether the origin's changes arrive; if not, they did until {@link #currentUntilNanos}. */
   private boolean current;
@@ -66,16 +68,21 @@ final class Topic {
     this.state = state;
     this.budget = budget;
     this.subscribers = new Subscribers(name, entries);
-    this.currentUntilNanos = state.nowNanos - WanLimits.AGE_NANOS;
+    this.upstreamSinceNanos = state.nowNanos;
   }
 
-  /** 0 while the origin's changes arrive; at least {@link WanLimits#AGE_NANOS} without a copy. */
+  /** 0 while the origin's changes arrive; {@link WanLimits#AGE_NANOS} only without a copy. */
   long ageNanos() {
-    return current ? 0 : Math.max(1, state.since(currentUntilNanos));
+    if (!hasCopy) {
+      return WanLimits.AGE_NANOS;
+    }
+    return current
+        ? 0
+        : Math.min(Math.max(1, state.since(currentUntilNanos)), WanLimits.AGE_NANOS - 1);
   }
 
   boolean hasCopy() {
-    return ageNanos() < WanLimits.AGE_NANOS;
+    return hasCopy;
   }
 
   /** Whether the copy would exceed the memory for its datacenter. */
@@ -85,7 +92,7 @@ final class Topic {
 
   /** Whether there has been a response, or there is none to wait for. */
   boolean isSettled() {
-    return hadCopy || !pending;
+    return hadResponse || !pending;
   }
 
   boolean isUnused() {
@@ -111,6 +118,7 @@ final class Topic {
     if (!Objects.equals(link, upstream)) {
       unsubscribe();
       upstream = link;
+      upstreamSinceNanos = state.nowNanos;
       request();
     }
   }
@@ -123,7 +131,7 @@ final class Topic {
     pending = upstream != null && rejectedNanos.isEmpty();
     if (upstream != null && pending) {
       serial = state.random.nextLong();
-      boolean fresh = subscribers.onRequest() || hadCopy;
+      boolean fresh = subscribers.onRequest() || hasCopy;
       upstream.send(new Subscribe(name, serial, fresh, entries.digest()));
     } else {
       subscribers.respondToAll(false, ageNanos());
@@ -157,7 +165,7 @@ final class Topic {
   }
 
   private void complete(Update last) {
-    hadCopy = true;
+    hadResponse = true;
     apply(last.whole() ? entries.changesTo(staged) : staged, last.ageNanos());
     unstage();
     if (pending) {
@@ -172,6 +180,7 @@ final class Topic {
 
   private void apply(Map<String, Bytes> changes, long ageNanos) {
     boolean wasCurrent = current;
+    hasCopy |= ageNanos < WanLimits.AGE_NANOS;
     current = ageNanos == 0;
     currentUntilNanos = state.nowNanos - ageNanos;
     changes.forEach(entries::put);
@@ -206,6 +215,17 @@ final class Topic {
       becomeStale(currentUntilNanos); // no change is accepted while a request is pending
     }
     expire();
+    assumeEmptyDirectory();
+  }
+
+  /** Without a directory every name is unknown, which must end even if its datacenter is gone. */
+  private void assumeEmptyDirectory() {
+    if (name.isDirectory()
+        && !hasCopy
+        && upstream == null
+        && state.since(upstreamSinceNanos) >= WanLimits.UNKNOWN_NANOS) {
+      apply(Map.of(), state.since(upstreamSinceNanos));
+    }
   }
 
   /** A directory is kept: it says which names an unreachable datacenter may have. */

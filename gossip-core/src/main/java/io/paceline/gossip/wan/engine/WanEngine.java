@@ -292,12 +292,14 @@ public final class WanEngine {
 
   /**
    * One link brings the routes of all datacenters that are connected, so a further join address
-   * that stays silent is not waited for.
+   * that stays silent is not waited for. If all stay silent, the wait ends as that for a directory.
    */
   private boolean hasFoundDatacenters() {
     return state.serving
         && state.since(servingSinceNanos) >= DIAL_BACK_NANOS
-        && (!routes.destinations().isEmpty() || !links.expectsLink());
+        && (!routes.destinations().isEmpty()
+            || !links.expectsLink()
+            || state.since(servingSinceNanos) >= WanLimits.UNKNOWN_NANOS);
   }
 
   private void changeCatalog(CatalogSnapshot catalog) {

@@ -23,6 +23,12 @@ public final class WanLimits {
   /** The default stale time. */
   public static final long STALE_NANOS = 15 * 60 * SECOND;
 
+  /**
+   * How long a datacenter whose names are not known makes every name unknown (ADR 72). It does not
+   * follow the stale time, which may be shorter than a start.
+   */
+  public static final long UNKNOWN_NANOS = 3600 * SECOND;
+
   /** Every duration in a message, and the stale time. */
   public static final long AGE_NANOS = 30 * 24 * 3600 * SECOND;
 

@@ -177,6 +177,29 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void a_datacenter_whose_names_are_lost_makes_all_names_unknown_for_an_hour_only() {
+    link();
+    federation.members(WEST).forEach(member -> federation.crash(member, false));
+    restart(EAST, true);
+    keepOneCandidate(EAST);
+    run(55 * 60);
+    assertThat(view(WEST).mayHave("typo")).isTrue();
+
+    run(5 * 60);
+    assertThat(view(WEST).mayHave("typo")).isFalse();
+    federation.crash(plain(EAST), true);
+    federation.start(plain(EAST), List.of(members(EAST, true).get(0).name));
+    run(5);
+    assertThat(view(WEST).mayHave("typo")).as("at a new member").isFalse();
+    assertThat(view(WEST).catalog().service("web").isUnknown()).isTrue();
+
+    federation.members(WEST).forEach(federation::start);
+    register(web("b"));
+    run(15);
+    assertThat(imported()).containsExactly("b");
+  }
+
+  @Test
   void a_pool_that_restarts_denies_nothing_whichever_side_has_the_join_address() {
     link();
     federation
@@ -213,6 +236,20 @@ final class LinkedPoolsTest {
     federation.network.heal();
     run(10);
     assertThat(plain(EAST).freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void a_join_address_that_never_responds_makes_all_names_unknown_for_an_hour_only() {
+    String silent = federation.addPool(WEST, 2).get(0).host;
+    pool(EAST, config -> config.join(List.of(silent)));
+    keepOneCandidate(EAST);
+    run(55 * 60);
+    assertThat(plain(EAST).freshness().isUnknown()).isTrue();
+
+    run(5 * 60);
+    assertThat(plain(EAST).freshness().isCurrent()).isTrue();
+    assertThat(members(EAST, true).get(0).status().problems())
+        .anyMatch(problem -> problem.contains("could not link"));
   }
 
   @Test
@@ -490,6 +527,18 @@ final class LinkedPoolsTest {
   }
 
   @Test
+  void a_join_address_of_an_unlinked_datacenter_is_a_problem_only_where_it_can_be_removed() {
+    link();
+    federation.reconfigure(plain(WEST), config -> config.unlink(List.of("east")));
+    run(70);
+
+    assertThat(members(WEST, true)).flatMap(gateway -> gateway.status().problems()).isEmpty();
+    assertThat(members(EAST, true))
+        .flatMap(gateway -> gateway.status().problems())
+        .anyMatch(problem -> problem.contains("datacenter west has unlinked east"));
+  }
+
+  @Test
   void an_unlinked_datacenter_leaves_all_others_if_no_other_join_address_connects_it() {
     link();
     pool(FAR, joining(WEST));
@@ -546,6 +595,40 @@ final class LinkedPoolsTest {
     federation.start(east.get(0), List.of());
     run(5);
     assertLinked(WEST, EAST);
+  }
+
+  @Test
+  void a_goodbye_outlasts_a_rolling_restart_and_reaches_a_datacenter_that_was_cut_off() {
+    Runnable repair = sayGoodbyeThatTheEastMisses();
+    for (WanMember member : federation.members(WEST)) {
+      federation.crash(member, true);
+      federation.start(member);
+      run(15);
+    }
+
+    repair.run();
+    run(15);
+    assertLinked(WEST, EAST);
+    assertLinked(EAST, WEST);
+  }
+
+  @Test
+  void a_stored_datacenter_does_not_undo_a_stored_goodbye() {
+    Runnable repair = sayGoodbyeThatTheEastMisses();
+    restart(WEST, true);
+    restart(EAST, true);
+    federation.watch(
+        new WanChecker() {
+          @Override
+          public void onImportsChanged(WanMember member, List<RemoteDatacenter> before) {
+            assertThat(plain(WEST).view(FAR)).isEmpty();
+          }
+        });
+
+    repair.run();
+    run(15);
+    assertLinked(WEST, EAST);
+    assertLinked(EAST, WEST);
   }
 
   @Test
@@ -626,6 +709,25 @@ final class LinkedPoolsTest {
     register(web("a"));
     pool(EAST, joining(WEST));
     assertThat(imported()).containsExactly("a");
+  }
+
+  /** Returns the repair of the cut. */
+  private Runnable sayGoodbyeThatTheEastMisses() {
+    link();
+    pool(FAR, joining(WEST));
+    Runnable repair = federation.network.cut(EAST::has, member -> !EAST.has(member));
+    run(10);
+    federation.members(FAR).forEach(member -> federation.node(member).command(new Command.Leave()));
+    run(5);
+    return repair;
+  }
+
+  /** Two members take less time to simulate for an hour. */
+  private void keepOneCandidate(Site site) {
+    for (WanMember member : federation.members(site).subList(1, 5)) {
+      federation.node(member).command(new Command.Leave());
+    }
+    run(10);
   }
 
   private void restart(Site site, boolean withData) {
