@@ -7,11 +7,14 @@ import java.util.function.Predicate;
 
 /**
  * Compiles regular expressions from remote parties. RE2 matches in time linear to the text, but
- * nested repetitions take gigabytes to compile, so their cost is estimated first.
+ * repetitions can fill the heap or the stack, so their cost is estimated first.
  */
 public final class BoundedPattern {
-  /** Roughly the limit of Go's regexp package, which allows a thousand repetitions. */
-  static final int COST_MAX = 4096;
+  /**
+   * RE2/J recurses for each step that consumes no text. A stack of 1 MiB overflowed at a cost of
+   * 4,000.
+   */
+  static final int COST_MAX = 1_500;
 
   private BoundedPattern() {}
 

@@ -2,12 +2,13 @@ package io.paceline.gossip.regex;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BoundedPatternTest {
-  /** Without the estimate the first of these takes gigabytes to compile. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -23,6 +24,28 @@ final class BoundedPatternTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"[^])])", "[[:alpha:])])", "\\Q)\\E)", ")(?i)", ")\\Q\\E"})
+  void no_syntax_hides_the_size_of_a_repeated_group(String endOfGroup) {
+    String expression = "(" + "a".repeat(1_000) + endOfGroup + "{1000}";
+    assertThat(ExpressionCost.of(expression)).isGreaterThan(1_000_000);
+  }
+
+  @Test
+  void an_expression_that_would_overflow_the_stack_is_rejected() {
+    assertThat(BoundedPattern.compile("(){1000}(){1000}")).isEmpty();
+    assertThat(BoundedPattern.compile("(".repeat(30_000) + ")".repeat(30_000))).isEmpty();
+  }
+
+  @Test
+  void the_deepest_expressions_within_the_limit_match() {
+    int pairs = BoundedPattern.COST_MAX / 2;
+    for (String expression :
+        List.of("(){" + pairs + "}", "(".repeat(pairs) + ")".repeat(pairs), "^{0,1000}^{0,500}")) {
+      assertThat(BoundedPattern.compile(expression).orElseThrow()).accepts("a");
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = ' ',
       value = {
@@ -31,15 +54,14 @@ final class BoundedPatternTest {
         "a{2,5} 5",
         "a{2,} 2",
         "(ab){3} 12",
-        "[abc]{4} 4",
-        "[]a{9}]{4} 4",
-        "\\{3 2",
+        "[abc]{4} 8",
+        "\\{3 3",
         "(a)(b) 6",
-        "a) 1",
-        "((a{10}){10}){10} 1220"
+        "^(\\d{1,3}\\.){3}\\d{1,3}$ 32",
+        "((a{10}){10}){10} 1310"
       })
-  void the_cost_of_an_expression_is_its_length_with_repetitions_written_out(
-      String expression, long cost) {
+  void the_cost_of_an_expression_is_at_least_its_length_with_repetitions_written_out(
+      String expression, int cost) {
     assertThat(ExpressionCost.of(expression)).isEqualTo(cost);
   }
 }
