@@ -34,6 +34,8 @@ import java.util.stream.Stream;
  * between. A refusal fails the whole change with 403.
  */
 public final class ScopedRegistry {
+  private static final String SERVICE_MAINTENANCE = "_service_maintenance:";
+
   private final ServiceRegistry registry;
   private final HttpCall call;
   private final Rights rights;
@@ -186,7 +188,8 @@ public final class ScopedRegistry {
         return;
       }
       String liveness = lowerCase(after.node().orElse("")) + ":liveness";
-      if (added.contains("serfhealth") || added.contains(liveness)) {
+      added.remove(SERVICE_MAINTENANCE + lowerCase(after.id()));
+      if (added.contains(liveness) || added.stream().anyMatch(ScopedRegistry::isReserved)) {
         requireCovered(RegisteredService.NODE, after);
       }
       Stream.concat(draft.services().stream(), draft.service(RegisteredService.NODE).stream())
@@ -197,6 +200,13 @@ public final class ScopedRegistry {
                       || !Collections.disjoint(added, checkIds(other.instance())))
           .forEach(other -> requireCovered(other.key(), other.instance()));
     }
+  }
+
+  /** Whether an agent may create a check with this ID later, which a client's check would hide. */
+  private static boolean isReserved(String checkId) {
+    return checkId.equals("serfhealth")
+        || checkId.equals("_node_maintenance")
+        || checkId.startsWith(SERVICE_MAINTENANCE);
   }
 
   /** In lower case, and without the copies of an external node's checks in its services. */

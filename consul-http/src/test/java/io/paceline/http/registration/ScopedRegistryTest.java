@@ -32,6 +32,8 @@ class ScopedRegistryTest {
       agent/service/register {'Name': 'web', 'Check': {'CheckID': 'DB-TTL', 'TTL': '1h'}}
       agent/service/register {'Name': 'web', 'Check': {'CheckID': 'serfHealth', 'TTL': '1h'}}
       agent/service/register {'Name': 'web', 'Check': {'CheckID': 'a:liveness', 'TTL': '1h'}}
+      agent/service/register {'Name': 'web', 'Check': {'CheckID': '_node_maintenance', 'TTL': '1h'}}
+      agent/check/register {'Name': '_service_maintenance:db-2', 'ServiceID': 'web-1', 'TTL': '1h'}
       agent/service/deregister/db-1 {}
       agent/service/deregister/rds/ {}
       agent/service/maintenance/db-1?enable=true {}
