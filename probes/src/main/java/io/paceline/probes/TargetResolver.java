@@ -81,6 +81,8 @@ final class TargetResolver {
         throw new IOException(host + " is not an address that checks may reach");
       }
       addresses.complete(found);
+    } catch (UnknownHostException e) { // from the JVM's cache, its message is only the name
+      addresses.completeExceptionally(new IOException("could not resolve " + host, e));
     } catch (IOException | RuntimeException | Error e) {
       addresses.completeExceptionally(e);
     } finally {

@@ -72,7 +72,8 @@ class ProbesTest {
   @Test
   void a_name_that_does_not_resolve_is_critical() {
     assertThatThrownBy(() -> execute(HealthCheck.tcp("no-such-host.invalid", 80).build(), LONG))
-        .isInstanceOf(IOException.class);
+        .isInstanceOf(IOException.class)
+        .hasMessage("could not resolve no-such-host.invalid");
   }
 
   @Test
