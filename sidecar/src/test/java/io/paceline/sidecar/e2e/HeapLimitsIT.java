@@ -8,13 +8,16 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.gossip.message.Message.Ack;
 import io.paceline.gossip.message.Message.Alive;
+import io.paceline.gossip.message.Message.Ping;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.wan.WanConfig;
 import io.paceline.gossip.wire.Keyring;
 import io.paceline.gossip.wire.PacketCodec;
 import io.paceline.gossip.wire.SerfCodec;
+import io.paceline.gossip.wire.WireFormatException;
 import io.paceline.gossip.wire.WireOptions;
 import io.paceline.sidecar.cli.PacelineCommand;
 import java.io.IOException;
@@ -23,11 +26,13 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
@@ -156,18 +161,41 @@ final class HeapLimitsIT {
     PacketCodec codec =
         new PacketCodec(WireOptions.plain().withKeyring(Keyring.of(List.of(Bytes.wrap(key)))));
     try (DatagramSocket socket = new DatagramSocket()) {
+      PeerAddress here = new PeerAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
+      socket.setSoTimeout(5);
       for (int i = 0; i < 20_000 && !(i % 100 == 0 && hasLogged("member limit reached")); i++) {
         Map<String, String> tags = new HashMap<>();
         for (int tag = 0; tag < 95; tag++) {
           tags.put(Integer.toString(tag), tag == 0 ? Integer.toString(i) : "v");
         }
-        PeerAddress nowhere = new PeerAddress(InetAddress.getLoopbackAddress(), 1 + i % 1_000);
-        Alive alive = new Alive(1, "m" + i, nowhere, SerfCodec.encodeTags(tags), Versions.SERF);
+        Alive alive = new Alive(1, "m" + i, here, SerfCodec.encodeTags(tags), Versions.SERF);
         byte[] packet = codec.encode(List.of(alive), false);
         socket.send(new DatagramPacket(packet, packet.length, address(agent.gossip())));
+        ackPings(socket, codec);
       }
     }
     awaitLog("member limit reached");
+  }
+
+  /** A name becomes a member only after an ack. Returns when the agent is silent. */
+  private static void ackPings(DatagramSocket socket, PacketCodec codec) throws IOException {
+    byte[] buffer = new byte[65_536];
+    while (true) {
+      DatagramPacket received = new DatagramPacket(buffer, buffer.length);
+      try {
+        socket.receive(received);
+        for (var message : codec.decode(Arrays.copyOf(buffer, received.getLength()), bad -> {})) {
+          if (message instanceof Ping ping) {
+            byte[] ack = codec.encode(List.of(new Ack(ping.seqNo(), Bytes.EMPTY)), false);
+            socket.send(new DatagramPacket(ack, ack.length, received.getSocketAddress()));
+          }
+        }
+      } catch (SocketTimeoutException e) {
+        return;
+      } catch (WireFormatException e) {
+        throw new AssertionError(e);
+      }
+    }
   }
 
   /** Leaves requests unfinished and responses unread. */
