@@ -122,6 +122,13 @@ class ConsulJsonTest {
   }
 
   @Test
+  void a_request_has_at_most_20_000_values_and_commas_in_a_string_are_none() {
+    assertThatThrownBy(() -> request("{'Service':{'Tags':[" + "'t',".repeat(20_000) + "'t']}}"))
+        .hasMessageContaining("more than 20000 values");
+    assertThat(request("{'Node':'" + ",".repeat(20_001) + "'}").node()).hasSize(20_001);
+  }
+
+  @Test
   void a_rejected_request_names_the_field_as_the_client_spelled_it() {
     assertThatThrownBy(() -> request("{'service':{'enable_tag_override':1}}"))
         .hasMessage("Request decode failed: enable_tag_override must be true or false");

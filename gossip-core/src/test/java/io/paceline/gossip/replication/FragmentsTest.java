@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Bytes;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.CatalogMessage.Fragment;
+import io.paceline.gossip.replication.CatalogMessage.FragmentAck;
 import io.paceline.gossip.replication.VirtualCatalogs.Node;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +68,28 @@ class FragmentsTest {
     cluster.inject(n2, null, streamed);
     cluster.runFor(Duration.ofMillis(5));
     assertThat(cluster.node("n1").received).hasSize(received);
+  }
+
+  @Test
+  void a_transfer_beyond_the_limit_is_not_acked_until_the_stalled_ones_are_forgotten() {
+    startWithoutTcp(2);
+    assertThat(ackedOf(CatalogLimits.TRANSFERS + 10, 1_000)).isEqualTo(CatalogLimits.TRANSFERS);
+    cluster.runFor(Duration.ofMinutes(10));
+    assertThat(ackedOf(1, 2_000)).isOne();
+  }
+
+  /** Begins transfers in the name of n1, and counts the acks of n2. */
+  private int ackedOf(int transfers, long firstId) {
+    Node n1 = cluster.node("n1");
+    List<Bytes> acks = new ArrayList<>();
+    for (long id = firstId; id < firstId + transfers; id++) {
+      Fragment first = new Fragment("n1", id, 0, 2, Bytes.utf8("data"));
+      cluster.inject(cluster.node("n2"), n1.address, CatalogCodec.encode(first));
+      acks.add(CatalogCodec.encode(new FragmentAck("n2", id, 1)));
+    }
+    cluster.runFor(Duration.ofMillis(100));
+    acks.retainAll(n1.received);
+    return acks.size();
   }
 
   @Test

@@ -271,6 +271,10 @@ final class WanTest {
       }
       await(() -> hasFault(gateway, "too many WAN connections"));
       assertThat(sockets.get(1).getInputStream().read()).isEqualTo(-1);
+
+      Socket newest = sockets.get(sockets.size() - 1); // only its time limit can close it
+      newest.setSoTimeout(60_000);
+      assertThat(newest.getInputStream().read()).isEqualTo(-1);
     } finally {
       for (Socket socket : sockets) {
         socket.close();

@@ -3,12 +3,21 @@ package io.paceline.sidecar.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OutOfMemoryExitTest {
+  @Test
+  void the_launchers_jvm_exits_at_the_first_error() throws IOException {
+    assertThat(Files.readAllLines(Path.of("../deploy/launcher/jvm.options")))
+        .contains("-XX:+ExitOnOutOfMemoryError");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"one large allocation", "a full heap"})
   void the_process_exits_although_the_error_is_caught(String cause) throws Exception {

@@ -1,0 +1,30 @@
+package io.paceline.http.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.consul.ConsulServers;
+import io.paceline.consul.config.ConsulConfig;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.http.access.TestClient;
+import io.paceline.http.routing.Router;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class PassThroughTest {
+  @Test
+  void a_write_that_may_have_reached_consul_is_audited_without_its_session_but_a_renewal_is_not() {
+    TestClient client = new TestClient("operate");
+    try (ConsulServers unreachable = ConsulServers.of(ConsulConfig.of("127.0.0.1:1"));
+        PassThrough passThrough =
+            new PassThrough(unreachable, ConsulToken.NONE, false, Optional.empty())) {
+      Router.Builder routes = Router.builder();
+      passThrough.addTo(routes);
+      for (String path : List.of("/v1/session/renew/secret", "/v1/session/destroy/secret")) {
+        routes.build().handle(client.call("PUT", path, "")).toCompletableFuture().join();
+      }
+    }
+
+    assertThat(client.audited).containsExactly("PUT /v1/session/destroy/... (failed)");
+  }
+}

@@ -1,0 +1,32 @@
+package io.paceline.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.paceline.gossip.transport.Faults;
+import io.paceline.http.access.AuditLog;
+import io.paceline.http.access.Identity;
+import io.paceline.http.access.Rights;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Test;
+
+class ClientAuditLogTest {
+  /** {@link Faults} logs the first of each kind at once. */
+  @Test
+  void a_flood_without_a_token_does_not_hide_the_refusal_of_a_token() {
+    Faults faults = new Faults(ClientAuditLogTest.class);
+    AuditLog audit =
+        new ClientAuditLog(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), faults);
+
+    for (int i = 0; i < 100; i++) {
+      audit.refused(Identity.anonymous(Rights.NONE), "GET /metrics", "lacks the right read");
+    }
+    audit.refused(Identity.ofToken("web", Rights.NONE), "GET /metrics", "lacks the right read");
+
+    assertThat(faults.counts())
+        .containsOnly(
+            entry("request refused: no known token", 100L),
+            entry("request refused: the token lacks a right", 1L));
+  }
+}
