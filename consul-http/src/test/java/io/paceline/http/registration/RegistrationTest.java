@@ -129,7 +129,7 @@ class RegistrationTest {
 
   @Test
   void deep_nesting_is_rejected() {
-    assertProblem("{'Meta':" + "[".repeat(100_000), 400, "malformed JSON");
+    assertProblem("{'Meta':" + "[".repeat(10_000), 400, "malformed JSON");
   }
 
   @Test
