@@ -12,8 +12,16 @@ import java.util.function.UnaryOperator;
  * Wraps the handler of a read, so that Consul's servers answer for a datacenter that only they are
  * federated with. Thread-safe.
  */
-public record FederatedReads(LocalAgent agent, PassThrough servers)
-    implements UnaryOperator<HttpHandler> {
+public final class FederatedReads implements UnaryOperator<HttpHandler> {
+  private final LocalAgent agent;
+  private final PassThrough servers;
+
+  /** Forwards to the servers the reads of datacenters that the agent does not know. */
+  public FederatedReads(LocalAgent agent, PassThrough servers) {
+    this.agent = agent;
+    this.servers = servers;
+  }
+
   @Override
   public HttpHandler apply(HttpHandler read) {
     return call -> {
