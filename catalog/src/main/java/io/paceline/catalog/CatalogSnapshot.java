@@ -80,6 +80,14 @@ public interface CatalogSnapshot {
   /** All services with at least one visible instance, ordered by name. */
   Collection<ServiceView> services();
 
+  /**
+   * The services that {@link #services} lacks although they may have instances, as far as their
+   * names are known; ordered by name. Their views are unknown, even if the catalog is current.
+   */
+  default Collection<ServiceView> unknownServices() {
+    return List.of();
+  }
+
   /** A visible node by its name. */
   Optional<NodeEntry> node(String name);
 

@@ -11,13 +11,13 @@ import java.time.Duration;
 @AutoValue
 public abstract class Freshness {
   /** The source is in contact, and all that it has is shown. */
-  public static final Freshness CURRENT = new AutoValue_Freshness(State.CURRENT, "", 0);
+  public static final Freshness CURRENT = new AutoValue_Freshness(State.CURRENT, "", 0, false);
 
   /** The three states, the best first. */
   public enum State {
     /** Changes arrive. What is not shown does not exist. */
     CURRENT,
-    /** The data was current once, but changes no longer arrive. */
+    /** The data was current once, but some or all changes no longer arrive. */
     STALE,
     /** The data was never complete, or is no longer kept. What is shown may be only a part. */
     UNKNOWN
@@ -32,7 +32,12 @@ public abstract class Freshness {
    * @param reason see {@link #reason}
    */
   public static Freshness stale(long sinceNanos, String reason) {
-    return new AutoValue_Freshness(State.STALE, reason, sinceNanos);
+    return new AutoValue_Freshness(State.STALE, reason, sinceNanos, false);
+  }
+
+  /** Like {@link #stale}, for data that {@linkplain #isPartial is partial}. */
+  public static Freshness partial(long sinceNanos, String reason) {
+    return new AutoValue_Freshness(State.STALE, reason, sinceNanos, true);
   }
 
   /**
@@ -41,7 +46,7 @@ public abstract class Freshness {
    * @param reason see {@link #reason}
    */
   public static Freshness unknown(String reason) {
-    return new AutoValue_Freshness(State.UNKNOWN, reason, 0);
+    return new AutoValue_Freshness(State.UNKNOWN, reason, 0, false);
   }
 
   /** Whether the data is current, stale or unknown. */
@@ -54,6 +59,12 @@ public abstract class Freshness {
   public abstract String reason();
 
   abstract long sinceNanos();
+
+  /**
+   * Whether the data is stale only because the changes of some members are missing. Those of the
+   * others still arrive, so what is shown does not expire with its age.
+   */
+  public abstract boolean isPartial();
 
   /** Whether the state is {@link State#CURRENT}. */
   public boolean isCurrent() {
@@ -82,10 +93,13 @@ public abstract class Freshness {
 
   /**
    * The freshness of an answer that needs two sources: the worse state, and of two stale sources
-   * the older one.
+   * the one that is not partial, or else the older one.
    */
   public Freshness and(Freshness other) {
     int order = other.state().compareTo(state());
+    if (order == 0) {
+      order = Boolean.compare(isPartial(), other.isPartial());
+    }
     return order > 0 || (order == 0 && other.sinceNanos() - sinceNanos() < 0) ? other : this;
   }
 

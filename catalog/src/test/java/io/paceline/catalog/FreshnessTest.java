@@ -20,6 +20,16 @@ class FreshnessTest {
   private final WatchedCatalog catalog = new WatchedCatalog();
 
   @Test
+  void two_stale_sources_are_partial_only_if_both_are() {
+    Freshness partial = Freshness.partial(1, "limit");
+    Freshness cut = Freshness.stale(2, "cut");
+
+    assertThat(partial.and(cut)).isEqualTo(cut);
+    assertThat(cut.and(partial)).isEqualTo(cut);
+    assertThat(Freshness.CURRENT.and(partial)).isEqualTo(partial);
+  }
+
+  @Test
   void a_service_is_absent_only_in_a_current_catalog() {
     assertThat(catalog.lookup("web").isAbsent()).isTrue();
     for (Freshness notCurrent : List.of(STARTING, CUT_OFF)) {

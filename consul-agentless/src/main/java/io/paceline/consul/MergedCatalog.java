@@ -457,6 +457,15 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     }
 
     @Override
+    public Collection<ServiceView> unknownServices() {
+      Set<String> names = new TreeSet<>(Names.ORDER);
+      for (CatalogSnapshot source : List.of(merged, ours, theirs)) {
+        source.unknownServices().forEach(view -> names.add(view.service()));
+      }
+      return names.stream().map(this::service).filter(ServiceView::isUnknown).toList();
+    }
+
+    @Override
     public Optional<NodeEntry> node(String name) {
       return theirs.node(name).or(() -> ours.node(name));
     }

@@ -136,6 +136,11 @@ public final class MemberServiceCatalog implements ServiceCatalog {
     }
 
     @Override
+    public Collection<ServiceView> unknownServices() {
+      return registered.unknownServices();
+    }
+
+    @Override
     public Optional<NodeEntry> node(String name) {
       return registered.node(name);
     }

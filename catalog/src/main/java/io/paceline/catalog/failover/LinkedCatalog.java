@@ -182,6 +182,11 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
     }
 
     @Override
+    public Collection<ServiceView> unknownServices() {
+      return local.unknownServices();
+    }
+
+    @Override
     public Optional<NodeEntry> node(String name) {
       return local.node(name);
     }

@@ -124,15 +124,24 @@ public final class SnapshotBuilder {
     if (freshnessChanged) {
       services.values().forEach(view -> pending(view.service()));
     }
+    AsciiTrie<ServiceView> unknown = last.unknown;
     for (Pending change : pending.values()) {
+      String name = change.service;
       services = apply(services, change);
+      Freshness own = exceptions.get(name);
+      unknown =
+          own == null || own.isCurrent() || services.get(name) != null
+              ? unknown.without(name)
+              : unknown.with(name, ServiceView.of(name, List.of(), own));
     }
     pending.clear();
     if (freshnessChanged
         || services != last.services
         || nodes != last.nodes
         || exceptions != last.exceptions) {
-      last = new PersistentSnapshot(last.version() + 1, services, nodes, freshness, exceptions);
+      last =
+          new PersistentSnapshot(
+              last.version() + 1, services, unknown, nodes, freshness, exceptions);
     }
     return last;
   }
@@ -196,10 +205,16 @@ public final class SnapshotBuilder {
   private static final class PersistentSnapshot implements CatalogSnapshot {
     static final PersistentSnapshot EMPTY =
         new PersistentSnapshot(
-            0, AsciiTrie.empty(), AsciiTrie.empty(), Freshness.CURRENT, AsciiTrie.empty());
+            0,
+            AsciiTrie.empty(),
+            AsciiTrie.empty(),
+            AsciiTrie.empty(),
+            Freshness.CURRENT,
+            AsciiTrie.empty());
 
     private final long version;
     private final AsciiTrie<ServiceView> services;
+    private final AsciiTrie<ServiceView> unknown;
     private final AsciiTrie<NodeEntry> nodes;
     private final Freshness freshness;
     private final AsciiTrie<Freshness> exceptions;
@@ -207,11 +222,13 @@ public final class SnapshotBuilder {
     PersistentSnapshot(
         long version,
         AsciiTrie<ServiceView> services,
+        AsciiTrie<ServiceView> unknown,
         AsciiTrie<NodeEntry> nodes,
         Freshness freshness,
         AsciiTrie<Freshness> exceptions) {
       this.version = version;
       this.services = services;
+      this.unknown = unknown;
       this.nodes = nodes;
       this.freshness = freshness;
       this.exceptions = exceptions;
@@ -238,6 +255,11 @@ public final class SnapshotBuilder {
     @Override
     public Collection<ServiceView> services() {
       return services.values();
+    }
+
+    @Override
+    public Collection<ServiceView> unknownServices() {
+      return unknown.values();
     }
 
     @Override

@@ -176,6 +176,11 @@ public final class SnapshotPublisher {
     }
 
     @Override
+    public Collection<ServiceView> unknownServices() {
+      return read.unknownServices();
+    }
+
+    @Override
     public Optional<NodeEntry> node(String name) {
       return read.node(name);
     }

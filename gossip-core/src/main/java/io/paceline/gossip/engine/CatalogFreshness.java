@@ -115,7 +115,8 @@ public final class CatalogFreshness {
     } else if (wasComplete) {
       long since = staleSinceNanos == null ? lastCurrentNanos : staleSinceNanos;
       staleSinceNanos = since;
-      catalog.freshness(Freshness.stale(since, reason));
+      catalog.freshness(
+          stopped ? Freshness.stale(since, reason) : Freshness.partial(since, reason));
     } else {
       catalog.freshness(Freshness.unknown(reason));
     }

@@ -127,7 +127,8 @@ final class BlockReceiver {
 
   private void onRefused(long nowNanos, LogBlock block) {
     counters.increment(CatalogCounter.REFUSED);
-    refused.onRefused(nowNanos, requireNonNull(peers.capable(block.owner())), block);
+    refused.onRefused(
+        nowNanos, requireNonNull(peers.capable(block.owner())), block, replicas.log(block.owner()));
   }
 
   // ---- gaps ----

@@ -70,5 +70,8 @@ final class CatalogLimits {
   /** The bytes of one of them: enough for the largest log. */
   static final int TRANSFER_BYTES = 20 << 20;
 
+  /** The names of services that are remembered for the rejected changes of all members. */
+  static final int REFUSED_SERVICES = 1_024;
+
   private CatalogLimits() {}
 }

@@ -6,6 +6,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,12 @@ final class CatalogView {
     showFreshness();
   }
 
-  /** Not current while records are missing because of a limit. */
+  /** The services that a member's rejected changes concern; none ends that. */
+  void showRefused(String member, Collection<String> services, Freshness value) {
+    incomplete.onRefused(member, services, value);
+  }
+
+  /** Not current while records of unknown services are missing because of a limit. */
   void limitedFreshness(Freshness value) {
     limited = value;
     showFreshness();

@@ -7,6 +7,7 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.validation.Names;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,14 +18,16 @@ import java.util.stream.Stream;
 /**
  * The services that may have more instances than the catalog shows, because of one member. A
  * service is unknown while a member announces that its imports are incomplete (ADR 81), and stale
- * while a member's log is hidden after its return ({@link ReturnedOwners}). The size limits of tags
- * and logs bound the services of one member.
+ * while a member's log is hidden after its return ({@link ReturnedOwners}) or its changes are
+ * rejected ({@link RefusedLogs}). The size limits of tags and logs bound the services of one
+ * member.
  */
 final class IncompleteServices {
   /** The worse one first. */
   private enum Kind {
     ANNOUNCED,
-    UNCONFIRMED
+    UNCONFIRMED,
+    REFUSED
   }
 
   private record Cause(Kind kind, String member) {
@@ -59,11 +62,20 @@ final class IncompleteServices {
     add(
         new Cause(Kind.UNCONFIRMED, member),
         hidden.stream().map(ServiceInstance::service),
-        Freshness.stale(nowNanos, "loading the services of " + member + ", which has returned"));
+        Freshness.partial(nowNanos, "loading the services of " + member + ", which has returned"));
   }
 
   void endUnconfirmed(String member) {
     remove(new Cause(Kind.UNCONFIRMED, member));
+  }
+
+  /** Replaces the services of a member's rejected changes. */
+  void onRefused(String member, Collection<String> services, Freshness freshness) {
+    Cause cause = new Cause(Kind.REFUSED, member);
+    remove(cause);
+    if (!services.isEmpty()) {
+      add(cause, services.stream(), freshness);
+    }
   }
 
   /** No service is fresher than the whole catalog. */

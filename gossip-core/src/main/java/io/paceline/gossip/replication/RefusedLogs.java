@@ -1,23 +1,44 @@
 package io.paceline.gossip.replication;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.gossip.replication.CatalogMessage.LogState;
+import io.paceline.validation.Names;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The members whose changes were rejected at a limit. The catalog is stale until those changes have
- * been merged or their owner is down, because any service may be among them.
+ * The members whose changes were rejected at a limit. The services of those changes are stale until
+ * they have been merged or their owner is down. If there are too many to remember, the whole
+ * catalog is.
  */
 final class RefusedLogs {
   private static final String REASON = "the services of a member exceed a limit of the catalog";
 
-  /** The latest state that was rejected, and the time before which it is not requested. */
-  private record Refusal(LogState state, long retryAtNanos) {}
+  /**
+   * @param state the latest that was rejected
+   * @param retryAtNanos the time before which it is not requested
+   * @param services those of all rejected changes; mutable
+   */
+  private record Refusal(
+      LogState state, long retryAtNanos, Freshness freshness, Set<String> services) {}
 
   /** Only members that are up, in the order of their next report. */
   private final Map<String, Refusal> byOwner = new LinkedHashMap<>();
+
+  /** The owners of which any service may be missing. */
+  private final Set<String> unnamed = new HashSet<>(); // looked up only
+
+  /** The number of services in all refusals. */
+  private int services;
 
   private final CatalogView view;
   private final CatalogOutbox outbox;
@@ -27,19 +48,63 @@ final class RefusedLogs {
     this.outbox = outbox;
   }
 
-  void onRefused(long nowNanos, CatalogPeer owner, LogBlock block) {
-    if (byOwner.isEmpty()) {
-      view.limitedFreshness(Freshness.stale(nowNanos, REASON));
-    }
+  /** {@code held} is the local copy of the owner's log, if there is one. */
+  void onRefused(long nowNanos, CatalogPeer owner, LogBlock block, @Nullable OwnerLog held) {
+    String name = owner.name();
     LogState state = LogState.of(block);
-    Refusal before = byOwner.get(owner.name());
-    byOwner.put(
-        owner.name(),
+    Refusal before = byOwner.get(name);
+    Refusal refusal =
         new Refusal(
             before != null && before.state.isAheadOf(state) ? before.state : state,
-            nowNanos + CatalogLimits.REFUSAL_NANOS));
+            nowNanos + CatalogLimits.REFUSAL_NANOS,
+            before != null ? before.freshness : Freshness.partial(nowNanos, REASON),
+            before != null ? before.services : new TreeSet<>(Names.ORDER));
+    byOwner.put(name, refusal);
+    if (!unnamed.contains(name)) {
+      int known = services;
+      boolean named = changedInstances(block, held).allMatch(each -> remember(refusal, each));
+      if (services > known) {
+        view.showRefused(name, refusal.services, refusal.freshness);
+      }
+      if (!named && unnamed.add(name) && unnamed.size() == 1) {
+        view.limitedFreshness(Freshness.partial(nowNanos, REASON));
+      }
+    }
     outbox.limitReached(
-        owner, "rejected services of " + owner.name() + "; the catalog is stale until they fit");
+        owner,
+        "rejected services of %s; %s stale until they fit"
+            .formatted(name, unnamed.contains(name) ? "the catalog is" : "they are"));
+  }
+
+  /** The instances that a block would add, change or remove. They are decoded one by one. */
+  private static Stream<ServiceInstance> changedInstances(LogBlock block, @Nullable OwnerLog held) {
+    Stream<ServiceInstance> changed =
+        block.records().stream().flatMap(record -> changedInstances(block.owner(), record, held));
+    if (held == null || !block.whole()) {
+      return changed;
+    }
+    Set<String> kept = block.records().stream().map(CatalogRecord::id).collect(toSet());
+    return Stream.concat(
+        changed, held.instances().stream().filter(old -> !kept.contains(old.id())));
+  }
+
+  private static Stream<ServiceInstance> changedInstances(
+      String owner, CatalogRecord record, @Nullable OwnerLog held) {
+    CatalogRecord old = held == null ? null : held.record(record.id());
+    if (old != null && old.body().equals(record.body())) {
+      return Stream.empty();
+    }
+    return Stream.concat(
+        Stream.ofNullable(old == null ? null : old.instance()),
+        Stream.ofNullable(record.decoded(owner).instance()));
+  }
+
+  /** Returns whether marking the service covers the instance. An external node needs more. */
+  private boolean remember(Refusal refusal, ServiceInstance instance) {
+    if (services < CatalogLimits.REFUSED_SERVICES && refusal.services.add(instance.service())) {
+      services++;
+    }
+    return refusal.services.contains(instance.service()) && instance.externalNode().isEmpty();
   }
 
   void onMerged(OwnerLog log) {
@@ -53,7 +118,12 @@ final class RefusedLogs {
 
   /** Nothing is missing of this member any more: it has caught up, is down, or has no catalog. */
   void forget(String owner) {
-    if (byOwner.remove(owner) != null && byOwner.isEmpty()) {
+    Refusal refusal = byOwner.remove(owner);
+    if (refusal != null) {
+      services -= refusal.services.size();
+      view.showRefused(owner, List.of(), Freshness.CURRENT);
+    }
+    if (unnamed.remove(owner) && unnamed.isEmpty()) {
       view.limitedFreshness(Freshness.CURRENT);
     }
   }

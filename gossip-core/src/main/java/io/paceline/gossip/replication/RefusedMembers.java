@@ -27,7 +27,7 @@ final class RefusedMembers {
     lastNanos = nowNanos;
     if (!stale) {
       stale = true;
-      view.membersFreshness(Freshness.stale(nowNanos, "the members exceed a limit of this node"));
+      view.membersFreshness(Freshness.partial(nowNanos, "the members exceed a limit of this node"));
       onTimer(nowNanos);
     }
   }

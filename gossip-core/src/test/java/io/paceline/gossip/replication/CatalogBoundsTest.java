@@ -176,14 +176,30 @@ class CatalogBoundsTest {
   }
 
   @Test
-  void the_catalog_is_stale_while_the_owner_of_a_rejected_log_is_up() {
+  void only_the_services_of_a_rejected_log_are_stale_while_its_owner_is_up() {
     cluster.startMany(1);
     Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));
     cluster.announce(small);
     registerBig(node("n1"), 10);
     cluster.runFor(Duration.ofMinutes(3));
-    assertThat(small.catalog.snapshot().freshness().isStale()).isTrue();
-    assertThat(small.catalog.snapshot().freshness().reason()).contains("limit");
+    assertThat(small.catalog.snapshot().service("n1-9").isUnknown()).isTrue();
+    assertThat(small.catalog.snapshot().service("n1-9").freshness().reason()).contains("limit");
+    assertThat(small.catalog.snapshot().service("other").isAbsent()).isTrue();
+
+    small.catalog.onMemberDown(cluster.now, "n1");
+    assertThat(small.catalog.snapshot().service("n1-9").isAbsent()).isTrue();
+  }
+
+  @Test
+  void the_catalog_is_partial_while_too_many_services_are_rejected_to_remember_them() {
+    cluster.startMany(1);
+    Node small = cluster.start("small", 0, true, limited(ENOUGH, THREE, 256L << 20));
+    cluster.announce(small);
+    for (int i = 0; i < 2 * CatalogLimits.REFUSED_SERVICES; i++) {
+      node("n1").register("s" + i, "s" + i);
+    }
+    cluster.runFor(Duration.ofMinutes(3));
+    assertThat(small.catalog.snapshot().freshness().isPartial()).isTrue();
 
     small.catalog.onMemberDown(cluster.now, "n1");
     assertThat(small.catalog.snapshot().freshness().isCurrent()).isTrue();
@@ -277,7 +293,9 @@ class CatalogBoundsTest {
 
     assertThat(small.showing()).isBetween(8, 10);
     assertThat(small.catalog.snapshot().service("web").entries()).hasSize(1);
-    assertThat(small.catalog.snapshot().freshness().isStale()).isTrue();
+    assertThat(small.catalog.snapshot().service("web").freshness().isCurrent()).isTrue();
+    assertThat(small.catalog.snapshot().service("s0").freshness().isCurrent()).isTrue();
+    assertThat(small.catalog.snapshot().service("s19").isUnknown()).isTrue();
   }
 
   @Test

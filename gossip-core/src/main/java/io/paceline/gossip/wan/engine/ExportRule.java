@@ -21,7 +21,16 @@ record ExportRule(String pattern, String reader) {
   }
 
   boolean exports(ServiceEntry entry, String datacenter) {
-    return (reader.isEmpty() || reader.equals(datacenter)) && matches(entry);
+    return isFor(datacenter) && matches(entry);
+  }
+
+  /** Whether it exports every instance of a service, whatever its tags. */
+  boolean exportsAll(String service, String datacenter) {
+    return isFor(datacenter) && !pattern.startsWith(BY_TAG) && Names.matches(pattern, service);
+  }
+
+  private boolean isFor(String datacenter) {
+    return reader.isEmpty() || reader.equals(datacenter);
   }
 
   private boolean matches(ServiceEntry entry) {

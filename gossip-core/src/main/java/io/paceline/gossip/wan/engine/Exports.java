@@ -6,120 +6,193 @@ import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wan.engine.WanMessage.Route;
 import io.paceline.gossip.wan.limits.WanLimits;
 import io.paceline.validation.Names;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * Fills the subscribed topics of the local datacenter with the exported part of its catalog. Only a
- * current catalog removes anything: a gateway that is cut off from its pool sees all peers fail.
+ * Fills the subscribed topics of the local datacenter with the exported part of its catalog. A
+ * topic shows what local readers see, and says if that is not current (ADR 96).
  */
 final class Exports {
+  /*
+   * A gateway that is cut off from its pool sees all peers fail. So while its catalog is not
+   * current, it may "hold" a topic: it removes nothing, and leaves subscribers their copies. What
+   * it no longer sees has an age, and expires. A partial catalog can last indefinitely, so it stops
+   * holding a service of which it sees instances: those must not expire with the others.
+   */
 
-  private static final Bytes LISTED = Bytes.wrap(new byte[] {1});
+  /** By then, subscribers have moved to a gateway with a current catalog, if there is one. */
+  private static final long HOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final Bytes PRESENT = Bytes.wrap(new byte[] {1});
 
   /** What a topic was last filled from. A catalog keeps the objects that did not change. */
-  private record Source(ServiceView view, IdentityHashMap<ServiceEntry, Bytes> encoded) {
+  private record Source(
+      ServiceView view, IdentityHashMap<ServiceEntry, Bytes> encoded, Map<String, Bytes> content) {
     static Source none() {
-      return new Source(ServiceView.of("", List.of(), Freshness.CURRENT), new IdentityHashMap<>());
+      return new Source(
+          ServiceView.of("", List.of(), Freshness.CURRENT), new IdentityHashMap<>(), Map.of());
     }
   }
 
   private final WanState state;
-  private final Map<Topic, Source> topics = new LinkedHashMap<>();
+  private final Map<Topic, Source> services = new LinkedHashMap<>();
+  private final Set<Topic> directories = new LinkedHashSet<>();
   private CatalogSnapshot catalog = new SnapshotBuilder().snapshot();
 
-  /** When the catalog was last current, while it is not. */
+  // While the catalog is not current: when it last was, and when that was noticed.
   private long currentUntilNanos;
+  private long noticedNanos;
 
   Exports(WanState state) {
     this.state = state;
   }
 
   void add(Topic topic) {
-    topics.computeIfAbsent(topic, key -> fill(topic, Source.none()));
+    if (!topic.name.isDirectory()) {
+      services.computeIfAbsent(topic, key -> fill(topic, Source.none()));
+    } else if (directories.add(topic)) {
+      listAll(topic);
+    }
   }
 
   void remove(Topic topic) {
-    topics.remove(topic);
-  }
-
-  void onCatalog(CatalogSnapshot snapshot) {
-    Freshness freshness = snapshot.freshness();
-    if (freshness.isStale() || catalog.freshness().isCurrent()) {
-      currentUntilNanos = state.nowNanos - freshness.ageAt(state.nowNanos).toNanos();
-    }
-    boolean recovered = freshness.isCurrent() && !catalog.freshness().isCurrent();
-    catalog = snapshot;
-    topics.replaceAll(this::fill);
-    if (recovered) {
-      topics.keySet().forEach(this::respond);
-    }
-  }
-
-  /** A subscriber that has a copy keeps it until this catalog is current: it may be the newer. */
-  void respond(Topic topic) {
-    topic.subscribers.onRequest();
-    topic.subscribers.respondToAll(catalog.freshness().isCurrent(), 0);
-  }
-
-  /** How long the catalog has not been current; usually 0. */
-  long ageNanos() {
-    return catalog.freshness().isCurrent() ? 0 : Math.max(1, state.since(currentUntilNanos));
-  }
-
-  void onPatternsChanged() {
-    topics.replaceAll((topic, last) -> fill(topic, Source.none()));
+    services.remove(topic);
+    directories.remove(topic);
   }
 
   @SuppressWarnings("ReferenceEquality") // the catalog's contract
+  void onCatalog(CatalogSnapshot snapshot) {
+    CatalogSnapshot before = catalog;
+    Freshness freshness = snapshot.freshness();
+    if (before.freshness().isCurrent()) {
+      noticedNanos = state.nowNanos;
+    }
+    if (freshness.isStale() || before.freshness().isCurrent()) {
+      currentUntilNanos = state.nowNanos - freshness.ageAt(state.nowNanos).toNanos();
+    }
+    catalog = snapshot;
+    boolean sameFreshness = freshness.equals(before.freshness());
+    services.replaceAll(
+        (topic, last) ->
+            sameFreshness && catalog.service(topic.name.service()) == last.view()
+                ? last
+                : fill(topic, last));
+    if (!sameFreshness) {
+      directories.forEach(this::listAll);
+    } else if (!directories.isEmpty()) {
+      List<String> changed = changedSince(before);
+      directories.forEach(topic -> list(topic, changed));
+    }
+  }
+
+  void onPatternsChanged() {
+    services.replaceAll(this::fill);
+    directories.forEach(this::listAll);
+  }
+
+  /** Holds end and instances expire with time alone. */
+  void onTick() {
+    services.forEach(
+        (topic, source) -> {
+          if (!catalog.freshness().isCurrent() || !source.view().freshness().isCurrent()) {
+            export(topic, source);
+          }
+        });
+  }
+
+  /** Responds to the subscribers that wait, unless their copies may be better. */
+  void respond(Topic topic) {
+    Source source = services.get(topic);
+    if (source != null) {
+      respond(topic, !holds(source));
+      return;
+    }
+    respond(topic, catalog.freshness().isCurrent());
+    if (catalog.freshness().isCurrent()) {
+      topic.subscribers.replaceMergedCopies();
+    } else if (catalog.freshness().isPartial()) {
+      topic.subscribers.mergeIntoCopies(); // a name too many is harmless, unlike an instance
+    }
+  }
+
+  /** Old content replaces no copy: a subscriber that has expired it would ask again at once. */
+  private static void respond(Topic topic, boolean replacesCopies) {
+    topic.subscribers.onRequest();
+    topic.subscribers.respondToAll(replacesCopies && topic.ageNanos() == 0, topic.ageNanos());
+  }
+
+  /** The {@link Route#ageNanos} of the local datacenter; usually 0. */
+  long ageNanos() {
+    if (catalog.freshness().isCurrent()) {
+      return 0;
+    }
+    return catalog.freshness().isPartial() ? Route.PARTIAL : staleNanos();
+  }
+
+  private long staleNanos() {
+    return Math.max(Route.PARTIAL + 1, state.since(currentUntilNanos));
+  }
+
+  // Services.
+
   private Source fill(Topic topic, Source last) {
-    if (topic.name.isDirectory()) {
-      export(topic, directory(topic.name.reader()), catalog.freshness());
-      return last;
-    }
     ServiceView view = catalog.service(topic.name.service());
-    if (view == last.view()) {
-      return last;
-    }
-    Source next = new Source(view, new IdentityHashMap<>(view.entries().size()));
-    Map<String, Bytes> content = new LinkedHashMap<>();
+    Source next =
+        new Source(view, new IdentityHashMap<>(view.entries().size()), new LinkedHashMap<>());
     for (ServiceEntry entry : view.select(each -> isExported(each, topic.name.reader()))) {
       String key = EntryCodec.key(entry);
       Bytes value = last.encoded().computeIfAbsent(entry, EntryCodec::encode);
       next.encoded().put(entry, value);
       if (TopicContent.bytes(key, value) <= WanLimits.ENTRY_BYTES) {
-        content.put(key, value);
+        next.content().put(key, value);
       } else {
         state.limitReached(
             "not exporting instance %s of node %s: it exceeds %d bytes"
                 .formatted(entry.instance().id(), entry.node().name(), WanLimits.ENTRY_BYTES));
       }
     }
-    export(topic, content, view.freshness());
+    export(topic, next);
     return next;
   }
 
-  private static void export(Topic topic, Map<String, Bytes> content, Freshness freshness) {
-    if (!freshness.isCurrent()) {
-      topic.entries.values().forEach(content::putIfAbsent);
+  private void export(Topic topic, Source source) {
+    Freshness freshness = source.view().freshness();
+    Map<String, Bytes> content = new LinkedHashMap<>(source.content());
+    long ageNanos = freshness.isPartial() ? 0 : freshness.ageAt(state.nowNanos).toNanos();
+    if (state.policy.expires(ageNanos) && ageNanos > 0) {
+      content.clear();
+      ageNanos = 0;
     }
-    topic.export(content);
+    if (!freshness.isCurrent()) {
+      content.put(TopicContent.INCOMPLETE, PRESENT);
+      int seen = content.size();
+      if (holds(source) && !state.policy.expires(staleNanos())) {
+        topic.entries.values().forEach(content::putIfAbsent);
+      }
+      ageNanos = content.size() > seen ? Math.max(ageNanos, staleNanos()) : ageNanos;
+    }
+    topic.export(topic.entries.changesTo(content), ageNanos);
+    respond(topic, !holds(source));
   }
 
-  private Map<String, Bytes> directory(String reader) {
-    Map<String, Bytes> names = new LinkedHashMap<>();
-    for (ServiceView view : catalog.services()) {
-      if (view.entries().stream().anyMatch(entry -> isExported(entry, reader))) {
-        names.put(Names.lowerCase(view.service()), LISTED);
-      }
-    }
-    return names;
+  private boolean holds(Source source) {
+    return !catalog.freshness().isCurrent()
+        && (!catalog.freshness().isPartial()
+            || state.since(noticedNanos) < HOLD_NANOS
+            || source.content().isEmpty());
   }
 
   private boolean isExported(ServiceEntry entry, String reader) {
@@ -127,5 +200,56 @@ final class Exports {
         && !state.pool.unlinked().contains(reader)
         && (ServiceFilter.tag(WanConfig.EXPORT_TAG).test(entry)
             || state.pool.exports().stream().anyMatch(rule -> rule.exports(entry, reader)));
+  }
+
+  // Directories.
+
+  private List<String> changedSince(CatalogSnapshot before) {
+    return Stream.concat(
+            Difference.ofServices(before.services(), catalog.services()).stream(),
+            Difference.ofServices(before.unknownServices(), catalog.unknownServices()).stream())
+        .map(change -> Names.lowerCase(change.latest().service()))
+        .toList();
+  }
+
+  private void listAll(Topic directory) {
+    Stream<String> known =
+        Stream.concat(catalog.services().stream(), catalog.unknownServices().stream())
+            .map(view -> Names.lowerCase(view.service()));
+    Stream<String> listed = directory.entries.values().keySet().stream();
+    list(
+        directory,
+        Stream.of(known, listed, Stream.of(TopicContent.INCOMPLETE))
+            .flatMap(keys -> keys)
+            .toList());
+  }
+
+  /** Adds or removes these keys, as required. */
+  private void list(Topic directory, List<String> keys) {
+    Map<String, Bytes> changes = new LinkedHashMap<>();
+    for (String key : keys) {
+      boolean was = directory.entries.values().containsKey(key);
+      boolean is =
+          key.equals(TopicContent.INCOMPLETE)
+              ? !catalog.freshness().isCurrent()
+              : isListed(catalog.service(key), directory.name.reader(), was);
+      if (is != was) {
+        changes.put(key, is ? PRESENT : Bytes.EMPTY);
+      }
+    }
+    directory.export(changes, 0);
+    respond(directory);
+  }
+
+  /** The tags of missing instances are not known, and an unexported name must stay private. */
+  private boolean isListed(ServiceView view, String reader, boolean wasListed) {
+    if (view.entries().stream().anyMatch(entry -> isExported(entry, reader))) {
+      return true;
+    }
+    return !view.freshness().isCurrent()
+        && !state.pool.unlinked().contains(reader)
+        && (wasListed
+            || state.pool.exports().stream()
+                .anyMatch(rule -> rule.exportsAll(view.service(), reader)));
   }
 }

@@ -44,7 +44,11 @@ final class ImportedCatalog {
     /** Whether the service has just been listed. Its first copy is then a change in transit. */
     final boolean isNew;
 
+    /** Of the copy. */
     Freshness freshness = WanEngine.PENDING;
+
+    /** Not current while the origin says that it may lack entries. */
+    Freshness atOrigin = Freshness.CURRENT;
 
     Import(Topic topic, long openedNanos, boolean isNew) {
       this.topic = topic;
@@ -88,7 +92,7 @@ final class ImportedCatalog {
     this.wanted = wanted;
     this.onChanged = onChanged;
     this.silence = "datacenter " + datacenter + " does not respond";
-    this.shown = new Snapshot(0, builder.snapshot(), null, contact, WanEngine.PENDING);
+    this.shown = new Snapshot(0, builder.snapshot(), null, contact, contact, WanEngine.PENDING);
   }
 
   /** A service has been added to the wanted ones, or removed. */
@@ -123,7 +127,7 @@ final class ImportedCatalog {
     if (directory == null && (state.serving || !wanted.isEmpty())) {
       directory = open(TopicName.DIRECTORY, false);
     }
-    boolean wasCurrent = shown.offered != null && contact.isCurrent();
+    boolean wasCurrent = shown.offered != null && shown.ofUnlisted.isCurrent();
     Freshness now =
         route.isCurrent() && directory != null && hasDirectory() ? byAge(directory.topic) : route;
     if (now.state() != contact.state() || !now.reason().equals(contact.reason())) {
@@ -240,6 +244,12 @@ final class ImportedCatalog {
   }
 
   private void onUpdate(Import one, Map<String, Bytes> changes) {
+    if (!one.topic.entries.values().containsKey(TopicContent.INCOMPLETE)) {
+      one.atOrigin = Freshness.CURRENT;
+    } else if (one.atOrigin.isCurrent()) {
+      one.atOrigin =
+          Freshness.partial(state.nowNanos, "datacenter " + datacenter + " may lack instances");
+    }
     if (one.topic.name.isDirectory()) {
       onListed(changes);
     } else {
@@ -257,7 +267,7 @@ final class ImportedCatalog {
 
   private Freshness freshnessOf(Import one) {
     if (isAwaited(one)) {
-      return one.isNew ? contact : WanEngine.PENDING;
+      return one.isNew ? ofUnlisted() : WanEngine.PENDING;
     }
     return state.policy.expires(one.topic.ageNanos())
         ? missing(one.topic)
@@ -280,6 +290,11 @@ final class ImportedCatalog {
     return topic.isRejected() ? AT_LIMIT : Freshness.unknown(silence);
   }
 
+  /** Of a service that the directory does not list. */
+  private Freshness ofUnlisted() {
+    return directory == null ? contact : contact.and(directory.atOrigin);
+  }
+
   /** Of a service that may be exported, and has no subscription. */
   private Freshness notImported() {
     if (contact.isUnknown()) {
@@ -296,7 +311,7 @@ final class ImportedCatalog {
       return notImported();
     }
     return counts.keySet().stream()
-        .reduce(overLimit.isEmpty() ? contact : AT_LIMIT, Freshness::and);
+        .reduce(overLimit.isEmpty() ? ofUnlisted() : AT_LIMIT, Freshness::and);
   }
 
   private void setFreshness(Import one, Freshness value) {
@@ -304,10 +319,14 @@ final class ImportedCatalog {
     one.freshness = value;
     count(before, -1);
     count(value, 1);
-    builder.freshness(one.topic.name.service(), value);
-    if (before.isStale() != value.isStale()) {
+    builder.freshness(one.topic.name.service(), value.and(one.atOrigin));
+    if (isOld(before) != isOld(value)) {
       decode(one, one.topic.entries.values());
     }
+  }
+
+  private static boolean isOld(Freshness freshness) {
+    return freshness.isStale() && !freshness.isPartial();
   }
 
   private void count(Freshness freshness, int change) {
@@ -320,7 +339,7 @@ final class ImportedCatalog {
   private void decode(Import one, Map<String, Bytes> changes) {
     changes.forEach(
         (key, value) -> {
-          if (value.isEmpty() || !put(one, key, value)) {
+          if (!key.equals(TopicContent.INCOMPLETE) && (value.isEmpty() || !put(one, key, value))) {
             hide(one.topic.name.service(), EntryCodec.node(key), EntryCodec.id(key));
           }
         });
@@ -330,7 +349,7 @@ final class ImportedCatalog {
     TopicName topic = one.topic.name;
     try {
       ServiceEntry entry = WanAddresses.translate(EntryCodec.decode(topic, key, value));
-      builder.put(one.freshness.isStale() ? entry.asStale() : entry);
+      builder.put(isOld(one.freshness) ? entry.asStale() : entry);
       builder.putNode(entry.node());
       shownByNode
           .computeIfAbsent(entry.node().name(), node -> new HashSet<>())
@@ -364,7 +383,12 @@ final class ImportedCatalog {
 
   private Snapshot snapshot(long version) {
     return new Snapshot(
-        version, builder.snapshot(), hasDirectory() ? offered : null, contact, ofLists());
+        version,
+        builder.snapshot(),
+        hasDirectory() ? offered : null,
+        contact,
+        ofUnlisted(),
+        ofLists());
   }
 
   /**
@@ -372,12 +396,14 @@ final class ImportedCatalog {
    *
    * @param offered the names that the datacenter has; null without a directory
    * @param contact whether its changes arrive
+   * @param ofUnlisted the freshness of the names that it does not offer
    */
   record Snapshot(
       long version,
       CatalogSnapshot imported,
       @Nullable AsciiTrie<Boolean> offered,
       Freshness contact,
+      Freshness ofUnlisted,
       Freshness freshness)
       implements CatalogSnapshot {
 
@@ -387,12 +413,17 @@ final class ImportedCatalog {
 
     @Override
     public ServiceView service(String name) {
-      return mayHave(name) ? imported.service(name) : ServiceView.of(name, List.of(), contact);
+      return mayHave(name) ? imported.service(name) : ServiceView.of(name, List.of(), ofUnlisted);
     }
 
     @Override
     public Collection<ServiceView> services() {
       return imported.services();
+    }
+
+    @Override
+    public Collection<ServiceView> unknownServices() {
+      return imported.unknownServices();
     }
 
     @Override

@@ -105,7 +105,7 @@ final class Imports {
 
   private Freshness freshnessOf(Destination destination) {
     Route route = destination.route;
-    if (destination.link != null && !route.isStale()) {
+    if (destination.link != null && route.ageNanos() <= Route.PARTIAL) {
       return Freshness.CURRENT;
     }
     String name = "datacenter " + route.datacenter();

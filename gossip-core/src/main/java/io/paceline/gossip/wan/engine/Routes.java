@@ -393,6 +393,7 @@ final class Routes {
   private static boolean isUrgent(Link link, Route last, Route route) {
     if (last.isWithdrawn() != route.isWithdrawn()
         || last.isStale() != route.isStale()
+        || (last.ageNanos() == Route.PARTIAL) != (route.ageNanos() == Route.PARTIAL)
         || last.ended() != route.ended()
         || !last.pool().unlinked().equals(route.pool().unlinked())
         || last.pool().alone() != route.pool().alone()

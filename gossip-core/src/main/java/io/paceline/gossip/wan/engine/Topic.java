@@ -99,9 +99,11 @@ final class Topic {
     return importer == null && subscribers.isEmpty();
   }
 
-  /** At the origin: this is the content now. */
-  void export(Map<String, Bytes> content) {
-    apply(entries.changesTo(content), 0);
+  /** At the origin: the content has changed, and its oldest part has this age. */
+  void export(Map<String, Bytes> changes, long ageNanos) {
+    if (!changes.isEmpty() || !hasCopy || current != (ageNanos == 0)) {
+      apply(changes, Math.min(ageNanos, WanLimits.AGE_NANOS - 1));
+    }
   }
 
   /** Away from the origin: a peer has been added to the subscribers. */
@@ -285,6 +287,9 @@ final class Topic {
       long digest;
       Phase phase = Phase.WAITING;
 
+      /** Whether it may have further entries, from its earlier copy. */
+      boolean merged;
+
       Subscriber(Subscribe request) {
         serial = request.serial();
         fresh = request.fresh();
@@ -352,6 +357,29 @@ final class Topic {
           whole,
           ageNanos,
           TopicContent.split(whole ? entries.values() : Map.of()));
+    }
+
+    /** Responds to all that wait, by adding the local copy to theirs. */
+    void mergeIntoCopies() {
+      all.forEach(
+          (link, each) -> {
+            if (each.phase != Phase.ACTIVE) {
+              each.phase = Phase.ACTIVE;
+              each.merged = true;
+              send(link, each, false, 0, TopicContent.split(entries.values()));
+            }
+          });
+    }
+
+    /** Removes what {@link #mergeIntoCopies} has left. */
+    void replaceMergedCopies() {
+      all.forEach(
+          (link, each) -> {
+            if (each.merged) {
+              each.merged = false;
+              send(link, each, true, 0, TopicContent.split(entries.values()));
+            }
+          });
     }
 
     void forward(Map<String, Bytes> changes, long ageNanos) {

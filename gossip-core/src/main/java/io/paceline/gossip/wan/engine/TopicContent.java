@@ -15,6 +15,9 @@ import java.util.TreeMap;
 
 /** The content of a topic: opaque values by key, with their digest and size. */
 final class TopicContent {
+  /** The key that is present while the origin may lack entries. No instance or service has it. */
+  static final String INCOMPLETE = "";
+
   /** About what a map entry with its objects takes. */
   private static final int OVERHEAD_BYTES = 128;
 

@@ -303,9 +303,9 @@ public final class WanEngine {
   }
 
   private void changeCatalog(CatalogSnapshot catalog) {
-    boolean wasCurrent = exports.ageNanos() == 0;
+    long ageNanos = exports.ageNanos();
     exports.onCatalog(catalog);
-    if (wasCurrent != (exports.ageNanos() == 0)) {
+    if (ageNanos != exports.ageNanos()) {
       onTopologyChanged();
     }
   }
@@ -403,6 +403,7 @@ public final class WanEngine {
     standby.onTick();
     updateRole();
     routes.onTick();
+    exports.onTick(); // first: what it has expired is no longer an old copy
     topics.onTick();
     imports.onTick();
     state.pool.misconfiguration().ifPresent(state::problem);

@@ -52,8 +52,8 @@ sealed interface WanMessage {
    * How the sender reaches a datacenter; replaces its earlier route.
    *
    * @param path from the sender to a gateway of that datacenter; empty withdraws the route
-   * @param ageNanos how long the origin's catalog has not been current; in a withdrawal, the time
-   *     since the last contact
+   * @param ageNanos how long the origin's catalog has not been current, or {@link #PARTIAL}; in a
+   *     withdrawal, the time since the last contact
    * @param ended in a withdrawal: the datacenter was not cut off, but has left or was unlinked
    */
   record Route(
@@ -64,6 +64,9 @@ sealed interface WanMessage {
       boolean ended,
       PoolInfo pool)
       implements WanMessage {
+    /** The age of a catalog that still receives changes. Its route comes last, but stays. */
+    static final long PARTIAL = 1;
+
     boolean isWithdrawn() {
       return path.isEmpty();
     }

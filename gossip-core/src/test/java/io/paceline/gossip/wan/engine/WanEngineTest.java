@@ -12,6 +12,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.wan.WanConfig;
@@ -25,10 +26,13 @@ import io.paceline.gossip.wan.engine.WanMessage.Unsubscribe;
 import io.paceline.gossip.wan.engine.WanMessage.Update;
 import io.paceline.gossip.wan.limits.WanLimits;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -115,15 +119,71 @@ final class WanEngineTest {
     Peer south = gateway.linkTo("south");
     south.deliver(new Subscribe(exported, 1, true, 7));
     gateway.advance(Duration.ofSeconds(1));
-    assertThat(west.received(Update.class)).hasSize(1);
+    assertThat(west.received(Update.class).get(1).entries())
+        .containsOnlyKeys(TopicContent.INCOMPLETE);
     assertThat(south.received(Update.class)).isEmpty();
     assertThat(west.received(Route.class))
         .anyMatch(route -> route.datacenter().equals("east") && route.isStale());
 
     catalog.freshness(Freshness.CURRENT);
     gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
-    assertThat(west.received(Update.class).get(1).entries()).containsEntry("node\na", Bytes.EMPTY);
+    assertThat(west.received(Update.class).get(2).entries()).containsEntry("node\na", Bytes.EMPTY);
     assertThat(south.received(Update.class)).hasSize(1);
+  }
+
+  @Test
+  void a_change_of_the_catalog_costs_a_directory_only_the_changed_services() {
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    IntStream.range(0, 1_000).forEach(i -> catalog.put(entry("east", "s" + i, "a")));
+    List<String> read = new ArrayList<>();
+    gateway.engine.onCatalog(gateway.nowNanos, new RecordingSnapshot(catalog.snapshot(), read));
+    west.deliver(new Subscribe(new TopicName("east", TopicName.DIRECTORY, "west"), 1, false, 0));
+    int updates = west.received(Update.class).size();
+    read.clear();
+
+    catalog.remove("s7", "node", "a");
+    catalog.put(entry("east", "New", "a"));
+    gateway.engine.onCatalog(gateway.nowNanos, new RecordingSnapshot(catalog.snapshot(), read));
+
+    assertThat(read).containsExactly("new", "s7");
+    assertThat(west.received(Update.class).get(updates).entries())
+        .containsOnlyKeys("new", "s7")
+        .containsEntry("s7", Bytes.EMPTY);
+  }
+
+  /** Notes the services that are looked up. */
+  private record RecordingSnapshot(CatalogSnapshot catalog, List<String> read)
+      implements CatalogSnapshot {
+    @Override
+    public ServiceView service(String name) {
+      read.add(name);
+      return catalog.service(name);
+    }
+
+    @Override
+    public long version() {
+      return catalog.version();
+    }
+
+    @Override
+    public Freshness freshness() {
+      return catalog.freshness();
+    }
+
+    @Override
+    public Collection<ServiceView> services() {
+      return catalog.services();
+    }
+
+    @Override
+    public Optional<NodeEntry> node(String name) {
+      return catalog.node(name);
+    }
+
+    @Override
+    public Collection<NodeEntry> nodes() {
+      return catalog.nodes();
+    }
   }
 
   @Test

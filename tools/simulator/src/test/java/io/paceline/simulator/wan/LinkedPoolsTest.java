@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteDatacenter;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import io.paceline.gossip.engine.Command;
@@ -16,6 +17,7 @@ import io.paceline.simulator.VirtualNode;
 import io.paceline.simulator.check.NoFalseFailures;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -343,6 +345,81 @@ final class LinkedPoolsTest {
     ageSource(members(WEST, true), Duration.ZERO);
     assertThat(imported()).containsExactly("a", "b");
     assertThat(view(WEST).freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void a_service_that_alone_is_not_current_is_marked_and_not_denied() {
+    link();
+    changeSource(
+        members(WEST, true),
+        (copy, now) -> {
+          copy.freshness("web", Freshness.unknown("imports"));
+          copy.freshness("private", Freshness.unknown("imports"));
+        });
+    assertThat(imported()).containsExactly("a");
+    assertThat(view(WEST).catalog().service("web").freshness().isCurrent()).isFalse();
+    assertThat(view(WEST).catalog().service("private").isAbsent()).isTrue();
+    assertThat(view(WEST).catalog().freshness().isCurrent()).isTrue();
+
+    changeSource(members(WEST, true), (copy, now) -> copy.replace("web", List.of()));
+    assertThat(view(WEST).catalog().service("web").isAbsent()).isTrue();
+
+    changeSource(
+        members(WEST, true),
+        (copy, now) -> {
+          copy.replace("web", List.of());
+          copy.freshness("web", Freshness.partial(now, "returned"));
+        });
+    assertThat(view(WEST).catalog().service("web").isUnknown()).isTrue();
+  }
+
+  @Test
+  void a_service_that_alone_has_lost_its_source_is_stale_and_then_expires() {
+    link();
+    changeSource(
+        members(WEST, true), (copy, now) -> copy.freshness("web", Freshness.stale(now, "cut")));
+    run(5);
+    assertThat(view(WEST).catalog().service("web").entries())
+        .singleElement()
+        .matches(ServiceEntry::isStale);
+
+    run(15 * 60);
+    assertThat(view(WEST).catalog().service("web").isUnknown()).isTrue();
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void gateways_at_a_limit_export_what_they_have_beyond_the_stale_time() {
+    link();
+    requireImported("a");
+    changeSource(
+        members(WEST, true), (copy, now) -> copy.freshness(Freshness.partial(now, "limit")));
+    run(16 * 60);
+
+    assertThat(view(WEST).catalog().service("web").entries())
+        .singleElement()
+        .matches(entry -> !entry.isStale());
+    assertThat(view(WEST).catalog().service("other").isUnknown()).isTrue();
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
+  }
+
+  @Test
+  void a_sole_survivor_is_linked_and_exports_its_own_instances_beyond_the_stale_time() {
+    link();
+    WanMember survivor = members(WEST, false).get(0);
+    federation.members(WEST).stream()
+        .filter(member -> !member.equals(survivor))
+        .forEach(member -> federation.crash(member, true));
+    federation.node(survivor).command(new Command.Register(web("own").node(survivor.name).build()));
+    run(45);
+    assertThat(federation.node(survivor).catalog().freshness().isStale()).isTrue();
+    assertThat(view(WEST).freshness().isCurrent()).isTrue();
+
+    for (int seconds : new int[] {60, 15 * 60}) {
+      run(seconds);
+      assertThat(imported()).containsExactly("own");
+      assertThat(view(WEST).catalog().service("web").freshness().isPartial()).isTrue();
+    }
   }
 
   @Test
@@ -784,6 +861,15 @@ final class LinkedPoolsTest {
   }
 
   private void ageSource(List<WanMember> gateways, Duration age) {
+    changeSource(
+        gateways,
+        (copy, now) ->
+            copy.freshness(
+                age.isZero() ? Freshness.CURRENT : Freshness.stale(now - age.toNanos(), "cut")));
+  }
+
+  /** Gives gateways a changed copy of their catalog. */
+  private void changeSource(List<WanMember> gateways, ObjLongConsumer<SnapshotBuilder> change) {
     for (WanMember gateway : gateways) {
       SnapshotBuilder copy = new SnapshotBuilder();
       federation
@@ -793,8 +879,7 @@ final class LinkedPoolsTest {
           .forEach(view -> view.entries().forEach(copy::put));
       gateway.input(
           (engine, now) -> {
-            copy.freshness(
-                age.isZero() ? Freshness.CURRENT : Freshness.stale(now - age.toNanos(), "cut"));
+            change.accept(copy, now);
             engine.onCatalog(now, copy.snapshot());
           });
     }
