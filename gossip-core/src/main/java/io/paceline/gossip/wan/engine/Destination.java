@@ -158,6 +158,9 @@ final class Destination {
       boolean hadEnded = hasEnded();
       boolean later = endedNanos == null || atNanos - endedNanos > 0;
       endedNanos = later ? Long.valueOf(atNanos) : endedNanos;
+      if (!hadEnded && hasEnded()) {
+        route = route.with(route.pool().unlinking(remembered.pool().unlinked())); // the cause
+      }
       return later && !hadEnded;
     }
     boolean isDated = remembered.ageNanos() < WanLimits.AGE_NANOS;

@@ -26,6 +26,12 @@ final class JoinGraph {
     unlinked.put(datacenter, itsUnlinked);
   }
 
+  /** Adds further datacenters that one refuses. */
+  void unlink(String datacenter, List<String> refused) {
+    unlinked.put(
+        datacenter, Stream.concat(of(unlinked, datacenter).stream(), refused.stream()).toList());
+  }
+
   /** False only if it is certain that no join addresses connect the two. */
   boolean mayConnect(String from, String to) {
     if (joined.values().stream().anyMatch(names -> names.contains(UNRESOLVED))) {

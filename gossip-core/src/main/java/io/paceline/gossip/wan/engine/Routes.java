@@ -132,7 +132,7 @@ final class Routes {
     choose(name, state.nowNanos - route.ageNanos());
     Destination destination = destination(name);
     boolean hadEnded = destination.hasEnded();
-    boolean credible = accepted && (!route.ended() || mayEnd(link, destination));
+    boolean credible = accepted && (!route.ended() || mayEnd(link, destination, route));
     if (credible && route.isWithdrawn() && destination.onWithdrawn(route)) {
       if (state.serving && !hadEnded && destination.hasEnded()) {
         state.out.info("datacenter " + name + " has left, or was unlinked");
@@ -141,14 +141,19 @@ final class Routes {
     }
   }
 
-  /** A peer that is being separated ends all datacenters on this side, which says nothing here. */
-  private boolean mayEnd(Link link, Destination destination) {
+  /**
+   * A peer that is being separated ends all datacenters on this side, which says nothing here. Its
+   * withdrawal may be the first news of that.
+   */
+  private boolean mayEnd(Link link, Destination destination, Route withdrawal) {
     String peer = link.peer().datacenter();
     if (link.inPool || peer.equals(destination.name())) {
       return true;
     }
     boolean direct = destination.isReachable() && via(destination.route).isEmpty();
-    return !direct && joinGraph().mayConnect(state.pool.datacenter(), peer);
+    JoinGraph graph = joinGraph();
+    graph.unlink(destination.name(), withdrawal.pool().unlinked());
+    return !direct && graph.mayConnect(state.pool.datacenter(), peer);
   }
 
   /**

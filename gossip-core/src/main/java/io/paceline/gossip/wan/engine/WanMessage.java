@@ -149,6 +149,10 @@ sealed interface WanMessage {
           || gateways.stream().anyMatch(own -> other.gateways.stream().anyMatch(own::isSameAgent));
     }
 
+    PoolInfo unlinking(List<String> refused) {
+      return new PoolInfo(id, members, gateways, alone, joined, refused);
+    }
+
     PoolInfo with(int memberCount, List<Gateway> listed) {
       return new PoolInfo(id, memberCount, listed, alone, joined, unlinked);
     }

@@ -38,8 +38,10 @@ final class WanSwarmTest {
 
   @Test
   void a_datacenter_that_is_being_separated_makes_no_other_one_forgotten() {
-    SwarmReport report = run(1012);
-    assertThat(report.passed()).as(report.text()).isTrue();
+    for (long seed : new long[] {1012, 146086596324L}) {
+      SwarmReport report = run(seed);
+      assertThat(report.passed()).as(report.text()).isTrue();
+    }
   }
 
   @Test
