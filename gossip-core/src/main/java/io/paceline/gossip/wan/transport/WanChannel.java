@@ -53,6 +53,9 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
   private String closedReason = LinkFailure.CLOSED;
   private boolean flushing;
   private boolean closed;
+  private int partialFrameBytes;
+
+  /** What is unsent, and the buffer of a partly received frame. */
   private long queuedBytes;
 
   private WanChannel(WanTransport transport, String peer) {
@@ -138,7 +141,14 @@ final class WanChannel extends ByteToMessageDecoder implements WanStream {
       context.pipeline().fireChannelRead(bytes);
     } else {
       super.channelRead(context, bytes);
+      chargePartialFrame();
     }
+  }
+
+  private void chargePartialFrame() {
+    int before = partialFrameBytes;
+    partialFrameBytes = actualReadableBytes() == 0 ? 0 : internalBuffer().capacity();
+    queue(partialFrameBytes - before);
   }
 
   @Override

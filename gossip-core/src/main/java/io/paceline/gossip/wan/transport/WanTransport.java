@@ -45,7 +45,9 @@ final class WanTransport {
   /** Connections that have not authenticated yet; a new one evicts the oldest. */
   private static final int UNVERIFIED_MAX = 256;
 
-  /** Unsent bytes of all connections; beyond it, the one with the most is closed. */
+  /**
+   * For all connections. Beyond it, the one with the most is closed, unauthenticated ones first.
+   */
   private static final long QUEUED_BYTES_MAX = HeapShare.WAN_QUEUES.bytesUpTo(64 << 20);
 
   /** All members of a failed gateway connect at once. */
@@ -237,15 +239,18 @@ final class WanTransport {
 
   void onQueued(long bytes) {
     queuedBytes += bytes;
-    if (bytes > 0 && queuedBytes > QUEUED_BYTES_MAX) {
+    while (bytes > 0 && queuedBytes > QUEUED_BYTES_MAX) {
+      boolean strangers = unverified.stream().anyMatch(each -> each.queuedBytes() > 0);
       WanChannel slowest =
-          Collections.max(connections, Comparator.comparingLong(WanChannel::queuedBytes));
+          Collections.max(
+              strangers ? unverified : connections,
+              Comparator.comparingLong(WanChannel::queuedBytes));
       node.faults()
           .count(
               "WAN link too slow",
               slowest,
-              "closed with " + slowest.queuedBytes() + " unsent bytes");
-      slowest.fail("the peer reads too slowly");
+              "closed with " + slowest.queuedBytes() + " buffered bytes");
+      slowest.fail("the peer is too slow");
     }
   }
 
