@@ -17,18 +17,20 @@ public enum HeapShare {
   FRAGMENTS(3),
   /** Imported instances, and subscriptions with the copies that serve them. */
   WAN_TOPICS(7),
-  /** Unsent messages of the WAN port. */
+  /** Unsent and partly received messages of the WAN port. */
   WAN_QUEUES(3),
   /** Open HTTP connections, each with a small request. */
   HTTP_CONNECTIONS(8),
   /** The bodies and large heads of HTTP requests. */
-  HTTP_REQUESTS(5),
+  HTTP_REQUESTS(4),
+  /** HTTP responses and streams that wait for their clients. */
+  HTTP_RESPONSES(3),
   /** The indexes of blocking queries. */
   HTTP_INDEXES(2),
   /** Open DNS connections, each with a small query. */
   DNS_CONNECTIONS(3),
   /** What DNS connections hold beyond that: pipelined queries and unread responses. */
-  DNS_BACKLOGS(3),
+  DNS_BACKLOGS(2),
   /** Cached DNS responses. */
   DNS_CACHE(4);
 

@@ -2,12 +2,11 @@ package io.paceline.http.server;
 
 import static io.netty.handler.codec.http.HttpVersion.HTTP_1_1;
 
-import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -49,13 +48,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private final HttpHandler handler;
   private final RequestReader reader;
+  private final ResponseBudget responses;
   private final ReadDeadline deadline;
   private final AtomicInteger streams; // of all connections
   private final Faults faults;
 
   private final Deque<Received> queue = new ArrayDeque<>();
   private boolean answering;
-  private boolean paused; // until the client has read more of its replies
+  private boolean paused; // until the client has read its reply
   private boolean closing; // after the pending reply
   private boolean over; // the last reply was written
   private @Nullable StreamWriter streaming;
@@ -64,11 +64,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   HttpConnection(
       HttpHandler handler,
       RequestReader reader,
+      ResponseBudget responses,
       ReadDeadline deadline,
       AtomicInteger streams,
       Faults faults) {
     this.handler = handler;
     this.reader = reader;
+    this.responses = responses;
     this.deadline = deadline;
     this.streams = streams;
     this.faults = faults;
@@ -101,7 +103,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       }
     } else if (over && !reader.isInsideRequest()) {
       ctx.close();
-    } else if (part instanceof HttpRequest head && HttpUtil.is100ContinueExpected(head)) {
+    } else if (!paused
+        && part instanceof HttpRequest head
+        && HttpUtil.is100ContinueExpected(head)) {
       ctx.writeAndFlush(new DefaultFullHttpResponse(HTTP_1_1, HttpResponseStatus.CONTINUE));
     }
   }
@@ -125,7 +129,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void answerNext(ChannelHandlerContext ctx) {
-    paused = !ctx.channel().isWritable();
+    paused = !ctx.channel().isActive();
     Received next = paused ? null : queue.poll();
     if (next == null) {
       deadline.onReplyWritten(ctx);
@@ -187,22 +191,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void write(ChannelHandlerContext ctx, HttpReply reply, boolean keepAlive) {
     answering = false;
-    FullHttpResponse response =
-        new DefaultFullHttpResponse(
-            HTTP_1_1,
-            HttpResponseStatus.valueOf(reply.status()),
-            Unpooled.wrappedBuffer(reply.body().asByteBuffer()));
-    reply.headers().forEach((name, value) -> response.headers().set(name, value));
-    HttpUtil.setContentLength(response, reply.body().size());
-    HttpUtil.setKeepAlive(response, keepAlive);
-    if (keepAlive) {
-      ctx.writeAndFlush(response);
+    ChannelFuture sent = HttpReplyWriter.write(ctx, responses, reply, keepAlive);
+    if (keepAlive && sent.isSuccess()) {
       answerNext(ctx);
+    } else if (keepAlive) {
+      paused = true;
+      deadline.onReplyWritten(ctx);
+      sent.addListener(done -> resume(ctx, done.isSuccess()));
     } else {
       over = true;
       queue.clear();
       deadline.onReplyWritten(ctx);
-      ctx.writeAndFlush(response).addListener(written -> closeAfterRequest(ctx));
+      sent.addListener(written -> closeAfterRequest(ctx));
+    }
+  }
+
+  private void resume(ChannelHandlerContext ctx, boolean sent) {
+    if (sent) {
+      ctx.executor().execute(() -> answerNext(ctx)); // a flush within a flush would not write
+    } else {
+      ctx.close();
     }
   }
 
@@ -229,7 +237,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       stream.close();
       write(ctx, HttpReply.text(503, "too many open streams"), false);
     } else {
-      streaming = StreamWriter.start(ctx, reply, stream);
+      streaming = StreamWriter.start(ctx, responses, reply, stream);
       closeWhenRevoked(ctx, asked.tokenIsCurrent());
     }
   }
@@ -255,8 +263,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     if (streaming != null) {
       streaming.writeOn();
-    } else if (paused && ctx.channel().isWritable()) {
-      answerNext(ctx);
     }
     ctx.fireChannelWritabilityChanged();
   }
@@ -264,6 +270,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     reader.close();
+    responses.release(ctx.channel());
     if (waiting != null) {
       waiting.disconnected();
     }

@@ -1,5 +1,6 @@
 package io.paceline.http.server;
 
+import io.netty.channel.WriteBufferWaterMark;
 import io.paceline.memory.HeapShare;
 import java.time.Duration;
 
@@ -11,6 +12,15 @@ final class HttpLimits {
   /** The memory of all requests in progress. Half of it holds the largest one. */
   static final long REQUESTS_BYTES_MAX =
       Math.max(5 << 20, HeapShare.HTTP_REQUESTS.bytesUpTo(64 << 20));
+
+  /** The memory of all responses that wait for their clients. */
+  static final long RESPONSES_BYTES_MAX = HeapShare.HTTP_RESPONSES.bytes();
+
+  /** A client that has read nothing for this long loses its response if another needs the room. */
+  static final Duration STALL = Duration.ofSeconds(2);
+
+  /** A stream is charged only while it has more unsent bytes than this. */
+  static final WriteBufferWaterMark STREAM_WATER_MARK = new WriteBufferWaterMark(8 << 10, 16 << 10);
 
   /** The part of a request's head that its connection pays for. */
   static final int HEAD_BYTES_FREE = 1 << 10;

@@ -95,6 +95,7 @@ public final class HttpServer implements AutoCloseable {
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.SO_BACKLOG, 1_024)
             .childOption(ChannelOption.AUTO_READ, false)
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, HttpLimits.STREAM_WATER_MARK)
             .childHandler(
                 new Pipeline(
                     handler,
@@ -165,6 +166,7 @@ public final class HttpServer implements AutoCloseable {
         ConnectionSlots.withFairShares(HttpLimits.CONNECTIONS_MAX);
     private final FairBudget<InetAddress> requests =
         new FairBudget<>(HttpLimits.REQUESTS_BYTES_MAX);
+    private final ResponseBudget responses;
     private final AtomicInteger streams = new AtomicInteger();
     private final Faults faults;
     private final Duration readDeadline;
@@ -183,6 +185,7 @@ public final class HttpServer implements AutoCloseable {
       this.tls = tls;
       this.connections = connections;
       this.faults = faults;
+      this.responses = new ResponseBudget(HttpLimits.RESPONSES_BYTES_MAX, System::nanoTime, faults);
       this.readDeadline = readDeadline;
       this.idle = idle;
     }
@@ -211,7 +214,7 @@ public final class HttpServer implements AutoCloseable {
       pipeline.addLast(deadline);
       pipeline.addLast(new HeadMeter(reader, faults));
       pipeline.addLast(new HttpServerCodec(decoderConfig()));
-      pipeline.addLast(new HttpConnection(handler, reader, deadline, streams, faults));
+      pipeline.addLast(new HttpConnection(handler, reader, responses, deadline, streams, faults));
     }
 
     private static HttpDecoderConfig decoderConfig() {

@@ -23,24 +23,27 @@ import io.paceline.http.routing.HttpStream;
  */
 final class StreamWriter {
   private final ChannelHandlerContext ctx;
+  private final ResponseBudget budget;
   private final HttpStream stream;
   private boolean writing;
   private boolean over;
 
-  private StreamWriter(ChannelHandlerContext ctx, HttpStream stream) {
+  private StreamWriter(ChannelHandlerContext ctx, ResponseBudget budget, HttpStream stream) {
     this.ctx = ctx;
+    this.budget = budget;
     this.stream = stream;
   }
 
   /** Sends the headers and any buffered parts. */
-  static StreamWriter start(ChannelHandlerContext ctx, HttpReply reply, HttpStream stream) {
+  static StreamWriter start(
+      ChannelHandlerContext ctx, ResponseBudget budget, HttpReply reply, HttpStream stream) {
     HttpResponse head =
         new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()));
     reply.headers().forEach((name, value) -> head.headers().set(name, value));
     HttpUtil.setTransferEncodingChunked(head, true);
     head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
     ctx.writeAndFlush(head);
-    StreamWriter writer = new StreamWriter(ctx, stream);
+    StreamWriter writer = new StreamWriter(ctx, budget, stream);
     stream.onOffered(() -> ctx.executor().execute(writer::writeOn));
     writer.writeOn();
     ctx.read(); // only to detect a disconnect
@@ -56,14 +59,26 @@ final class StreamWriter {
       return;
     }
     writing = true;
+    if (ctx.channel().isWritable()) {
+      budget.release(ctx.channel());
+    }
     do {
       writeParts();
       ctx.flush();
     } while (ctx.channel().isWritable() && !stream.isDrained());
     writing = false;
-    if (stream.isOver()) {
+    if (ctx.channel().isActive() && !ctx.channel().isWritable() && !chargeBacklog()) {
+      onDisconnected();
+      ctx.close();
+    } else if (stream.isOver()) {
       end();
     }
+  }
+
+  /** While the socket is full, the source fills the stream. */
+  private boolean chargeBacklog() {
+    long bytes = ctx.channel().bytesBeforeWritable() + HttpStream.BYTES_MAX;
+    return budget.take(ctx.channel(), Bytes.EMPTY, bytes);
   }
 
   private void writeParts() {

@@ -77,6 +77,7 @@ final class HeapLimitsIT {
     fillImports();
     fillCaches();
     fillMembers();
+    fillResponses();
     fillConnections();
 
     assertThat(DnsClient.UDP.answer(agent, "web.service.consul", Type.A)).hasSize(1);
@@ -198,6 +199,18 @@ final class HeapLimitsIT {
     }
   }
 
+  /** Reads none of six responses of about 1 MB on each connection; a socket takes up to 4 MiB. */
+  private void fillResponses() throws IOException {
+    String path = "/v1/agent/services?pretty";
+    String request = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    for (int i = 0; i < 6; i++) {
+      stall(agent.http(), request.repeat(6).getBytes(US_ASCII));
+    }
+    await()
+        .atMost(PATIENCE)
+        .until(() -> get(path).status() == 200 && hasLogged("its response is not read"));
+  }
+
   /** Leaves requests unfinished and responses unread. */
   private void fillConnections() throws IOException {
     byte[] query = query("web.service.consul.");
@@ -216,6 +229,11 @@ final class HeapLimitsIT {
       stall(dnsAddress(), queries.array());
       stall(agent.http(), (head + "Padding: " + "x".repeat(15_000)).getBytes(US_ASCII));
     }
+    byte[] frame = ByteBuffer.allocate(60_000).put((byte) 'P').putShort((short) 65_000).array();
+    for (int i = 0; i < 200; i++) {
+      stall(agent.wan(), frame);
+    }
+    awaitLog("WAN link too slow");
     awaitLog("stream closed: too little memory");
     awaitLog("connection closed: too little memory");
   }

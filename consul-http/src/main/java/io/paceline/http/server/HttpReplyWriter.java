@@ -1,0 +1,107 @@
+package io.paceline.http.server;
+
+import static io.netty.handler.codec.http.HttpVersion.HTTP_1_1;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.paceline.catalog.Bytes;
+import io.paceline.http.routing.HttpReply;
+
+/**
+ * Writes a complete response within the {@link ResponseBudget}. Netty copies what it is given, so a
+ * large body is written in parts, each when the socket has taken the one before. Used on the
+ * connection's event loop only.
+ */
+final class HttpReplyWriter {
+  static final int PART_BYTES = 32 << 10;
+
+  private static final HttpReply NO_MEMORY =
+      HttpReply.text(503, "too many large responses at once; try again");
+
+  private final ChannelHandlerContext ctx;
+  private final ResponseBudget budget;
+  private final ByteBuf rest;
+  private final ChannelPromise sent;
+
+  private HttpReplyWriter(ChannelHandlerContext ctx, ResponseBudget budget, Bytes body) {
+    this.ctx = ctx;
+    this.budget = budget;
+    this.rest = Unpooled.wrappedBuffer(body.asByteBuffer());
+    this.sent = ctx.newPromise().addListener(done -> budget.release(ctx.channel()));
+  }
+
+  /** The future succeeds when the socket has taken the last byte. */
+  static ChannelFuture write(
+      ChannelHandlerContext ctx, ResponseBudget budget, HttpReply reply, boolean keepAlive) {
+    if (reply.body().size() <= PART_BYTES) {
+      return writeSmall(ctx, budget, reply, keepAlive);
+    }
+    if (!budget.take(ctx.channel(), reply.body(), PART_BYTES)) {
+      return writeSmall(ctx, budget, NO_MEMORY, keepAlive);
+    }
+    HttpResponse head =
+        new DefaultHttpResponse(HTTP_1_1, HttpResponseStatus.valueOf(reply.status()));
+    ctx.write(withHeaders(head, reply, keepAlive));
+    HttpReplyWriter writer = new HttpReplyWriter(ctx, budget, reply.body());
+    writer.writeParts();
+    return writer.sent;
+  }
+
+  /** Nearly always the socket takes it at once, and nothing is charged. */
+  private static ChannelFuture writeSmall(
+      ChannelHandlerContext ctx, ResponseBudget budget, HttpReply reply, boolean keepAlive) {
+    HttpResponse response =
+        new DefaultFullHttpResponse(
+            HTTP_1_1,
+            HttpResponseStatus.valueOf(reply.status()),
+            Unpooled.wrappedBuffer(reply.body().asByteBuffer()));
+    ChannelFuture sent = ctx.writeAndFlush(withHeaders(response, reply, keepAlive));
+    if (!sent.isDone()) {
+      if (budget.take(ctx.channel(), Bytes.EMPTY, reply.body().size())) {
+        sent.addListener(done -> budget.release(ctx.channel()));
+      } else {
+        ctx.close();
+      }
+    }
+    return sent;
+  }
+
+  private static HttpResponse withHeaders(HttpResponse head, HttpReply reply, boolean keepAlive) {
+    reply.headers().forEach((name, value) -> head.headers().set(name, value));
+    HttpUtil.setContentLength(head, reply.body().size());
+    HttpUtil.setKeepAlive(head, keepAlive);
+    return head;
+  }
+
+  private void writeParts() {
+    ChannelFuture written;
+    do {
+      ByteBuf part = rest.readRetainedSlice(Math.min(PART_BYTES, rest.readableBytes()));
+      written =
+          ctx.writeAndFlush(
+              rest.isReadable() ? new DefaultHttpContent(part) : new DefaultLastHttpContent(part));
+    } while (written.isSuccess() && rest.isReadable());
+
+    written.addListener(
+        done -> {
+          if (!done.isSuccess()) {
+            sent.setFailure(done.cause());
+          } else if (rest.isReadable()) {
+            budget.onProgress(ctx.channel());
+            ctx.executor().execute(this::writeParts); // a flush within a flush would not write
+          } else {
+            sent.setSuccess();
+          }
+        });
+  }
+}

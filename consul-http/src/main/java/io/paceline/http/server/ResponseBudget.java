@@ -1,0 +1,137 @@
+package io.paceline.http.server;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.channel.Channel;
+import io.paceline.catalog.Bytes;
+import io.paceline.gossip.transport.Faults;
+import io.paceline.memory.FairBudget;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory of responses that wait for their clients. A body that many clients get, as after a
+ * change, is charged once. One charge at a time may exceed the budget, or the largest responses
+ * could never be sent. Used on the server's event loop only.
+ */
+final class ResponseBudget {
+  /** What a connection holds, and since when its client has read nothing. */
+  private record Hold(Bytes body, long sinceNanos) {}
+
+  private static final class Charge {
+    final InetAddress client;
+    final long bytes;
+    int connections;
+
+    Charge(InetAddress client, long bytes) {
+      this.client = client;
+      this.bytes = bytes;
+    }
+  }
+
+  private final FairBudget<InetAddress> budget;
+  private final LongSupplier nanoTime;
+  private final Faults faults;
+
+  private final Map<Channel, Hold> holds = new LinkedHashMap<>(); // the longest wait first
+
+  /** By a body, or by a channel for its buffers. */
+  private final IdentityHashMap<Object, Charge> charges = new IdentityHashMap<>();
+
+  private @Nullable Object beyondBudget;
+
+  ResponseBudget(long bytesMax, LongSupplier nanoTime, Faults faults) {
+    this.budget = new FairBudget<>(bytesMax);
+    this.nanoTime = nanoTime;
+    this.faults = faults;
+  }
+
+  /**
+   * Charges a connection until {@link #release}, unless it is charged already. Connections whose
+   * clients have stopped reading are closed to make room.
+   *
+   * @return false, which is counted, if there is too little memory
+   */
+  boolean take(Channel channel, Bytes body, long bufferBytes) {
+    if (holds.containsKey(channel)) {
+      return true;
+    }
+    if (!(channel.remoteAddress() instanceof InetSocketAddress client)) {
+      return false; // already disconnected
+    }
+    if (charge(body, client.getAddress(), body.size())) {
+      if (charge(channel, client.getAddress(), bufferBytes)) {
+        holds.put(channel, new Hold(body, nanoTime.getAsLong()));
+        return true;
+      }
+      refund(body);
+    }
+    faults.count("response dropped: too little memory", client, "");
+    return false;
+  }
+
+  /** The client has read a part. */
+  void onProgress(Channel channel) {
+    Hold hold = holds.remove(channel);
+    if (hold != null) {
+      holds.put(channel, new Hold(hold.body(), nanoTime.getAsLong()));
+    }
+  }
+
+  /** Returns what a connection was charged, if anything. */
+  void release(Channel channel) {
+    Hold hold = holds.remove(channel);
+    if (hold != null) {
+      refund(hold.body());
+      refund(channel);
+    }
+  }
+
+  private boolean charge(Object key, InetAddress client, long bytes) {
+    if (!charges.containsKey(key)) {
+      if (bytes > budget.room(client)) {
+        closeStalled();
+      }
+      if (budget.take(client, bytes)) {
+        charges.put(key, new Charge(client, bytes));
+      } else if (beyondBudget == null) {
+        beyondBudget = key;
+        charges.put(key, new Charge(client, 0));
+      } else {
+        return false;
+      }
+    }
+    requireNonNull(charges.get(key)).connections++;
+    return true;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // equal bodies are separate copies
+  private void refund(Object key) {
+    Charge charge = requireNonNull(charges.get(key));
+    if (--charge.connections == 0) {
+      charges.remove(key);
+      budget.release(charge.client, charge.bytes);
+      beyondBudget = beyondBudget == key ? null : beyondBudget;
+    }
+  }
+
+  private void closeStalled() {
+    long now = nanoTime.getAsLong();
+    List<Channel> stalled =
+        holds.entrySet().stream()
+            .takeWhile(each -> now - each.getValue().sinceNanos() >= HttpLimits.STALL.toNanos())
+            .map(Map.Entry::getKey)
+            .toList();
+    for (Channel channel : stalled) {
+      faults.count("connection closed: its response is not read", channel.remoteAddress(), "");
+      release(channel);
+      channel.close();
+    }
+  }
+}
