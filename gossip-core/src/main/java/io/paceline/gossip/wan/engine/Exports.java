@@ -38,12 +38,28 @@ final class Exports {
 
   private static final Bytes PRESENT = Bytes.wrap(new byte[] {1});
 
-  /** What a topic was last filled from. A catalog keeps the objects that did not change. */
+  private static final Freshness AT_LIMIT = Freshness.unknown("too little memory");
+
+  /**
+   * What a topic was last filled from. A catalog keeps the objects that did not change.
+   *
+   * @param refusedBytes the size of the content if there was no room for it; otherwise 0
+   */
   private record Source(
-      ServiceView view, IdentityHashMap<ServiceEntry, Bytes> encoded, Map<String, Bytes> content) {
+      ServiceView view,
+      IdentityHashMap<ServiceEntry, Bytes> encoded,
+      Map<String, Bytes> content,
+      long refusedBytes) {
     static Source none() {
-      return new Source(
-          ServiceView.of("", List.of(), Freshness.CURRENT), new IdentityHashMap<>(), Map.of());
+      return empty(ServiceView.of("", List.of(), Freshness.CURRENT), 0);
+    }
+
+    static Source empty(ServiceView view, long refusedBytes) {
+      return new Source(view, new IdentityHashMap<>(), new LinkedHashMap<>(), refusedBytes);
+    }
+
+    Freshness freshness() {
+      return refusedBytes > 0 ? AT_LIMIT : view.freshness();
     }
   }
 
@@ -103,11 +119,16 @@ final class Exports {
     directories.forEach(this::listAll);
   }
 
-  /** Holds end and instances expire with time alone. */
+  /** Holds end, instances expire and memory becomes free without a change of the catalog. */
   void onTick() {
+    services.replaceAll(
+        (topic, last) ->
+            last.refusedBytes() > 0 && topic.chargeExport(last.refusedBytes())
+                ? fill(topic, last)
+                : last);
     services.forEach(
         (topic, source) -> {
-          if (!catalog.freshness().isCurrent() || !source.view().freshness().isCurrent()) {
+          if (!catalog.freshness().isCurrent() || !source.freshness().isCurrent()) {
             export(topic, source);
           }
         });
@@ -150,8 +171,7 @@ final class Exports {
 
   private Source fill(Topic topic, Source last) {
     ServiceView view = catalog.service(topic.name.service());
-    Source next =
-        new Source(view, new IdentityHashMap<>(view.entries().size()), new LinkedHashMap<>());
+    Source next = Source.empty(view, 0);
     for (ServiceEntry entry : view.select(each -> isExported(each, topic.name.reader()))) {
       String key = EntryCodec.key(entry);
       Bytes value = last.encoded().computeIfAbsent(entry, EntryCodec::encode);
@@ -164,12 +184,17 @@ final class Exports {
                 .formatted(entry.instance().id(), entry.node().name(), WanLimits.ENTRY_BYTES));
       }
     }
+    long bytes = TopicContent.bytes(next.content());
+    if (!topic.chargeExport(bytes)) {
+      state.limitReached("not exporting " + topic.name.service() + ": too little memory");
+      next = Source.empty(view, bytes);
+    }
     export(topic, next);
     return next;
   }
 
   private void export(Topic topic, Source source) {
-    Freshness freshness = source.view().freshness();
+    Freshness freshness = source.freshness();
     Map<String, Bytes> content = new LinkedHashMap<>(source.content());
     long ageNanos = freshness.isPartial() ? 0 : freshness.ageAt(state.nowNanos).toNanos();
     if (state.policy.expires(ageNanos) && ageNanos > 0) {

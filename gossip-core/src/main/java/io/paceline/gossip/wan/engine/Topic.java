@@ -53,6 +53,7 @@ final class Topic {
   private long chargedBytes;
   private String opener = "";
   private long openerBytes;
+  private long exportBytes;
 
   private boolean hadResponse;
   private boolean hasCopy;
@@ -267,6 +268,13 @@ final class Topic {
     boolean fits = budget.take(peer, bytes);
     opener = peer;
     openerBytes += fits ? bytes : 0;
+    return fits;
+  }
+
+  /** At the origin: the opener pays for content of this size from now on; false without room. */
+  boolean chargeExport(long bytes) {
+    boolean fits = chargeOpener(opener, bytes - exportBytes);
+    exportBytes = fits ? bytes : exportBytes;
     return fits;
   }
 

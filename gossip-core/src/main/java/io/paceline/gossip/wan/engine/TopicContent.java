@@ -35,6 +35,13 @@ final class TopicContent {
     return Bytes.utf8(key).size() + value.size() + OVERHEAD_BYTES;
   }
 
+  /** What entries take in memory at their origin, where they are not decoded. */
+  static long bytes(Map<String, Bytes> entries) {
+    return entries.entrySet().stream()
+        .mapToLong(each -> bytes(each.getKey(), each.getValue()))
+        .sum();
+  }
+
   /** What the content takes in memory, here and decoded in an imported catalog. */
   long heapBytes() {
     return heapBytes;
@@ -68,13 +75,6 @@ final class TopicContent {
       parts.get(parts.size() - 1).put(entry.getKey(), entry.getValue());
     }
     return parts;
-  }
-
-  /** What the content takes in memory at its origin, where it is not decoded. */
-  long encodedBytes() {
-    return values.entrySet().stream()
-        .mapToLong(each -> bytes(each.getKey(), each.getValue()))
-        .sum();
   }
 
   Map<String, Bytes> values() {

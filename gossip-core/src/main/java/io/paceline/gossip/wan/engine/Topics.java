@@ -89,9 +89,9 @@ final class Topics {
     if (link.subscriptions.contains(topic)) {
       return true;
     }
-    if (isLocal(topic) && topic.isUnused()) {
+    if (isLocal(topic) && topic.name.isDirectory() && topic.isUnused()) {
       exports.add(topic);
-      if (!topic.chargeOpener(peer(link), topic.entries.encodedBytes())) {
+      if (!topic.chargeExport(TopicContent.bytes(topic.entries.values()))) {
         return false;
       }
     }

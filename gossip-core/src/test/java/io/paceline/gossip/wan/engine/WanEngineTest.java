@@ -295,6 +295,40 @@ final class WanEngineTest {
   }
 
   @Test
+  void an_export_that_outgrows_its_memory_is_incomplete_until_there_is_room() {
+    int bytes = 40_000;
+    NodeEntry node =
+        NodeEntry.builder("node", "10.0.0.1", "east").meta(Map.of("m", "x".repeat(bytes))).build();
+    SnapshotBuilder catalog = new SnapshotBuilder();
+    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
+    List<TopicName> topics =
+        IntStream.rangeClosed(0, (int) (WanLimits.TOPICS_HEAP / 2 / bytes))
+            .mapToObj(i -> new TopicName("east", "web", "reader" + i))
+            .toList();
+    topics.forEach(topic -> west.deliver(new Subscribe(topic, 1, false, 0)));
+    assertThat(gateway.warnings).isEmpty();
+
+    catalog.put(ServiceEntry.of(entry("east", "web", "a").instance(), node));
+    gateway.engine.onCatalog(gateway.nowNanos, catalog.snapshot());
+    TopicName last = topics.get(topics.size() - 1);
+    assertThat(lastUpdate(last).entries()).containsOnlyKeys(TopicContent.INCOMPLETE);
+    assertThat(gateway.warnings).singleElement().asString().contains("too little memory");
+
+    topics.subList(0, topics.size() / 2).forEach(topic -> west.deliver(new Unsubscribe(topic)));
+    gateway.advance(Duration.ofSeconds(1));
+    assertThat(lastUpdate(last).entries())
+        .containsKey("node\na")
+        .containsEntry(TopicContent.INCOMPLETE, Bytes.EMPTY);
+  }
+
+  private Update lastUpdate(TopicName topic) {
+    return west.received(Update.class).stream()
+        .filter(update -> update.topic().equals(topic))
+        .reduce((earlier, later) -> later)
+        .orElseThrow();
+  }
+
+  @Test
   void the_join_addresses_and_exports_of_a_pool_are_limited() {
     List<String> names =
         IntStream.rangeClosed(0, WanLimits.EXPORTS).mapToObj(i -> "n" + i).toList();
