@@ -46,7 +46,7 @@ class ReadmeIT {
           .atMost(Duration.ofMinutes(1))
           .until(() -> second.type("-p 8600").awaitExit(0).contains("8080 first.node.dc1.consul."));
       assertThat(second.type("+short _web._tcp.service.consul TXT").awaitExit(0))
-          .contains(" \"path=/cart\"");
+          .contains("\"path=/cart\"");
       assertThat(second.type("curl ").awaitExit(0)).contains("\"Port\":8080");
     }
   }
