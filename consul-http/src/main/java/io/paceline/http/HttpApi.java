@@ -13,6 +13,7 @@ import io.paceline.http.agent.RegistryApi;
 import io.paceline.http.blocking.BlockingQueries;
 import io.paceline.http.blocking.RequestPool;
 import io.paceline.http.catalog.CatalogApi;
+import io.paceline.http.catalog.FederatedReads;
 import io.paceline.http.catalog.PacelineApi;
 import io.paceline.http.catalog.PrometheusTargetsApi;
 import io.paceline.http.changes.ChangesApi;
@@ -29,7 +30,6 @@ import io.paceline.http.health.HealthApi;
 import io.paceline.http.local.LocalAgent;
 import io.paceline.http.local.PoolDatacenters;
 import io.paceline.http.proxy.ConsulAcls;
-import io.paceline.http.proxy.FederatedReads;
 import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.registration.CatalogWriteApi;
 import io.paceline.http.routing.HttpCall;
@@ -232,7 +232,7 @@ public final class HttpApi implements HttpHandler {
       new AgentServiceApi(agent, blocking).addTo(routes);
       UnaryOperator<HttpHandler> federated =
           passThrough.isPresent()
-              ? new FederatedReads(agent, passThrough.get())
+              ? new FederatedReads(agent, passThrough.get()::forward)
               : UnaryOperator.identity();
       routes.wrapped((path, read) -> federated.apply(read), new CatalogApi(agent, blocking)::addTo);
       routes.wrapped((path, read) -> federated.apply(read), new HealthApi(agent, blocking)::addTo);

@@ -109,7 +109,8 @@ public final class PassThrough implements AutoCloseable {
             call.caller()));
   }
 
-  CompletionStage<HttpReply> forward(HttpCall call) {
+  /** Sends a request to the servers as it is. If they cannot be reached, the reply says so. */
+  public CompletionStage<HttpReply> forward(HttpCall call) {
     return forward(call, CompletableFuture.completedFuture(call.body()));
   }
 

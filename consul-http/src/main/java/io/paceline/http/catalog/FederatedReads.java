@@ -1,4 +1,4 @@
-package io.paceline.http.proxy;
+package io.paceline.http.catalog;
 
 import io.paceline.catalog.ForwardedLookups;
 import io.paceline.http.blocking.RequestPool;
@@ -12,16 +12,8 @@ import java.util.function.UnaryOperator;
  * Wraps the handler of a read, so that Consul's servers answer for a datacenter that only they are
  * federated with. Thread-safe.
  */
-public final class FederatedReads implements UnaryOperator<HttpHandler> {
-  private final LocalAgent agent;
-  private final PassThrough servers;
-
-  /** Forwards to the servers the reads of datacenters that the agent does not know. */
-  public FederatedReads(LocalAgent agent, PassThrough servers) {
-    this.agent = agent;
-    this.servers = servers;
-  }
-
+public record FederatedReads(LocalAgent agent, HttpHandler servers)
+    implements UnaryOperator<HttpHandler> {
   @Override
   public HttpHandler apply(HttpHandler read) {
     return call -> {
@@ -35,7 +27,7 @@ public final class FederatedReads implements UnaryOperator<HttpHandler> {
           .datacenters()
           .handle((known, failure) -> failure == null && known.contains(datacenter))
           .thenComposeAsync(
-              federated -> federated ? servers.forward(call) : read.handle(call),
+              federated -> federated ? servers.handle(call) : read.handle(call),
               RequestPool.EXECUTOR);
     };
   }
