@@ -1,15 +1,17 @@
 package io.paceline.faults;
 
+import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.testbed.Applications;
-import io.paceline.faults.testbed.GossipPool;
+import io.paceline.faults.testbed.ConsulCluster;
 import io.paceline.faults.testbed.Machine;
 import io.paceline.faults.testbed.MemberHost;
 import io.paceline.faults.testbed.MemberHost.Role;
 import io.paceline.faults.testbed.Testbed;
 import java.io.IOException;
-import java.util.EnumSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * What the nemesis does. Each fault ends by itself and leaves the system able to heal. The testbed
@@ -47,25 +49,47 @@ enum Fault {
 
   ROTATE_KEY(Scope.DATACENTER, at -> at.pool().rotateKey()),
 
+  /** A gateway reaches its own datacenter, but not the other one. */
+  GATEWAY_FIREWALLED(Scope.DATACENTER, at -> at.gateway().machine().firewalled(at.hold(10, 30))),
+
   /** Both gateways are killed; only the embedded member is left. */
   GATEWAYS_LOST(Scope.BERLIN, Fault::gatewaysLost),
+
+  /** All members leave, so that the datacenter says goodbye. Later it returns. */
+  DATACENTER_SHUT_DOWN(Scope.BERLIN, Fault::datacenterShutDown),
+
+  /** One agent unlinks the other datacenter, and later links it again. */
+  UNLINK(Scope.BERLIN, Fault::unlink),
+
+  /** A second pool with the same name dials in, and stays while the real one is cut off. */
+  TWIN(Scope.BERLIN, Fault::twin),
 
   /** The device that multicast DNS imports says goodbye, and announces another instance. */
   NEW_PRINTER(Scope.BERLIN, Fault::newPrinter),
 
-  WAN_CUT(Scope.SHARED, at -> at.testbed("the WAN").withoutWan(at.hold(5, 30))),
+  WAN_CUT(Scope.SHARED, at -> at.testbed(Outage.WAN).wan().cut(at.hold(5, 30))),
 
   ROTATE_CERTIFICATES(
-      Scope.SHARED, at -> at.testbed("the WAN").certificates().rotate(at.hold(3, 5))),
+      Scope.SHARED, at -> at.testbed(Outage.WAN).certificates().rotate(at.hold(3, 5))),
 
-  CONSUL_KILL(Scope.SHARED, at -> at.testbed("consul").consul().stopped("KILL", at.hold(0, 25))),
+  CONSUL_LEADER_KILLED(Scope.SHARED, at -> killConsulServers(at, 1)),
 
-  CONSUL_PAUSE(Scope.SHARED, at -> at.testbed("consul").consul().paused(at.hold(5, 25))),
+  CONSUL_LEADER_PAUSED(
+      Scope.SHARED, at -> at.consul().disturb(servers -> servers.get(0).paused(at.hold(5, 25)))),
 
-  /** Consul starts again without its data. */
+  CONSUL_LEADER_CUT_OFF(
+      Scope.SHARED, at -> at.consul().disturb(servers -> servers.get(0).cutOff(at.hold(5, 25)))),
+
+  /** The last server still responds to stale reads. */
+  CONSUL_QUORUM_LOST(Scope.SHARED, at -> killConsulServers(at, 2)),
+
+  CONSUL_DOWN(Scope.SHARED, at -> killConsulServers(at, 3)),
+
+  /** All servers start again without their data. */
   CONSUL_DATA_LOST(Scope.SHARED, Fault::consulDataLost),
 
-  CONSUL_TOKEN_LOST(Scope.SHARED, at -> at.testbed("consul").withoutConsulToken(at.hold(5, 25)));
+  /** The members' token is deleted, and later created again. */
+  CONSUL_TOKEN_LOST(Scope.SHARED, Fault::consulTokenLost);
 
   /** Which of the nemesis' threads may inject a fault. */
   enum Scope {
@@ -78,12 +102,6 @@ enum Fault {
 
   interface Script {
     void run(Scene at) throws IOException;
-  }
-
-  /** All but those under which docs/guarantees.md lists a known violation. */
-  static Set<Fault> byDefault() {
-    return EnumSet.complementOf(
-        EnumSet.of(CONSUL_KILL, CONSUL_PAUSE, CONSUL_DATA_LOST, CONSUL_TOKEN_LOST));
   }
 
   private static final int NAMES = 60;
@@ -135,10 +153,35 @@ enum Fault {
   }
 
   private static void gatewaysLost(Scene at) throws IOException {
-    GossipPool pool = at.pool();
-    Machine first = pool.member(Role.SEED).machine();
-    Machine second = pool.member(Role.AGENT).machine();
-    first.stopped("KILL", () -> second.stopped("KILL", at.hold(5, 20)));
+    List<Machine> gateways = machines(at.pool().agents());
+    at.wan().during(Outage.Kind.DOWN, () -> Machine.allStopped(gateways, "KILL", at.hold(5, 20)));
+  }
+
+  /** The gateways leave last, as docs/datacenters.md prescribes. */
+  private static void datacenterShutDown(Scene at) throws IOException {
+    List<Machine> members = new ArrayList<>(machines(at.pool().members()));
+    Collections.reverse(members);
+    at.wan().during(Outage.Kind.DOWN, () -> Machine.allStopped(members, "TERM", at.hold(5, 25)));
+  }
+
+  private static void unlink(Scene at) throws IOException {
+    MemberHost agent = at.member(Role.AGENT);
+    Machine.Step unlinked = () -> at.wan().during(Outage.Kind.UNLINKED, at.hold(22, 30));
+    at.wan().during(Outage.Kind.UNLINKING, () -> agent.withOption("--wan-unlink=paris", unlinked));
+  }
+
+  /** A name belongs to the first pool that links with it, so the real one must be linked first. */
+  private static void twin(Scene at) throws IOException {
+    Testbed testbed = at.testbed("berlin");
+    List<Machine> gateways = machines(testbed.berlin().agents());
+    Machine.Step cut =
+        () -> gateways.get(0).firewalled(() -> gateways.get(1).firewalled(at.hold(15, 25)));
+    testbed.awaitLink();
+    testbed.twin().running(() -> at.wan().during(Outage.Kind.CUT_OFF, cut));
+  }
+
+  private static List<Machine> machines(List<MemberHost> members) {
+    return members.stream().map(MemberHost::machine).toList();
   }
 
   /** The wait keeps the next fault away from the importer until the goodbye has reached it. */
@@ -148,14 +191,36 @@ enum Fault {
     at.hold(3, 3).run();
   }
 
+  /** The leader is the first to die. */
+  private static void killConsulServers(Scene at, int count) throws IOException {
+    at.consul()
+        .disturb(servers -> Machine.allStopped(servers.subList(0, count), "KILL", at.hold(0, 25)));
+  }
+
+  /** No member registers the external service again, so its owner replaces it. */
   private static void consulDataLost(Scene at) throws IOException {
-    Testbed testbed = at.testbed("consul");
-    Machine consul = testbed.consul();
-    consul.stopped(
-        "KILL",
-        () -> {
-          consul.eraseData();
-          testbed.applicationsOf(consul).redeploy();
+    Testbed testbed = at.testbed(Outage.CONSUL);
+    testbed
+        .consul()
+        .disturb(
+            servers ->
+                Machine.allStopped(
+                    servers,
+                    "KILL",
+                    () -> {
+                      for (Machine server : servers) {
+                        server.eraseData();
+                      }
+                      testbed.externalApplications().redeploy();
+                    }));
+  }
+
+  private static void consulTokenLost(Scene at) throws IOException {
+    ConsulCluster consul = at.consul();
+    consul.disturb(
+        servers -> {
+          consul.revokeToken();
+          at.hold(5, 25).run();
         });
   }
 

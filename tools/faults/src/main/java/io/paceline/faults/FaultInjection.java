@@ -56,11 +56,8 @@ public final class FaultInjection implements Callable<Integer> {
       names = "--faults",
       split = ",",
       paramLabel = "FAULT",
-      description = "some of ${COMPLETION-CANDIDATES} (default: those without a known violation)")
-  private Set<Fault> faults = Fault.byDefault();
-
-  @Option(names = "--all-faults", description = "also those with a known violation")
-  private boolean allFaults;
+      description = "some of ${COMPLETION-CANDIDATES} (default: all)")
+  private Set<Fault> faults = EnumSet.allOf(Fault.class);
 
   @Option(names = "--jar", description = "the build to test (default: ${DEFAULT-VALUE})")
   private Path jar = Path.of("sidecar/target/paceline.jar");
@@ -90,9 +87,6 @@ public final class FaultInjection implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (allFaults) {
-      faults = EnumSet.allOf(Fault.class);
-    }
     Path directory =
         Files.createTempDirectory(Files.createDirectories(output), "seed-" + seed + "-")
             .toRealPath();
@@ -210,7 +204,7 @@ public final class FaultInjection implements Callable<Integer> {
 
   private String replay() {
     String command = "tools/faults/run --seed=" + seed + " --seconds=" + seconds;
-    return faults.equals(Fault.byDefault())
+    return faults.size() == Fault.values().length
         ? command
         : command + " --faults=" + faults.stream().map(Fault::toString).collect(joining(","));
   }

@@ -1,6 +1,9 @@
 package io.paceline.faults;
 
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.testbed.Backbone;
 import io.paceline.faults.testbed.Background;
+import io.paceline.faults.testbed.ConsulCluster;
 import io.paceline.faults.testbed.GossipPool;
 import io.paceline.faults.testbed.Machine;
 import io.paceline.faults.testbed.MemberHost;
@@ -53,6 +56,10 @@ final class Scene {
     return choose(member -> member.role() != Role.SEED);
   }
 
+  MemberHost gateway() {
+    return choose(pool.agents()::contains);
+  }
+
   private MemberHost choose(Predicate<MemberHost> eligible) {
     List<MemberHost> members = pool.members().stream().filter(eligible).toList();
     MemberHost chosen = members.get(random.nextInt(members.size()));
@@ -63,6 +70,15 @@ final class Scene {
   GossipPool pool() {
     announce.accept(pool.datacenter());
     return pool;
+  }
+
+  ConsulCluster consul() {
+    return testbed(Outage.CONSUL).consul();
+  }
+
+  /** For a fault that has another target, and affects the link as well. */
+  Backbone wan() {
+    return testbed.wan();
   }
 
   /** For a fault whose target is not a member. */

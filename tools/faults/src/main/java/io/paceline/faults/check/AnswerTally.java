@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Collects the findings of a guarantee that judges single answers of Paceline's members. */
+/** Collects the findings of a guarantee that judges single answers. */
 final class AnswerTally {
-  /** Of each observer. A run of two minutes checks a hundred or more. */
+  /** Of each observer at a member. A run of two minutes checks a hundred or more. */
   static final int CHECKED_MIN = 10;
 
   private final GroundTruth truth;
@@ -27,13 +27,7 @@ final class AnswerTally {
   /** The answers to judge. */
   Stream<Answered> answers() {
     long settledMillis = truth.startOf(Phase.Kind.SETTLED);
-    return truth
-        .facts(Answered.class)
-        .filter(answer -> answer.atMillis() >= settledMillis && isOfMember(answer.observer()));
-  }
-
-  private static boolean isOfMember(Observer observer) {
-    return observer.api() != Observer.Api.CONSUL;
+    return truth.facts(Answered.class).filter(answer -> answer.atMillis() >= settledMillis);
   }
 
   /** Counts an answer to which the guarantee applied. */
@@ -50,7 +44,7 @@ final class AnswerTally {
         truth
             .facts(Watching.class)
             .map(Watching::observer)
-            .filter(observer -> isOfMember(observer) && checked(observer) < CHECKED_MIN)
+            .filter(observer -> observer.isMember() && checked(observer) < CHECKED_MIN)
             .map(observer -> "it applied to only " + checked(observer) + " answers of " + observer)
             .toList();
     return new Findings(checked.values().stream().reduce(0L, Long::sum), violations, gaps);

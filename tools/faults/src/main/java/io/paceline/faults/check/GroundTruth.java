@@ -104,7 +104,7 @@ public final class GroundTruth {
     List<String> own =
         all.stream().filter(one -> one.host().equals(host)).map(Observer::datacenter).toList();
     return all.stream()
-        .filter(one -> own.contains(one.datacenter()) && one.api() != Observer.Api.CONSUL)
+        .filter(one -> own.contains(one.datacenter()) && one.isMember())
         .map(Observer::host)
         .filter(other -> !other.equals(host))
         .toList();

@@ -8,6 +8,7 @@ import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Instance;
 import io.paceline.faults.history.Notice;
+import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply;
 import io.paceline.faults.history.Reply.Endpoint;
 import java.util.ArrayList;
@@ -19,10 +20,11 @@ import java.util.Map;
 /**
  * An answer that is not marked as stale has no dead instance, once the bound for the cause of its
  * death has expired. An instance is dead if it has crashed or was deregistered, while its owner is
- * down, and at an address that its host no longer has.
+ * down, at an address that its host no longer has, and for a datacenter that is unlinked. The same
+ * holds for Consul's own catalog, whose bound starts again after each outage of Consul.
  */
 final class NoDeadInstance implements Guarantee {
-  private record Key(String host, String service) {}
+  private record Key(Observer observer, String service) {}
 
   @Override
   public String name() {
@@ -38,7 +40,7 @@ final class NoDeadInstance implements Guarantee {
         .filter(answer -> isAuthoritative(answer.reply()))
         .forEach(
             answer -> {
-              Key key = new Key(answer.observer().host(), answer.service());
+              Key key = new Key(answer.observer(), answer.service());
               judge(answer, bans.computeIfAbsent(key, k -> bans(truth, k)), tally);
             });
     return tally.findings();
@@ -70,7 +72,7 @@ final class NoDeadInstance implements Guarantee {
   private static Map<Endpoint, List<Span>> bans(GroundTruth truth, Key key) {
     Map<Endpoint, List<Span>> bans = new LinkedHashMap<>();
     for (Instance instance : truth.instances(key.service())) {
-      Deadlines deadlines = new Deadlines(truth, instance, key.host());
+      Deadlines deadlines = new Deadlines(truth, instance, key.observer());
       List<Span> atAnyAddress = deadlines.ofDeaths();
       List<Addressed> addresses = truth.addresses(instance.host());
       for (int i = 0; i < addresses.size(); i++) {
@@ -85,7 +87,7 @@ final class NoDeadInstance implements Guarantee {
   }
 
   /** When one host must have learned that one instance is dead. */
-  private record Deadlines(GroundTruth truth, Instance instance, String host) {
+  private record Deadlines(GroundTruth truth, Instance instance, Observer observer) {
     List<Span> ofDeaths() {
       List<Span> spans = new ArrayList<>();
       for (Changed change : truth.changes(instance)) {
@@ -99,6 +101,12 @@ final class NoDeadInstance implements Guarantee {
               ban(outage.atMillis(), Notice.AT_ONCE, outage.untilMillis(), "its owner ended"));
         }
       }
+      if (!instance.datacenter().equals(observer.datacenter())) {
+        truth.outages(Outage.WAN).stream()
+            .filter(outage -> outage.kind() == Outage.Kind.UNLINKED)
+            .map(one -> ban(one.atMillis(), Notice.AT_ONCE, one.untilMillis(), "it was unlinked"))
+            .forEach(spans::add);
+      }
       return spans;
     }
 
@@ -107,6 +115,7 @@ final class NoDeadInstance implements Guarantee {
     }
 
     private Span ban(long deadMillis, Notice notice, long untilMillis, String cause) {
+      String host = observer.host();
       long boundMillis =
           notice.millis()
               + (host.equals(instance.owner()) ? Bounds.OWNER_MILLIS : Bounds.SPREAD_MILLIS);
@@ -123,7 +132,8 @@ final class NoDeadInstance implements Guarantee {
       return switch (outage.kind()) {
         case PAUSED -> true;
         case DOWN, STARTING -> notice.needsProbe() && outage.host().equals(instance.owner());
-        case CUT_OFF, UNREACHABLE -> false;
+        case UNREACHABLE -> outage.host().equals(Outage.CONSUL);
+        case CUT_OFF, UNLINKING, UNLINKED -> false;
       };
     }
   }

@@ -7,6 +7,7 @@ import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Phase;
 import io.paceline.faults.history.Instance;
+import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,9 +19,10 @@ import java.util.Map;
  * connected. The state of the member that answers is no excuse: one that has just started, is cut
  * off or has lost a source must say that it does not know. The one exception is a member that is
  * cut off while it misses a peer already: it takes the loss of its last peer for a crash (ADR 70).
+ * And a member need not know what began in another datacenter while their link was down (ADR 72).
  */
 final class NoFalseDenial implements Guarantee {
-  private record Key(String host, String service) {}
+  private record Key(Observer observer, String service) {}
 
   @Override
   public String name() {
@@ -34,11 +36,11 @@ final class NoFalseDenial implements Guarantee {
     List<Outage> unwitnessed = cutsWithoutWitness(truth);
     tally
         .answers()
-        .filter(answer -> answer.reply().kind() != Reply.Kind.NONE)
+        .filter(answer -> answer.observer().isMember() && answer.reply().kind() != Reply.Kind.NONE)
         .filter(answer -> unwitnessed.stream().noneMatch(cut -> affects(cut, answer)))
         .forEach(
             answer -> {
-              Key key = new Key(answer.observer().host(), answer.service());
+              Key key = new Key(answer.observer(), answer.service());
               judge(answer, promises.computeIfAbsent(key, k -> promises(truth, k)), tally);
             });
     return tally.findings();
@@ -82,18 +84,34 @@ final class NoFalseDenial implements Guarantee {
     long settledMillis = truth.startOf(Phase.Kind.SETTLED);
     List<Span> promises = new ArrayList<>();
     for (Instance instance : truth.instances(key.service())) {
-      for (Span healthy : healthyAndReachable(truth, instance)) {
+      boolean isRemote = !instance.datacenter().equals(key.observer().datacenter());
+      String host = key.observer().host();
+      String[] path = isRemote ? new String[] {host, Outage.WAN} : new String[] {host};
+      for (Span healthy : healthyAndReachable(truth, instance, isRemote)) {
         long visibleMillis =
             healthy.fromMillis() <= settledMillis
                 ? settledMillis
-                : truth.deadline(healthy.fromMillis(), Bounds.VISIBLE_MILLIS, key.host());
+                : truth.deadline(
+                    healthy.fromMillis(), Bounds.VISIBLE_MILLIS, NoFalseDenial::delays, path);
         promises.add(new Span(visibleMillis, healthy.untilMillis(), instance, healthy.reason()));
       }
     }
     return promises;
   }
 
-  private static List<Span> healthyAndReachable(GroundTruth truth, Instance instance) {
+  private static boolean delays(Outage outage) {
+    return outage.kind() == Outage.Kind.PAUSED || outage.host().equals(Outage.WAN);
+  }
+
+  private static List<Span> healthyAndReachable(
+      GroundTruth truth, Instance instance, boolean isRemote) {
+    List<Outage> outages =
+        truth.outages(instance.owner(), Outage.WAN).stream()
+            .filter(
+                one ->
+                    !one.host().equals(Outage.WAN)
+                        || (isRemote && one.kind() == Outage.Kind.UNLINKING))
+            .toList();
     List<Span> spans = new ArrayList<>();
     List<Changed> changes = truth.changes(instance);
     for (int i = 0; i < changes.size(); i++) {
@@ -102,7 +120,7 @@ final class NoFalseDenial implements Guarantee {
       }
       long fromMillis = changes.get(i).atMillis();
       long untilMillis = i + 1 < changes.size() ? changes.get(i + 1).atMillis() : NEVER;
-      for (Outage outage : truth.outages(instance.owner())) {
+      for (Outage outage : outages) {
         if (outage.untilMillis() >= fromMillis && outage.atMillis() < untilMillis) {
           spans.add(span(instance, fromMillis, outage.atMillis()));
           fromMillis = outage.untilMillis();

@@ -85,7 +85,7 @@ public final class ViewsConverge implements Guarantee {
             .toList();
     List<Instance> local =
         healthy.stream().filter(one -> one.datacenter().equals(observer.datacenter())).toList();
-    boolean failsOver = local.isEmpty() && observer.api() != Observer.Api.CONSUL;
+    boolean failsOver = local.isEmpty() && observer.isMember();
     List<Endpoint> endpoints = new ArrayList<>();
     for (Instance instance : failsOver ? healthy : local) {
       Addressed host = last(truth.addresses(instance.host()));

@@ -40,6 +40,12 @@ public sealed interface Fact {
     /** The host of an outage that affects all hosts: the test's machine was overloaded. */
     public static final String ALL_HOSTS = "all hosts";
 
+    /** The host of an outage of Consul's servers, some or all, and of their observer. */
+    public static final String CONSUL = "consul";
+
+    /** The host of an outage of the link between the datacenters. */
+    public static final String WAN = "the WAN";
+
     public enum Kind {
       /** Its process certainly did not exist. */
       DOWN,
@@ -50,7 +56,11 @@ public sealed interface Fact {
       /** All its packets were dropped. */
       CUT_OFF,
       /** Its peers may have been unable to reach it for another reason, such as a restart. */
-      UNREACHABLE
+      UNREACHABLE,
+      /** Of the WAN: an agent may have run with {@code --wan-unlink}. */
+      UNLINKING,
+      /** Of the WAN: an agent certainly ran with {@code --wan-unlink}. */
+      UNLINKED
     }
 
     @Override

@@ -6,8 +6,13 @@ public record Observer(String host, String datacenter, Api api) {
     JAVA,
     DNS,
     HTTP,
-    /** The Consul server's own catalog, which shows what the members have written to it. */
+    /** Consul's own catalog, which shows what the members have written to it. */
     CONSUL
+  }
+
+  /** Whether it asks Paceline, and not Consul. */
+  public boolean isMember() {
+    return api != Api.CONSUL;
   }
 
   @Override

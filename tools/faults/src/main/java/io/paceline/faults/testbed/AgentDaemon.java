@@ -16,9 +16,10 @@ final class AgentDaemon implements MemberDaemon {
   private final Path jar;
   private final Machine.Io<List<String>> options;
   private final LocalHttp http;
+  private volatile List<String> addedOptions = List.of();
 
   /**
-   * @param options those that not every agent has; called for each start
+   * @param options those in which agents differ; called for each start
    */
   AgentDaemon(Machine machine, Path jar, Machine.Io<List<String>> options) {
     this.jar = jar;
@@ -35,7 +36,6 @@ final class AgentDaemon implements MemberDaemon {
             jar.toString(),
             "agent",
             "--node=" + machine.name(),
-            "--dc=" + machine.datacenter(),
             "--bind=" + machine.name() + ":7946",
             "--http=127.0.0.1:" + http.port(),
             "--data-dir=" + Machine.DATA,
@@ -43,7 +43,13 @@ final class AgentDaemon implements MemberDaemon {
             "--leave-on-terminate=true",
             "--diagnostics");
     command.addAll(options.call());
+    command.addAll(addedOptions);
     return command;
+  }
+
+  /** Sets further options for the following starts. */
+  void startWith(List<String> added) {
+    addedOptions = added;
   }
 
   @Override

@@ -43,7 +43,7 @@ public final class Applications {
   private static final long CLEANUP_MILLIS = 45_000;
 
   private static final long HEARTBEAT_MILLIS = 2_000;
-  private static final int PORTS_OF_MACHINE = 6_000;
+  private static final int PORTS_OF_MACHINE = 5_000;
   private static final int HANGING_INSTANCES = 8;
   private static final int HANGING_CHECKS_EACH = 20;
 

@@ -17,6 +17,7 @@ import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.config.SharedServices;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.faults.history.Reply;
 import io.paceline.faults.history.Reply.Endpoint;
@@ -75,13 +76,14 @@ public final class EmbeddedMember {
     if (!settings.consulServers().isEmpty()) {
       ConsulConfig servers =
           ConsulConfig.builder(settings.consulServers().toArray(String[]::new))
-              .token(ConsulToken.of(ConsulDaemon.MEMBER_TOKEN))
+              .token(ConsulToken.of(ConsulCluster.MEMBER_TOKEN))
               .build();
       ConsulCatalogConfig reads =
           ConsulCatalogConfig.builder()
-              .maxStale(Duration.ofSeconds(ConsulDaemon.MAX_STALE_SECONDS))
+              .maxStale(Duration.ofSeconds(ConsulCluster.MAX_STALE_SECONDS))
               .build();
-      builder.consul(AgentlessConfig.builder(servers).reads(reads).build());
+      SharedServices shared = SharedServices.of(List.of(ConsulCluster.SHARED_SERVICE));
+      builder.consul(AgentlessConfig.builder(servers).reads(reads).shared(shared).build());
     }
     return builder;
   }

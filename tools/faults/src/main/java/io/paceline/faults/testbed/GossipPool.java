@@ -46,12 +46,14 @@ public final class GossipPool {
     return members.stream().filter(member -> member.role() == role).findFirst().orElseThrow();
   }
 
+  /** The members that can be gateways. */
+  public List<MemberHost> agents() {
+    return members.stream().filter(member -> member.role() != MemberHost.Role.EMBEDDED).toList();
+  }
+
   /** The current addresses of the agents, as seeds for this pool and for the other datacenter. */
   List<String> agentAddresses() {
-    return members.stream()
-        .filter(member -> member.role() != MemberHost.Role.EMBEDDED)
-        .map(member -> member.machine().address())
-        .toList();
+    return agents().stream().map(member -> member.machine().address()).toList();
   }
 
   /**

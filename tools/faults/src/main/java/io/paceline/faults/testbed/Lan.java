@@ -57,6 +57,12 @@ final class Lan {
     set(datacenter + "/forwarding", forward ? 1 : 0);
   }
 
+  /** Adds or deletes the rules by which the router silently drops the packets of an address. */
+  void firewall(String verb, String address) throws IOException {
+    ip("rule " + verb + " from " + address + " blackhole");
+    ip("rule " + verb + " to " + address + " blackhole");
+  }
+
   private void set(String setting, int value) throws IOException {
     synchronized (router) {
       router.check("sh", "-c", "echo " + value + " >/proc/sys/net/ipv4/conf/" + setting);

@@ -79,7 +79,7 @@ public final class Machine {
   private volatile @Nullable Process process; // null while it is meant to be down
 
   /**
-   * @param number unique among all machines, 1 to 9
+   * @param number unique among all machines, 1 to 12
    */
   Machine(String name, int number, Lan lan, Recorder recorder, Path directory) throws IOException {
     this.name = name;
@@ -156,10 +156,7 @@ public final class Machine {
   public void stopped(String signal, Step meanwhile) throws IOException {
     OpenOutage unreachable = recorder.begin(name, Outage.Kind.UNREACHABLE);
     try {
-      Process ending = requireNonNull(process);
-      process = null;
-      signal(ending, signal);
-      Retry.until(name + " ends after SIG" + signal, () -> !ending.isAlive());
+      end(signal);
       OpenOutage down = recorder.begin(name, Outage.Kind.DOWN);
       meanwhile.run();
       down.end();
@@ -170,6 +167,24 @@ public final class Machine {
     } finally {
       unreachable.end();
     }
+  }
+
+  /** Stops the daemons one after another, and starts them again in the opposite order. */
+  public static void allStopped(List<Machine> machines, String signal, Step meanwhile)
+      throws IOException {
+    if (machines.isEmpty()) {
+      meanwhile.run();
+    } else {
+      List<Machine> rest = machines.subList(1, machines.size());
+      machines.get(0).stopped(signal, () -> allStopped(rest, signal, meanwhile));
+    }
+  }
+
+  void end(String signal) throws IOException {
+    Process ending = requireNonNull(process);
+    process = null;
+    signal(ending, signal);
+    Retry.until(name + " ends after SIG" + signal, () -> !ending.isAlive());
   }
 
   /** Freezes the daemon. */
@@ -195,6 +210,13 @@ public final class Machine {
     } finally {
       cut.end();
     }
+  }
+
+  /** Drops its packets to and from other datacenters at the router. */
+  public void firewalled(Step meanwhile) throws IOException {
+    lan.firewall("add", address());
+    meanwhile.run();
+    lan.firewall("delete", address());
   }
 
   /** Leaves no room on the disk of its data directory. */

@@ -74,6 +74,14 @@ public final class MemberHost {
     applications.endHangingChecks();
   }
 
+  /** Restarts an agent with a further option, and afterwards without it. */
+  public void withOption(String option, Machine.Step meanwhile) throws IOException {
+    AgentDaemon agent = (AgentDaemon) daemon;
+    machine.stopped("INT", () -> agent.startWith(List.of(option)));
+    meanwhile.run();
+    machine.stopped("INT", () -> agent.startWith(List.of()));
+  }
+
   void recordResources() throws IOException {
     Retry.untilDone(
         machine.name() + " reports its heap", () -> machine.recordResources(daemon.heapKib()));

@@ -3,6 +3,7 @@ package io.paceline.faults.testbed;
 import static java.util.Objects.requireNonNull;
 
 import io.paceline.faults.history.Fact.Answered;
+import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Recorder;
@@ -34,6 +35,8 @@ public final class Testbed implements AutoCloseable {
   private static final String PARIS = "paris";
   private static final String BERLIN = "berlin";
 
+  private static final int CONSUL_SERVERS = 3;
+
   private static final Duration QUERY_PAUSE = Duration.ofMillis(150);
   private static final Duration RECONCILE_PAUSE = Duration.ofMillis(500);
   private static final Duration CHURN_PAUSE = Duration.ofSeconds(12);
@@ -53,13 +56,13 @@ public final class Testbed implements AutoCloseable {
   private final Set<String> services = new LinkedHashSet<>();
   private boolean isClosed; // guarded by this
 
-  private final List<Lan> lans;
+  private final Backbone wan;
   private final WanCertificates certificates;
   private final GossipPool paris;
   private final GossipPool berlin;
-  private final Machine consul;
-  private final ConsulDaemon consulDaemon;
+  private final ConsulCluster consul;
   private final Machine printer;
+  private final Twin twin;
 
   /**
    * Creates the hosts. Nothing runs on them yet, so they end with this JVM if this fails.
@@ -73,18 +76,12 @@ public final class Testbed implements AutoCloseable {
     this.recorder = recorder;
     Lan parisLan = new Lan(router, PARIS, 1);
     Lan berlinLan = new Lan(router, BERLIN, 2);
-    lans = List.of(parisLan, berlinLan);
-    route(true);
+    wan = new Backbone(List.of(parisLan, berlinLan), recorder);
     certificates = new WanCertificates(directory.resolve("tls"), List.of(PARIS, BERLIN));
     paris = new GossipPool(PARIS, directory);
     berlin = new GossipPool(BERLIN, directory);
 
-    consul = machine("consul", parisLan);
-    consulDaemon = new ConsulDaemon(consul);
-    install(consul, consulDaemon, "no member");
-    deploy(consul, new Service("legacy", consulDaemon, Check.NONE, true));
-    observers.put(new Observer(consul.name(), PARIS, Observer.Api.CONSUL), consulDaemon.catalog());
-
+    consul = addConsul(parisLan);
     for (Role role : Role.values()) {
       addMember(paris, parisLan, role);
       addMember(berlin, berlinLan, role);
@@ -94,6 +91,26 @@ public final class Testbed implements AutoCloseable {
     AvahiDaemon avahi = new AvahiDaemon(printer, directory);
     install(printer, avahi, berlin.member(Role.SEED).machine().name());
     deploy(printer, new Service("ipp", avahi, Check.NONE, false));
+
+    // In the network of Paris, so that it keeps its link while Berlin is cut off.
+    Machine copy = machine("twin", parisLan);
+    twin =
+        new Twin(
+            copy, new AgentDaemon(copy, jar, () -> poolOptions(berlin)), List.copyOf(services));
+  }
+
+  private ConsulCluster addConsul(Lan lan) throws IOException {
+    List<Machine> servers = new ArrayList<>();
+    for (int i = 1; i <= CONSUL_SERVERS; i++) {
+      servers.add(machine("consul-" + i, lan));
+    }
+    ConsulCluster cluster = new ConsulCluster(servers, recorder);
+    servers.forEach(server -> daemons.put(server, cluster.daemon(server)));
+    Machine external = cluster.externalHost();
+    applications.put(external, new Applications(external, "no member", recorder));
+    deploy(external, new Service("legacy", cluster, Check.NONE, true));
+    observers.put(new Observer(Outage.CONSUL, PARIS, Observer.Api.CONSUL), cluster);
+    return cluster;
   }
 
   private Machine machine(String name, Lan lan) throws IOException {
@@ -116,7 +133,7 @@ public final class Testbed implements AutoCloseable {
     String datacenter = pool.datacenter();
     Machine machine = machine(datacenter + "-" + (role.ordinal() + 1), lan);
     String name = machine.name();
-    List<String> consulServers = pool == paris ? List.of(consulDaemon.address()) : List.of();
+    List<String> consulServers = pool == paris ? consul.addresses() : List.of();
     MemberDaemon daemon =
         role == Role.EMBEDDED
             ? new EmbeddedDaemon(machine, jar, pool.keyFile(), pool::agentAddresses, consulServers)
@@ -131,29 +148,37 @@ public final class Testbed implements AutoCloseable {
     deploy(machine, new Service("job-" + datacenter, daemon, Check.TTL, true));
     deploy(machine, new Service("api-" + datacenter, daemon, Check.HTTP, true));
     deploy(machine, new Service("db-" + name, daemon, Check.HTTP, false));
-    deploy(machine, new Service("web", daemon, Check.NONE, true));
+    deploy(machine, new Service(ConsulCluster.SHARED_SERVICE, daemon, Check.NONE, true));
     if (role == Role.AGENT) {
       deploy(machine, new Service("lease-" + datacenter, dns, Check.NONE, true));
     }
   }
 
-  private List<String> agentOptions(GossipPool pool, Role role, Machine machine)
-      throws IOException {
+  /** The options that all agents of a datacenter have, and that its twin has copied. */
+  private List<String> poolOptions(GossipPool pool) {
     GossipPool other = pool == paris ? berlin : paris;
     List<String> options = new ArrayList<>(certificates.agentOptions(pool.datacenter()));
+    options.add("--dc=" + pool.datacenter());
     options.add("--key-file=" + pool.keyFile());
-    options.add("--join=" + String.join(",", pool.agentAddresses()));
     options.add("--join-wan=" + String.join(",", other.agentAddresses()));
     options.add("--export=*");
+    return options;
+  }
+
+  private List<String> agentOptions(GossipPool pool, Role role, Machine machine)
+      throws IOException {
+    List<String> options = poolOptions(pool);
+    options.add("--join=" + String.join(",", pool.agentAddresses()));
     if (role == Role.AGENT) {
       options.add("--dns-update-key=" + secret(machine, "tsig", LocalDns.KEY_FILE));
     }
     if (pool == paris) {
-      options.add("--consul=" + consulDaemon.address());
-      var token = secret(machine, "token", ConsulDaemon.MEMBER_TOKEN);
+      options.add("--consul=" + String.join(",", consul.addresses()));
+      options.add("--consul-merge=" + ConsulCluster.SHARED_SERVICE);
+      var token = secret(machine, "token", ConsulCluster.MEMBER_TOKEN);
       options.add("--consul-token-file=" + token);
       options.add("--consul-default-token-file=" + token);
-      options.add("--consul-max-stale=" + ConsulDaemon.MAX_STALE_SECONDS + "s");
+      options.add("--consul-max-stale=" + ConsulCluster.MAX_STALE_SECONDS + "s");
     } else {
       // One agent browses the type that the other publishes: it must not import those instances.
       options.add("--mdns=" + machine.address());
@@ -171,9 +196,10 @@ public final class Testbed implements AutoCloseable {
     for (Map.Entry<Machine, Machine.Daemon> entry : daemons.entrySet()) {
       entry.getKey().launch(entry.getValue());
     }
-    for (Machine machine : machines) {
+    for (Machine machine : daemons.keySet()) {
       machine.awaitStart();
     }
+    consul.grantToken();
   }
 
   /** Lets the applications register, and every observer query every service in turn. */
@@ -243,8 +269,22 @@ public final class Testbed implements AutoCloseable {
     return berlin;
   }
 
-  public Machine consul() {
+  public ConsulCluster consul() {
     return consul;
+  }
+
+  /** Those that are registered in Consul directly. */
+  public Applications externalApplications() {
+    return applicationsOf(consul.externalHost());
+  }
+
+  public Backbone wan() {
+    return wan;
+  }
+
+  /** It has the name of Berlin. */
+  public Twin twin() {
+    return twin;
   }
 
   public Machine printer() {
@@ -259,24 +299,13 @@ public final class Testbed implements AutoCloseable {
     return certificates;
   }
 
-  /** Drops all packets between the datacenters. */
-  public void withoutWan(Machine.Step meanwhile) throws IOException {
-    route(false);
-    meanwhile.run();
-    route(true);
-  }
-
-  private void route(boolean forward) throws IOException {
-    for (Lan lan : lans) {
-      lan.route(forward);
+  /** Waits until both agents of Paris have a current answer from Berlin. */
+  public void awaitLink() throws IOException {
+    for (MemberHost agent : paris.agents()) {
+      Retry.until(
+          agent.machine().name() + " is linked to " + BERLIN,
+          () -> agent.daemon().find("job-" + BERLIN).kind() == Reply.Kind.CURRENT);
     }
-  }
-
-  /** Deletes the members' token in Consul, and creates it again afterwards. */
-  public void withoutConsulToken(Machine.Step meanwhile) throws IOException {
-    Retry.untilDone("the members' token is deleted", consulDaemon::revokeToken);
-    meanwhile.run();
-    Retry.untilDone("the members' token is created", consulDaemon::grantToken);
   }
 
   /** Kills all processes. Idempotent, and safe to call from a shutdown hook. */

@@ -3,6 +3,7 @@ package io.paceline.faults.check;
 import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
 import static io.paceline.faults.check.HandMadeHistory.OWNER;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
+import static io.paceline.faults.check.HandMadeHistory.REMOTE;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
 import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.WEB;
@@ -13,6 +14,7 @@ import io.paceline.faults.history.Fact.Addressed;
 import io.paceline.faults.history.Fact.Changed;
 import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Notice;
+import io.paceline.faults.history.Observer;
 import io.paceline.faults.history.Reply.Endpoint;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +74,25 @@ class NoDeadInstanceTest {
     history.answers(PEER, shown(AT_OWNER, new Endpoint("10.0.0.1", 81)), 2);
 
     assertThat(history.violations(guarantee)).containsExactly(2);
+  }
+
+  @Test
+  void an_unlinked_datacenter_does_not_show_the_other_ones_instances() {
+    history.outage(10, 40, Outage.WAN, Outage.Kind.UNLINKED).answers(PEER, SHOWN, 35);
+
+    assertThat(history.answers(REMOTE, SHOWN, 29, 30, 40).violations(guarantee))
+        .containsExactly(30);
+  }
+
+  @Test
+  void an_outage_of_consul_restarts_the_bound_of_its_catalog_but_not_that_of_a_member() {
+    Observer consul = new Observer(Outage.CONSUL, "paris", Observer.Api.CONSUL);
+    history
+        .change(10, WEB, Changed.State.DEAD)
+        .outage(5, 40, Outage.CONSUL, Outage.Kind.UNREACHABLE);
+    history.answers(PEER, SHOWN, 41).answers(consul, SHOWN, 59, 60);
+
+    assertThat(history.violations(guarantee)).containsExactly(41, 60);
   }
 
   @Test

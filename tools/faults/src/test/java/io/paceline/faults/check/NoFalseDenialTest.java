@@ -3,6 +3,7 @@ package io.paceline.faults.check;
 import static io.paceline.faults.check.HandMadeHistory.DENIED;
 import static io.paceline.faults.check.HandMadeHistory.OWNER;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
+import static io.paceline.faults.check.HandMadeHistory.REMOTE;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
 import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.UNKNOWN;
@@ -78,6 +79,25 @@ class NoFalseDenialTest {
     history.outage(11, 60, "peer", Outage.Kind.PAUSED).answers(PEER, DENIED, 60, 89, 90);
 
     assertThat(history.violations(guarantee)).containsExactly(90);
+  }
+
+  @Test
+  void a_cut_between_datacenters_excuses_only_the_denial_of_what_is_new() {
+    history.outage(10, 20, Outage.WAN, Outage.Kind.CUT_OFF).answers(REMOTE, DENIED, 15);
+    history
+        .outage(30, 40, "owner", Outage.Kind.DOWN)
+        .outage(60, 80, Outage.WAN, Outage.Kind.CUT_OFF);
+    history.answers(PEER, DENIED, 70).answers(REMOTE, DENIED, 109, 110);
+
+    assertThat(history.violations(guarantee)).containsExactly(15, 70, 110);
+  }
+
+  @Test
+  void an_unlinked_datacenter_may_deny_until_30_seconds_after_it_is_linked_again() {
+    history.outage(10, 40, Outage.WAN, Outage.Kind.UNLINKING).answers(PEER, DENIED, 20);
+    history.answers(REMOTE, DENIED, 9, 10, 69, 70);
+
+    assertThat(history.violations(guarantee)).containsExactly(9, 20, 70);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.paceline.faults.check;
 import static io.paceline.faults.check.HandMadeHistory.AT_OWNER;
 import static io.paceline.faults.check.HandMadeHistory.DENIED;
 import static io.paceline.faults.check.HandMadeHistory.PEER;
+import static io.paceline.faults.check.HandMadeHistory.REMOTE;
 import static io.paceline.faults.check.HandMadeHistory.SHOWN;
 import static io.paceline.faults.check.HandMadeHistory.STALE;
 import static io.paceline.faults.check.HandMadeHistory.WEB;
@@ -43,9 +44,8 @@ class ViewsConvergeTest {
 
   @Test
   void members_fail_over_to_the_other_datacenter_and_consul_does_not() {
-    Observer member = new Observer("far", "berlin", Observer.Api.JAVA);
     Observer consul = new Observer("consul", "berlin", Observer.Api.CONSUL);
-    history.add(new Watching(0, member, List.of("web"))).answers(member, DENIED, 101);
+    history.add(new Watching(0, REMOTE, List.of("web"))).answers(REMOTE, DENIED, 101);
     history.add(new Watching(0, consul, List.of("web"))).answers(consul, DENIED, 102);
 
     assertThat(history.violations(guarantee)).containsExactly(101);

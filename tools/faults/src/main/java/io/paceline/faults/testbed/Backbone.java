@@ -1,0 +1,46 @@
+package io.paceline.faults.testbed;
+
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Recorder;
+import io.paceline.faults.history.Recorder.OpenOutage;
+import java.io.IOException;
+import java.util.List;
+
+/** The link between the datacenters. Each method records its outage. Thread-safe. */
+public final class Backbone {
+  private final List<Lan> lans;
+  private final Recorder recorder;
+
+  Backbone(List<Lan> lans, Recorder recorder) throws IOException {
+    this.lans = lans;
+    this.recorder = recorder;
+    route(true);
+  }
+
+  /** Drops all packets between the datacenters. */
+  public void cut(Machine.Step meanwhile) throws IOException {
+    during(
+        Outage.Kind.CUT_OFF,
+        () -> {
+          route(false);
+          meanwhile.run();
+          route(true);
+        });
+  }
+
+  /** Records that a fault has the link in this state while a step runs. */
+  public void during(Outage.Kind kind, Machine.Step step) throws IOException {
+    OpenOutage outage = recorder.begin(Outage.WAN, kind);
+    try {
+      step.run();
+    } finally {
+      outage.end();
+    }
+  }
+
+  private void route(boolean forward) throws IOException {
+    for (Lan lan : lans) {
+      lan.route(forward);
+    }
+  }
+}

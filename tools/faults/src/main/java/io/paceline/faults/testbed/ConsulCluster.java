@@ -1,0 +1,206 @@
+package io.paceline.faults.testbed;
+
+import io.paceline.faults.history.Fact.Outage;
+import io.paceline.faults.history.Recorder;
+import io.paceline.faults.history.Recorder.OpenOutage;
+import io.paceline.faults.history.Reply;
+import io.paceline.testing.RealProgram;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Real Consul servers with data directories and default-deny ACLs. As a registrar it writes to the
+ * catalog directly, as for a managed database: such a service exists only in Consul. One fault at a
+ * time may use it.
+ */
+public final class ConsulCluster implements Registrar, Lookup {
+  /** A fault of some servers. */
+  public interface Disturbance {
+    void run(List<Machine> leaderFirst) throws IOException;
+  }
+
+  static final String MEMBER_TOKEN = "22222222-2222-2222-2222-222222222222";
+
+  /** Below the bound within which a member must mark its answers. */
+  static final int MAX_STALE_SECONDS = 10;
+
+  /** It runs in both datacenters, and could not fail over if it were Consul's alone (ADR 92). */
+  static final String SHARED_SERVICE = "web";
+
+  private static final String OPERATOR_TOKEN = "11111111-1111-1111-1111-111111111111";
+  private static final String MEMBER_ACCESSOR = "33333333-3333-3333-3333-333333333333";
+  private static final String EXTERNAL_NODE = "external";
+
+  /** Those of consul-agentless/README.md, for any member and any service. */
+  private static final String MEMBER_RULES =
+      """
+      node_prefix "" { policy = "read" }
+      node_prefix "paceline-" { policy = "write" }
+      session_prefix "paceline-" { policy = "write" }
+      service_prefix "" { policy = "write" }
+      """;
+
+  private interface Call<T> {
+    T at(LocalHttp server) throws IOException;
+  }
+
+  private final List<Machine> servers;
+  private final Recorder recorder;
+  private volatile int preferred;
+
+  ConsulCluster(List<Machine> servers, Recorder recorder) {
+    this.servers = servers;
+    this.recorder = recorder;
+  }
+
+  /** The host of the service that exists only in Consul. */
+  Machine externalHost() {
+    return servers.get(0);
+  }
+
+  List<String> addresses() {
+    return servers.stream().map(one -> one.address() + ":" + http(one).port()).toList();
+  }
+
+  private static LocalHttp http(Machine server) {
+    return new LocalHttp(server, Map.of("X-Consul-Token", OPERATOR_TOKEN));
+  }
+
+  Machine.Daemon daemon(Machine server) {
+    return new Machine.Daemon() {
+      @Override
+      public List<String> command() {
+        return commandOf(server);
+      }
+
+      @Override
+      public boolean responds() throws IOException {
+        return http(server).get("/v1/status/leader").status() == 200;
+      }
+    };
+  }
+
+  private List<String> commandOf(Machine server) {
+    List<String> command = new ArrayList<>();
+    command.addAll(
+        List.of(
+            RealProgram.CONSUL.path().toString(),
+            "agent",
+            "-server",
+            "-bootstrap-expect=" + servers.size(),
+            "-retry-interval=1s",
+            "-node=" + server.name(),
+            "-datacenter=" + server.datacenter(),
+            "-bind=" + server.address(),
+            "-client=0.0.0.0",
+            "-http-port=" + http(server).port(),
+            "-serf-wan-port=-1",
+            "-data-dir=" + Machine.DATA,
+            "-hcl=connect{enabled=false} performance{raft_multiplier=2} disable_update_check=true",
+            "-hcl=autopilot{min_quorum=%d}".formatted(servers.size()),
+            "-hcl=acl{enabled=true default_policy=\"deny\" tokens{initial_management=\"%s\"}}"
+                .formatted(OPERATOR_TOKEN)));
+    servers.stream()
+        .filter(other -> other != server)
+        .forEach(other -> command.add("-retry-join=" + other.address()));
+    return command;
+  }
+
+  /** Asks one server. After a failure, the next call goes to another one. */
+  private <T> T call(Call<T> call) throws IOException {
+    int index = preferred;
+    try {
+      return call.at(http(servers.get(index)));
+    } catch (IOException e) {
+      preferred = (index + 1) % servers.size();
+      throw e;
+    }
+  }
+
+  private String get(String path) throws IOException {
+    return call(server -> server.get(path).ok());
+  }
+
+  private void put(String path, Object body) throws IOException {
+    call(server -> server.put(path, body).ok());
+  }
+
+  /** Runs a fault, and waits until Consul has a leader and knows the members' token again. */
+  public void disturb(Disturbance fault) throws IOException {
+    List<Machine> leaderFirst = new ArrayList<>();
+    Retry.until(
+        "Consul has a leader",
+        () -> {
+          String leader = get("/v1/status/leader");
+          servers.stream()
+              .filter(one -> leader.contains(one.address() + ":"))
+              .forEach(leaderFirst::add);
+          return !leaderFirst.isEmpty();
+        });
+    servers.stream().filter(one -> one != leaderFirst.get(0)).forEach(leaderFirst::add);
+    OpenOutage outage = recorder.begin(Outage.CONSUL, Outage.Kind.UNREACHABLE);
+    try {
+      fault.run(leaderFirst);
+      grantToken();
+    } finally {
+      outage.end();
+    }
+  }
+
+  /** Creates the members' token unless it exists, which needs a leader. */
+  void grantToken() throws IOException {
+    Map<String, Object> token =
+        Map.of(
+            "AccessorID", MEMBER_ACCESSOR,
+            "SecretID", MEMBER_TOKEN,
+            "Policies", List.of(Map.of("Name", "members")));
+    Retry.untilDone(
+        "Consul has the members' token",
+        () -> {
+          if (!get("/v1/acl/policies").contains("\"members\"")) {
+            put("/v1/acl/policy", Map.of("Name", "members", "Rules", MEMBER_RULES));
+          }
+          if (!hasToken()) {
+            put("/v1/acl/token", token);
+          }
+        });
+  }
+
+  /** For use within {@link #disturb}, which creates the token again. */
+  public void revokeToken() throws IOException {
+    Retry.untilDone(
+        "the members' token is deleted",
+        () -> {
+          if (hasToken()) {
+            call(server -> server.send("DELETE", "/v1/acl/token/" + MEMBER_ACCESSOR, null).ok());
+          }
+        });
+  }
+
+  private boolean hasToken() throws IOException {
+    return get("/v1/acl/tokens").contains(MEMBER_ACCESSOR);
+  }
+
+  /** The leader's catalog. */
+  @Override
+  public Reply find(String service) throws IOException {
+    return call(server -> new HealthQuery(server).find(service));
+  }
+
+  @Override
+  public void register(Deployment deployment) throws IOException {
+    Map<String, Object> service =
+        Map.of("ID", deployment.id(), "Service", deployment.service(), "Port", deployment.port());
+    String address = externalHost().address();
+    put(
+        "/v1/catalog/register",
+        Map.of("Node", EXTERNAL_NODE, "Address", address, "Service", service));
+  }
+
+  @Override
+  public void deregister(Deployment deployment) throws IOException {
+    put("/v1/catalog/deregister", Map.of("Node", EXTERNAL_NODE, "ServiceID", deployment.id()));
+  }
+}

@@ -1,0 +1,33 @@
+package io.paceline.faults.testbed;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A pool of one agent that was set up from a copy of another datacenter's configuration: the same
+ * name, certificate and services. Its instances are not in the history, so an answer that has one
+ * is a violation.
+ */
+public final class Twin {
+  private final Machine machine;
+  private final AgentDaemon daemon;
+  private final List<String> services;
+
+  Twin(Machine machine, AgentDaemon daemon, List<String> services) {
+    this.machine = machine;
+    this.daemon = daemon;
+    this.services = services;
+  }
+
+  /** Starts it as a new pool, and kills it afterwards. */
+  public void running(Machine.Step meanwhile) throws IOException {
+    machine.launch(daemon);
+    machine.awaitStart();
+    for (String service : services) {
+      Retry.untilDone("the twin has " + service, () -> daemon.register(new Deployment(service, 1)));
+    }
+    meanwhile.run();
+    machine.end("KILL");
+    machine.eraseData();
+  }
+}
