@@ -18,6 +18,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class Machine {
   static final String DISK = "/run/disk";
   static final String DATA = DISK + "/data";
+
+  /** Half of the shortest time in which a member is declared dead. */
+  private static final Duration STARVATION_WINDOW = Duration.ofSeconds(2);
 
   private static final double STARVED_SHARE = 0.75;
 
@@ -149,7 +153,11 @@ public final class Machine {
   }
 
   void awaitStart() throws IOException {
-    Retry.until(name + " starts", requireNonNull(daemon)::responds);
+    Process started = requireNonNull(process);
+    Retry.until(name + " starts", () -> !started.isAlive() || requireNonNull(daemon).responds());
+    if (!started.isAlive()) {
+      throw new IOException(name + " could not start");
+    }
   }
 
   /** Ends the daemon with a signal, such as KILL, and starts it again afterwards. */
@@ -251,25 +259,27 @@ public final class Machine {
   }
 
   /**
-   * Records a pause if a thread of the daemon was mostly waiting for a processor in the meantime.
-   * Its peers may then declare it dead, although it still answers local queries.
+   * Records a pause for as long as a thread of the daemon is mostly waiting for a processor. Its
+   * peers may then declare it dead, although it still answers local queries.
    */
-  void noticeStarvation(Step meanwhile) throws IOException {
-    OpenOutage starved = recorder.begin(name, Outage.Kind.PAUSED);
-    ProcessorWait wait;
-    try {
-      wait = new ProcessorWait(List.of(procFolder()));
-    } catch (IOException down) {
-      meanwhile.run();
-      return;
+  void noticeStarvation(Background threads) {
+    long fromMillis = recorder.nowMillis();
+    long untilMillis = fromMillis;
+    while (isStarvedInNextWindow(threads)) {
+      untilMillis = recorder.nowMillis();
     }
-    meanwhile.run();
+    if (untilMillis > fromMillis) {
+      recorder.add(new Outage(fromMillis, untilMillis, name, Outage.Kind.PAUSED));
+    }
+  }
+
+  private boolean isStarvedInNextWindow(Background threads) {
     try {
-      if (wait.share() > STARVED_SHARE) {
-        starved.end();
-      }
-    } catch (IOException down) {
-      // It has ended meanwhile, which is recorded as well.
+      ProcessorWait wait = new ProcessorWait(List.of(procFolder()));
+      return threads.sleep(STARVATION_WINDOW) && wait.share() > STARVED_SHARE;
+    } catch (IOException down) { // which is recorded as well
+      threads.sleep(STARVATION_WINDOW);
+      return false;
     }
   }
 

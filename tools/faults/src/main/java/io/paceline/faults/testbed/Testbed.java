@@ -41,9 +41,6 @@ public final class Testbed implements AutoCloseable {
   private static final Duration RECONCILE_PAUSE = Duration.ofMillis(500);
   private static final Duration CHURN_PAUSE = Duration.ofSeconds(12);
 
-  /** Half of the shortest time in which a member is declared dead. */
-  private static final Duration STARVATION_WINDOW = Duration.ofSeconds(2);
-
   private final Path jar;
   private final Path directory;
   private final Recorder recorder;
@@ -232,10 +229,7 @@ public final class Testbed implements AutoCloseable {
   public void watchForStarvation(Background threads) {
     for (MemberHost member : members()) {
       Machine machine = member.machine();
-      threads.repeat(
-          machine.name(),
-          Duration.ZERO,
-          () -> machine.noticeStarvation(() -> threads.sleep(STARVATION_WINDOW)));
+      threads.repeat(machine.name(), Duration.ZERO, () -> machine.noticeStarvation(threads));
     }
   }
 
