@@ -96,7 +96,7 @@ public final class ConsulCluster implements Registrar, Lookup {
             "-bind=" + server.address(),
             "-client=0.0.0.0",
             "-http-port=" + http(server).port(),
-            "-hcl=ports{serf_wan=-1 grpc_tls=-1}",
+            "-hcl=ports{dns=-1 serf_wan=-1 grpc_tls=-1}",
             "-data-dir=" + Machine.DATA,
             "-hcl=connect{enabled=false} performance{raft_multiplier=2} disable_update_check=true",
             "-hcl=autopilot{min_quorum=%d}".formatted(servers.size()),
