@@ -8,8 +8,12 @@ import org.junit.jupiter.api.Test;
 /** About three minutes with its start and its heal. The output has the timeline of a violation. */
 @Interop
 class FaultInjectionIT {
-  /** A short run has time for only a part of the faults, so the seed is chosen for its variety. */
-  private static final String SEED = "20";
+  private static final String SEED = "75";
+
+  /** As many as two minutes have room for. Longer runs inject all (README.md). */
+  private static final String FAULTS =
+      "kill,leave,restart,reboot,pause,start-cut-off,new-address,full-disk,hanging-checks,"
+          + "unique-names,rotate-key,wan-cut,rotate-certificates,consul-leader-killed";
 
   @Test
   void every_guarantee_holds_under_random_faults() {
@@ -17,6 +21,7 @@ class FaultInjectionIT {
         FaultInjection.run(
             "--seed=" + SEED,
             "--seconds=120",
+            "--faults=" + FAULTS,
             "--jar=../../sidecar/target/paceline.jar",
             "--output=target/runs");
 
