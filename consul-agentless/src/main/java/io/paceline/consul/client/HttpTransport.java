@@ -18,6 +18,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,9 @@ public final class HttpTransport implements ConsulTransport {
   /** Shorter than the 120 s after which a server closes an idle connection. */
   private static final TimeValue CONNECTION_LIFE = TimeValue.ofSeconds(90);
 
+  /** Longer than the time between probes, and between renewals of a session. */
+  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+
   private static final TimeValue VALIDATE_AFTER = TimeValue.ofMilliseconds(500);
 
   /**
@@ -97,15 +101,19 @@ public final class HttpTransport implements ConsulTransport {
   private volatile boolean closed;
 
   public HttpTransport(ConsulConfig config) {
+    this(config, IDLE_MAX);
+  }
+
+  HttpTransport(ConsulConfig config, Duration idleMax) {
     this.config = config;
     deadlines.setRemoveOnCancelPolicy(true);
     for (Pool pool : Pool.values()) {
-      clients.put(pool, client(pool));
+      clients.put(pool, client(pool, idleMax));
     }
   }
 
-  private CloseableHttpClient client(Pool pool) {
-    return HttpClients.createMinimal(
+  private CloseableHttpClient client(Pool pool, Duration idleMax) {
+    var connections =
         PoolingHttpClientConnectionManagerBuilder.create()
             .setMaxConnPerRoute(pool.connections())
             .setMaxConnTotal(pool.connections() * TOTAL_FACTOR)
@@ -119,7 +127,16 @@ public final class HttpTransport implements ConsulTransport {
                     .setTimeToLive(CONNECTION_LIFE)
                     .setValidateAfterInactivity(VALIDATE_AFTER)
                     .build())
-            .build());
+            .build();
+    // A pool looks at a connection only to use it, so it would keep those to a former server.
+    long sweepNanos = idleMax.toNanos() / 3;
+    var unused =
+        deadlines.scheduleWithFixedDelay(
+            () -> connections.closeIdle(TimeValue.of(idleMax)),
+            sweepNanos,
+            sweepNanos,
+            TimeUnit.NANOSECONDS);
+    return HttpClients.createMinimal(connections);
   }
 
   /**

@@ -93,6 +93,16 @@ final class HttpTransportTest {
   }
 
   @Test
+  void connection_to_a_server_that_is_no_longer_used_is_closed() throws ConsulException {
+    ConsulConfig config = ConsulConfig.of(server.address().toString());
+    try (HttpTransport brief = new HttpTransport(config, Duration.ofMillis(30))) {
+      brief.execute(server.address(), READ, new Cancellation());
+
+      await().atMost(LONG).until(() -> server.openConnections() == 0);
+    }
+  }
+
+  @Test
   void token_is_in_no_text_of_ours() {
     server.script(ScriptedServer.always(200, "x".repeat(100_000)));
     ConsulException tooLarge = failure(READ);
