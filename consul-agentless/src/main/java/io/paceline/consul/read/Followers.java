@@ -282,7 +282,8 @@ public final class Followers implements AutoCloseable {
         hasResult(states, ALL) || configured().stream().allMatch(name -> hasResult(states, name));
     return contact == null || !started
         ? Freshness.unknown(LeaderContact.NO_RESPONSE)
-        : contact.freshness(servers.nanoTime(), config.maxStale(), LeaderContact.NO_RESPONSE);
+        : monitor.corrected(
+            contact.freshness(servers.nanoTime(), config.maxStale(), LeaderContact.NO_RESPONSE));
   }
 
   private static boolean hasResult(Map<String, State> states, String name) {

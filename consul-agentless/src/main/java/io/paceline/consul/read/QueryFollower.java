@@ -66,7 +66,8 @@ final class QueryFollower implements AutoCloseable {
     if (probed != null && query.onProbe(probed)) {
       step.cancel();
     }
-    return new State(result, query.freshness(now()), query.isFailing());
+    return new State(
+        result, context.monitor().corrected(query.freshness(now())), query.isFailing());
   }
 
   /** Aborts a request to a server that is no longer the selected one. */

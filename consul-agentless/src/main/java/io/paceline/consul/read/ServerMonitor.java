@@ -2,6 +2,7 @@ package io.paceline.consul.read;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Freshness;
 import io.paceline.concurrent.OwnedThreads;
 import io.paceline.consul.client.Backoff;
 import io.paceline.consul.client.Cancellation;
@@ -40,6 +41,7 @@ final class ServerMonitor implements AutoCloseable {
   /** Between probes, and their timeout. That leaves a third of maxStale for changing servers. */
   private final Duration interval;
 
+  private final OutageGrace grace;
   private final AtomicReference<ConsulAddress> selected;
   private final Semaphore probeNow = new Semaphore(0);
   private final Cancellation cancellation = new Cancellation();
@@ -53,6 +55,7 @@ final class ServerMonitor implements AutoCloseable {
     this.servers = servers;
     this.onChange = onChange;
     this.interval = interval(maxStale);
+    this.grace = new OutageGrace(maxStale);
     this.selected = new AtomicReference<>(servers.pick(null));
   }
 
@@ -84,6 +87,11 @@ final class ServerMonitor implements AutoCloseable {
     return outage;
   }
 
+  /** What a server reports, but not current while owners catch up after an outage. */
+  Freshness corrected(Freshness reported) {
+    return grace.apply(reported, servers.nanoTime());
+  }
+
   /** A query failed in a way that another server may not. */
   void onFailure(ConsulAddress failed) {
     ConsulAddress other = servers.pick(failed);
@@ -99,6 +107,10 @@ final class ServerMonitor implements AutoCloseable {
       while (!cancellation.isCancelled()) {
         inContact = probeOrReplace();
         outage = !inContact;
+        LeaderContact last = contact;
+        if (last != null && last.leaderKnown()) {
+          grace.onLeader(last.atNanos() - last.lag().toNanos());
+        }
         onChange.run();
         if (inContact) {
           backoff.reset();

@@ -1,0 +1,58 @@
+package io.paceline.consul.read;
+
+import io.paceline.catalog.Freshness;
+import java.time.Duration;
+
+/**
+ * Keeps a catalog stale after a long outage of Consul, until the owners of its instances have
+ * written what changed meanwhile. Each of them needs a probe to notice the end of the outage, and
+ * gets as long again for its writes. Time is a parameter; thread-safe.
+ */
+final class OutageGrace {
+  private final long maxStaleNanos;
+  private final long lengthNanos;
+
+  // guarded by this
+  private boolean hadLeader;
+  private long leaderAtNanos;
+  private long behindSinceNanos;
+  private long caughtUpAtNanos;
+
+  OutageGrace(Duration maxStale) {
+    this.maxStaleNanos = maxStale.toNanos();
+    this.lengthNanos = 2 * ServerMonitor.interval(maxStale).toNanos();
+  }
+
+  /** A probe has found that Consul had a leader at this time. */
+  synchronized void onLeader(long atNanos) {
+    if (!hadLeader) {
+      caughtUpAtNanos = atNanos;
+    } else if (atNanos - leaderAtNanos < 0) {
+      return;
+    } else if (isLongOutage(atNanos)) {
+      behindSinceNanos = leaderAtNanos;
+      caughtUpAtNanos = atNanos + lengthNanos;
+    }
+    hadLeader = true;
+    leaderAtNanos = atNanos;
+  }
+
+  /** Makes what a server reports as current stale, while that server may lack changes. */
+  synchronized Freshness apply(Freshness reported, long nowNanos) {
+    if (!hadLeader || !reported.isCurrent()) {
+      return reported;
+    }
+    if (isLongOutage(nowNanos)) { // a query has got through before a probe
+      return behindSince(leaderAtNanos);
+    }
+    return nowNanos - caughtUpAtNanos < 0 ? behindSince(behindSinceNanos) : reported;
+  }
+
+  private boolean isLongOutage(long nowNanos) {
+    return nowNanos - leaderAtNanos > maxStaleNanos;
+  }
+
+  private static Freshness behindSince(long sinceNanos) {
+    return Freshness.stale(sinceNanos, "Consul is catching up after an outage");
+  }
+}
