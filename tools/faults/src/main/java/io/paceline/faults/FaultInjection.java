@@ -159,13 +159,12 @@ public final class FaultInjection implements Callable<Integer> {
     } while (!new ViewsConverge().checkSettled(truth()).hold());
   }
 
+  /** The checker decides afterwards whether that took too long: pauses extend the bound. */
   private void awaitEqualViews() throws InterruptedException {
-    ViewsConverge views = new ViewsConverge();
-    GroundTruth truth;
+    long endMillis = recorder.nowMillis() + SETTLE_MILLIS_MAX;
     do {
       Thread.sleep(POLL.toMillis());
-      truth = truth();
-    } while (!views.check(truth).hold() && recorder.nowMillis() < views.deadline(truth));
+    } while (!new ViewsConverge().check(truth()).hold() && recorder.nowMillis() < endMillis);
   }
 
   private void awaitResources(Testbed testbed) throws IOException, InterruptedException {

@@ -24,7 +24,7 @@ public final class Bounds {
   static final long VISIBLE_MILLIS = 30_000;
 
   /** Until all views are equal after the last fault. */
-  public static final long CONVERGENCE_MILLIS = 60_000;
+  static final long CONVERGENCE_MILLIS = 60_000;
 
   /** A process that takes longer to answer a local query is not getting CPU time. */
   public static final long STARVED_MILLIS = 2_000;

@@ -73,9 +73,11 @@ public final class ViewsConverge implements Guarantee {
     return new Findings(last.size(), violations, gaps);
   }
 
-  /** When the views must be equal, given the pauses of the machine so far. */
-  public long deadline(GroundTruth truth) {
-    return truth.deadline(truth.startOf(Phase.Kind.HEALED), Bounds.CONVERGENCE_MILLIS);
+  /** When the views must be equal. That needs every member, so the pauses of each count. */
+  private static long deadline(GroundTruth truth) {
+    String[] hosts =
+        truth.facts(Watching.class).map(one -> one.observer().host()).toArray(String[]::new);
+    return truth.deadline(truth.startOf(Phase.Kind.HEALED), Bounds.CONVERGENCE_MILLIS, hosts);
   }
 
   private static Reply expected(GroundTruth truth, Observer observer, String service) {

@@ -11,6 +11,7 @@ import static io.paceline.faults.check.HandMadeHistory.shown;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.faults.history.Fact.Changed;
+import io.paceline.faults.history.Fact.Outage;
 import io.paceline.faults.history.Fact.Watching;
 import io.paceline.faults.history.Observer;
 import java.util.List;
@@ -33,6 +34,13 @@ class ViewsConvergeTest {
     history.answers(PEER, STALE, 159).answers(PEER, SHOWN, 160);
 
     assertThat(history.violations(guarantee)).containsExactly(159);
+  }
+
+  @Test
+  void the_minute_starts_again_after_a_member_was_starved() {
+    history.outage(110, 120, "peer", Outage.Kind.PAUSED).answers(PEER, STALE, 159);
+
+    assertThat(history.answers(PEER, SHOWN, 179).violations(guarantee)).isEmpty();
   }
 
   @Test
