@@ -104,7 +104,7 @@ public final class ShownChecks {
   List<CheckJson> ofNode(NodeEntry at, List<ServiceEntry> entries) {
     String node = at.name();
     Map<List<String>, CheckJson> checks = new LinkedHashMap<>();
-    if (isMember(at)) {
+    if (isMember(at) || isOfAliveMember(at)) {
       put(checks, CheckJson.ofNode(node, SERF_HEALTH));
     }
     for (CheckReport check : at.checks()) {
@@ -144,6 +144,15 @@ public final class ShownChecks {
     return isRemote(node)
         ? MemberNode.isMember(node)
         : Members.find(members, node.name()).isPresent();
+  }
+
+  /** A host that is listed by its node in Consul keeps the check by which clients know agents. */
+  private boolean isOfAliveMember(NodeEntry node) {
+    return !isRemote(node)
+        && MemberNode.registrant(node)
+            .flatMap(name -> Members.find(members, name))
+            .filter(member -> member.status().isUp())
+            .isPresent();
   }
 
   private static void put(Map<List<String>, CheckJson> checks, CheckJson check) {

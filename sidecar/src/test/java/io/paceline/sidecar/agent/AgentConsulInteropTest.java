@@ -250,6 +250,7 @@ class AgentConsulInteropTest {
       assertThat(get(agent, "/v1/catalog/nodes")).doesNotContain("\"Node\":\"" + name);
       for (String node : List.of(name, "paceline-" + name)) {
         awaitTrue(() -> get(agent, "/v1/catalog/node/" + node).contains("\"Port\":87"));
+        assertThat(get(agent, "/v1/health/node/" + node)).contains("\"CheckID\":\"serfHealth\"");
       }
     }
   }
