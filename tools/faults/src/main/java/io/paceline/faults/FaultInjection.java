@@ -39,7 +39,7 @@ public final class FaultInjection implements Callable<Integer> {
   private static final Duration TICK = Duration.ofMillis(100);
 
   /** Not a guarantee: six JVMs start at once, perhaps on a busy machine. */
-  private static final long SETTLE_MILLIS_MAX = 240_000;
+  private static final long SETTLE_MILLIS_MAX = 480_000;
 
   /** Pools keep an idle thread for a minute. */
   private static final long RESOURCES_MILLIS_MAX = 75_000;
