@@ -133,8 +133,8 @@ final class HttpProbe {
   }
 
   /**
-   * The request that follows a redirect (RFC 9110 section 15.4). The check's headers and body may
-   * hold secrets, so they stay within its origin: scheme, host and port (RFC 6454).
+   * The request that follows a redirect (RFC 9110 section 15.4). The check's headers may hold
+   * credentials, so they stay within its origin: scheme, host and port (RFC 6454).
    */
   private static HttpCheckRequest redirected(HttpCheckRequest from, int status, String header) {
     URI uri = from.uri();
@@ -148,14 +148,13 @@ final class HttpProbe {
     URI to = (uri.getRawPath().isEmpty() ? uri.resolve("/") : uri).resolve(reference);
     boolean repeated = status >= 307 || from.method().equals("HEAD");
     HttpCheckRequest bare =
-        new HttpCheckRequest(repeated ? from.method() : "GET", to, Map.of(), "");
+        new HttpCheckRequest(
+            repeated ? from.method() : "GET", to, Map.of(), repeated ? from.body() : "");
     boolean sameOrigin =
         bare.isHttps() == from.isHttps()
             && bare.target().host().equalsIgnoreCase(from.target().host())
             && bare.target().port() == from.target().port();
-    return sameOrigin
-        ? new HttpCheckRequest(bare.method(), to, from.headers(), repeated ? from.body() : "")
-        : bare;
+    return sameOrigin ? new HttpCheckRequest(bare.method(), to, from.headers(), bare.body()) : bare;
   }
 
   private static String path(URI uri) {

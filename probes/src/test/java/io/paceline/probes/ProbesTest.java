@@ -124,7 +124,7 @@ class ProbesTest {
   // HTTP.
 
   @Test
-  void only_307_and_308_keep_the_method() throws Exception {
+  void only_307_and_308_keep_the_method_and_the_body() throws Exception {
     int last = server(200, Map.of());
     int second = server(302, Map.of("Location", "http://localhost:" + last + "/c"));
     int first = server(307, Map.of("Location", url(second, "/b")));
@@ -134,7 +134,7 @@ class ProbesTest {
             .followRedirects(true)
             .build();
     assertThat(execute(check, LONG).status()).isEqualTo(HealthStatus.PASSING);
-    assertThat(requests).containsExactly("PATCH /a t{ä}", "PATCH /b", "GET /c");
+    assertThat(requests).containsExactly("PATCH /a t{ä}", "PATCH /b{ä}", "GET /c");
   }
 
   @Test
@@ -154,7 +154,7 @@ class ProbesTest {
   }
 
   @Test
-  void headers_and_body_follow_a_redirect_only_within_their_origin() throws Exception {
+  void headers_follow_a_redirect_only_within_their_origin() throws Exception {
     int other = server(307, Map.of("Location", url(server(200, Map.of()), "/up")));
     int same = server(307, Map.of("Location", "/again"));
     for (int port : new int[] {other, same}) {
@@ -166,7 +166,7 @@ class ProbesTest {
           LONG);
     }
     assertThat(requests)
-        .startsWith("PUT / key+body", "PUT /up", "PUT / key+body", "PUT /again key+body");
+        .startsWith("PUT / key+body", "PUT /up+body", "PUT / key+body", "PUT /again key+body");
   }
 
   @Test

@@ -270,7 +270,7 @@ public abstract class HealthCheck {
 
     /**
      * Whether an HTTP check follows redirects, to addresses that checks may reach; not by default.
-     * Its headers and its body go only to the scheme, host and port of its URL.
+     * Its headers go only to the scheme, host and port of its URL.
      */
     public Builder followRedirects(boolean value) {
       Probe.Http http = httpProbe();
