@@ -186,7 +186,7 @@ public final class ConsulCluster implements Registrar, Lookup {
   /** The leader's catalog. */
   @Override
   public Reply find(String service) throws IOException {
-    return call(server -> new HealthQuery(server).find(service));
+    return call(server -> new HealthQuery(server).findConsistent(service));
   }
 
   @Override

@@ -13,7 +13,16 @@ import java.util.List;
 record HealthQuery(LocalHttp http) implements Lookup {
   @Override
   public Reply find(String service) throws IOException {
-    LocalHttp.Response response = http.get("/v1/health/service/" + service + "?passing");
+    return find(service, "?passing");
+  }
+
+  /** Only this kind of read waits until a new leader has replayed its log. */
+  Reply findConsistent(String service) throws IOException {
+    return find(service, "?passing&consistent");
+  }
+
+  private Reply find(String service, String parameters) throws IOException {
+    LocalHttp.Response response = http.get("/v1/health/service/" + service + parameters);
     if (response.status() == 500) {
       return Reply.unknown("500 " + response.body().strip());
     }
