@@ -188,7 +188,8 @@ class OperatorIT {
             directory.resolve("keys").toString(),
             "--join",
             a.gossip())) {
-      eventually(() -> status(a, "c") == 1);
+      // b lists c only after c has acked its ping
+      eventually(() -> status(a, "c") == 1 && status(b, "c") == 1);
       c.kill();
     }
     eventually(() -> InProcessCommand.run(a, "members").out().matches("(?s).*\nc +\\S+ +failed.*"));
