@@ -46,6 +46,7 @@ class CatalogResolverTest {
     String seed = "127.0.0.1:" + owner.address().getPort();
     reader =
         GossipNode.start(GossipConfig.local("reader").bind("127.0.0.1", 0).seeds(seed).build());
+    assertThat(reader.catalog().ready()).succeedsWithin(PATIENCE);
   }
 
   @AfterEach
