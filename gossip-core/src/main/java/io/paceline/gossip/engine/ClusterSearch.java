@@ -36,9 +36,9 @@ final class ClusterSearch {
     return searching;
   }
 
-  /** Whether the first attempts are still under way. */
+  /** Whether the first attempts are about to begin, or still under way. */
   boolean isPromising() {
-    return seeds.isTrying();
+    return (needsSeed && !seeds.hasSeeds()) || seeds.isTrying();
   }
 
   void end() {

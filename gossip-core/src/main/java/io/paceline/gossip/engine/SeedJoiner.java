@@ -87,6 +87,11 @@ final class SeedJoiner {
     }
   }
 
+  /** Whether {@link #join} has been given a seed. */
+  boolean hasSeeds() {
+    return !seeds.isEmpty();
+  }
+
   /** Whether an attempt that {@link #join} began has no result yet. */
   boolean isTrying() {
     return seeds.values().stream().anyMatch(seed -> seed.trying);

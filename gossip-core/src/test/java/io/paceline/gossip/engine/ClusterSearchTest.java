@@ -12,6 +12,19 @@ class ClusterSearchTest {
   private static final PeerAddress SEED = address(2);
 
   @Test
+  void the_catalog_is_expected_from_the_start_until_the_seeds_have_failed() {
+    DialingEngine a = new DialingEngine(1);
+    a.dns.put("seed", List.of(SEED));
+    a.refuses(SEED);
+    a.command(new Command.ExpectCluster(true, 0));
+    assertThat(CatalogFreshness.isArriving(a.freshness())).isTrue();
+
+    a.command(new Command.Join(List.of("seed")));
+    a.pass(Duration.ofMillis(10));
+    assertThat(CatalogFreshness.isArriving(a.freshness())).isFalse();
+  }
+
+  @Test
   void a_serf_seed_completes_the_catalog_only_when_the_members_that_it_named_are_verified() {
     DialingEngine a = new DialingEngine(1);
     a.dns.put("seed", List.of(SEED));
