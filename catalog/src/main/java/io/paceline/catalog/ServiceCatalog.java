@@ -44,7 +44,7 @@ public interface ServiceCatalog {
    */
   String LISTS = "";
 
-  /** The current state: one volatile read. It may lack a service that nobody has requested. */
+  /** The current state: one volatile read. It may lack a service that no call has requested. */
   CatalogSnapshot snapshot();
 
   /**

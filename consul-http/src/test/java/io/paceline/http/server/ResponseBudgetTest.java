@@ -118,7 +118,7 @@ class ResponseBudgetTest {
     Client stopped = new Client().gets(3 * ROOM);
     nowNanos += HttpLimits.STALL.toNanos();
     reading.reads(2);
-    assertThat(stopped.isOpen()).as("while nobody needs the room").isTrue();
+    assertThat(stopped.isOpen()).as("while no other client needs the room").isTrue();
 
     assertThat(new Client().gets(3 * ROOM).status()).isEqualTo(200);
     assertThat(stopped.isOpen()).isFalse();
