@@ -45,12 +45,14 @@ class DatacenterGuideIT {
     await().atMost(Duration.ofMinutes(1)).until(() -> paris.log().contains("reloaded TLS files"));
     awaitListed(paris, link.get(3), "berlin +linked");
 
-    // From here on, each link is opened with the certificates of the new CA.
+    // The link of the old CA is closed about now, so berlin may be unable to say goodbye. Paris
+    // then
+    // recognizes the pool by the identity in its data directory.
     berlin.terminate();
     berlin.awaitEnd();
     List<String> rename = commands("**Rename it", "## Beside");
     shell(rename.get(0));
-    RunningAgent munich = start("m", rename.get(1));
+    RunningAgent munich = start("b", rename.get(1));
     awaitListed(paris, link.get(3), "\\A(?!.*berlin).*munich +linked");
 
     cli(munich, commands("**Shut it down", "**Rename it").get(0));
@@ -85,7 +87,8 @@ class DatacenterGuideIT {
   private RunningAgent start(String name, String command) {
     String options =
         command.replace("paceline agent ", "").replace("certs/", directory + "/certs/")
-            + " --wan-bind 127.0.0.1:0 --wan-verify-names";
+            + " --wan-bind 127.0.0.1:0 --wan-verify-names --data-dir "
+            + directory.resolve(name);
     if (!agents.isEmpty()) {
       options = options.replace("gateways.paris.example.com", agents.get(0).wan());
     }
