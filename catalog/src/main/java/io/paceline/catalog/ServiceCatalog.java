@@ -110,6 +110,14 @@ public interface ServiceCatalog {
   }
 
   /**
+   * Asks gossip to probe the member of an instance now, because a call to it could not connect or
+   * timed out. The call removes nothing: only a failed probe makes the member suspect. It is cheap
+   * enough for every failed call, because requests are coalesced and start about one probe per
+   * second. It does nothing if the instance's node is not a peer in this gossip cluster.
+   */
+  default void requestProbe(ServiceEntry entry) {}
+
+  /**
    * The instances of one service, in any health; no lock and no allocation. They are those of one
    * datacenter: see {@link CatalogSnapshot#preferred}.
    */

@@ -203,6 +203,17 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
     return consul.forwardedLookups();
   }
 
+  /** In Consul, a member's node may have another name. */
+  @Override
+  public void requestProbe(ServiceEntry entry) {
+    String member = Origin.ofConsul(entry, cluster, inPool).member().orElse(entry.node().name());
+    ServiceCatalog members = peers.catalog();
+    members
+        .snapshot()
+        .node(member)
+        .ifPresent(node -> members.requestProbe(ServiceEntry.of(entry.instance(), node)));
+  }
+
   @Override
   public Subscription retain(String service) {
     return consul.retain(service);

@@ -73,6 +73,11 @@ public final class MemberServiceCatalog implements ServiceCatalog {
     return node.catalog().loadLocal(service);
   }
 
+  @Override
+  public void requestProbe(ServiceEntry entry) {
+    node.catalog().requestProbe(entry);
+  }
+
   private synchronized CatalogSnapshot refresh() {
     if (!(watches.snapshot() instanceof Snapshot last && last.isCurrent())) {
       watches.publish(new Snapshot(watches.snapshot().version() + 1));

@@ -8,6 +8,7 @@ import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.watch.CatalogWatches;
@@ -106,6 +107,11 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   @Override
   public Optional<ForwardedLookups> forwardedLookups() {
     return local.forwardedLookups();
+  }
+
+  @Override
+  public void requestProbe(ServiceEntry entry) {
+    local.requestProbe(entry);
   }
 
   @Override

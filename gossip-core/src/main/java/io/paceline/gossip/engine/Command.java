@@ -49,6 +49,9 @@ public sealed interface Command {
   /** Leave gracefully; {@link EngineEvent.LeaveFinished} reports completion. */
   record Leave() implements Command {}
 
+  /** Probe a peer out of turn; nothing happens beyond a rate limit, or if it is dead. */
+  record Probe(String name) implements Command {}
+
   /** Advertise another address. */
   record Advertise(PeerAddress address) implements Command {}
 

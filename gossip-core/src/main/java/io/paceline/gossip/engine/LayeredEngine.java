@@ -272,6 +272,8 @@ public final class LayeredEngine implements GossipEngine {
       rejoiner.rejoin(nowNanos, rejoin.peers());
     } else if (command instanceof Command.Leave) {
       serf.leave(nowNanos);
+    } else if (command instanceof Command.Probe probe) {
+      swim.probe(nowNanos, probe.name());
     } else if (command instanceof Command.SetTags set) {
       swim.updateMeta(nowNanos, meta(set.tags()));
     } else if (command instanceof Command.Advertise advertise) {

@@ -4,6 +4,7 @@ import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.RemoteCatalogs;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.failover.LinkedCatalog;
@@ -30,7 +31,9 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,6 +49,9 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   private final Consumer<ServiceInstance> validator;
   private final LocalRegistry registry;
   private final EstimatedRoundTrips roundTrips;
+
+  /** The members whose request waits for the engine's thread, so that its queue stays short. */
+  private final Set<String> probesRequested = ConcurrentHashMap.newKeySet();
 
   /**
    * @param checkTargets which addresses health checks may connect to
@@ -95,6 +101,23 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     return local.freshness().isCurrent() || !local.service(service).isEmpty()
         ? Futures.DONE
         : events.arrival().await();
+  }
+
+  @Override
+  public void requestProbe(ServiceEntry entry) {
+    String member = entry.node().name();
+    boolean isHere =
+        events
+            .watches()
+            .snapshot()
+            .node(member)
+            .filter(node -> node.datacenter().equals(entry.node().datacenter()))
+            .isPresent();
+    if (isHere && probesRequested.add(member)) {
+      driver
+          .commands(List.of(new Command.Probe(member)))
+          .whenComplete((done, closed) -> probesRequested.remove(member));
+    }
   }
 
   @Override

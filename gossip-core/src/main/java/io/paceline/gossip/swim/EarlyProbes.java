@@ -19,6 +19,7 @@ final class EarlyProbes {
   private final SwimCore core;
   private @Nullable String wanted;
   private boolean justTaken;
+  private boolean requested;
 
   EarlyProbes(SwimCore core) {
     this.core = core;
@@ -31,10 +32,17 @@ final class EarlyProbes {
     if (core.uses(Mechanism.EARLY_PROBES)
         && core.random.nextInt(n) < PROBERS_PER_CONFIRMATION * confirmations) {
       wanted = member; // replaces an older suspect: one slot is enough
+      requested = false;
     }
   }
 
-  /** The suspect to probe now; null if a regular probe is due. */
+  /** The layer above asked for a probe of a member while another round was running. */
+  void onRequested(String member) {
+    wanted = member;
+    requested = true;
+  }
+
+  /** The member to probe now; null if a regular probe is due. */
   @Nullable SwimMember take() {
     String name = wanted;
     if (name == null || justTaken) {
@@ -43,7 +51,8 @@ final class EarlyProbes {
     }
     wanted = null;
     SwimMember member = core.table.get(name);
-    justTaken = member != null && member.state() == SwimState.SUSPECT;
+    justTaken =
+        member != null && (requested ? member.state().isUp() : member.state() == SwimState.SUSPECT);
     return justTaken ? member : null;
   }
 }

@@ -7,6 +7,7 @@ import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.message.SwimState;
 import io.paceline.gossip.message.Versions;
 import io.paceline.gossip.swim.PendingPings.PendingPing;
+import io.paceline.ratelimit.TokenBucket;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ final class ProbeCycle {
 
   private final long intervalNanos;
   private final long timeoutNanos;
+  private final TokenBucket requests;
   private @Nullable Round round;
   private boolean tickMissed;
   private int ticksSincePurge;
@@ -54,6 +56,7 @@ final class ProbeCycle {
     this.unreachable = new UnreachableAddress(core);
     this.intervalNanos = core.config.probe().interval().toNanos();
     this.timeoutNanos = core.config.probe().timeout().toNanos();
+    this.requests = TokenBucket.onePer(core.config.probe().interval());
   }
 
   void start(long nowNanos) {
@@ -183,6 +186,28 @@ final class ProbeCycle {
   }
 
   // ---- inputs ----
+
+  /**
+   * The layer above has a reason to doubt a peer. An extra round starts at once, unless one is
+   * running: then the peer is the target of the next.
+   */
+  void onRequest(long nowNanos, String name) {
+    SwimMember target = core.table.get(name);
+    Round running = round;
+    if (target == null
+        || !isProbed(target)
+        || local.isLeaving()
+        || (running != null && running.target.name().equals(name))
+        || !requests.tryTake(nowNanos)) {
+      return;
+    }
+    core.counters.increment(SwimCounter.PROBES_REQUESTED);
+    if (running == null && !tickMissed) {
+      begin(nowNanos, target);
+    } else {
+      early.onRequested(name);
+    }
+  }
 
   /**
    * An ack over UDP ends the round. After one over TCP it goes on, to find out whether UDP works.

@@ -10,6 +10,8 @@ public enum SwimCounter {
   PROBES_ACKED_BY_TCP,
   /** Rounds without any ack. */
   PROBES_FAILED,
+  /** Probes out of turn, because a call to one of the member's instances failed. */
+  PROBES_REQUESTED,
   /** Members that became suspect. */
   SUSPICIONS_RAISED,
   /** Suspects that proved to be alive. */

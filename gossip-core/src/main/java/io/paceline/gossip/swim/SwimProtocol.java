@@ -245,6 +245,11 @@ public final class SwimProtocol implements SwimView {
     local.updateMeta(nowNanos, meta);
   }
 
+  /** Probes a peer out of turn, at a limited rate. */
+  public void probe(long nowNanos, String name) {
+    probes.onRequest(nowNanos, name);
+  }
+
   /** Advertises another address of the local member from now on. */
   public void moveTo(long nowNanos, PeerAddress address) {
     local.moveTo(nowNanos, address);

@@ -48,6 +48,27 @@ class ProbeTargetTest {
     assertThat(a.nowNanos / 1_000_000_000).isBetween(5L, 6L);
   }
 
+  @Test
+  void a_requested_probe_starts_at_once_and_at_most_once_per_interval() {
+    a.knows("b", "c", "d");
+    a.swim.probe(a.nowNanos, "nobody");
+    for (int i = 0; i < 100; i++) {
+      a.swim.probe(a.nowNanos, "c");
+      a.ackLastPingTo("c");
+    }
+    assertThat(a.out.messages(Ping.class)).extracting(Ping::node).containsExactly("c");
+  }
+
+  @Test
+  void a_probe_that_is_requested_during_a_round_is_the_next() {
+    a.knows("b", "c", "d", "e", "f", "g");
+    Ping running = a.passUntilPing();
+    String wanted = running.node().equals("b") ? "c" : "b";
+    a.swim.probe(a.nowNanos, wanted);
+    a.ack(running);
+    assertThat(probed(a, 1)).containsExactly(wanted);
+  }
+
   /**
    * How many of the next eight probes go to the member that has been silent for longest.
    *
