@@ -8,6 +8,8 @@ import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Weights;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.Locality;
 import io.paceline.catalog.selection.SelectionPolicy;
@@ -115,13 +117,9 @@ public final class CatalogExample {
 
   private static void call(Chosen chosen) {
     // region call
-    long begun = chosen.begin();
-    boolean succeeded = false;
-    try {
-      System.out.println("calling " + chosen.entry().address());
-      succeeded = true;
-    } finally {
-      chosen.end(begun, succeeded);
+    try (CallAttempt attempt = chosen.begin()) {
+      System.out.println("calling " + attempt.entry().address());
+      attempt.end(CallOutcome.SUCCESS);
     }
     // endregion
   }

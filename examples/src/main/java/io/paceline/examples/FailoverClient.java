@@ -1,6 +1,8 @@
 package io.paceline.examples;
 
 import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Chosen;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.gossip.GossipNode;
@@ -8,7 +10,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
@@ -49,15 +50,15 @@ final class FailoverClient {
   }
 
   private String get(Chosen chosen, String path) throws IOException, InterruptedException {
-    long begun = chosen.begin();
-    boolean answered = false;
-    try {
-      HttpResponse<String> response =
-          http.send(request(chosen.entry(), path), BodyHandlers.ofString());
-      answered = true;
-      return response.body();
-    } finally {
-      chosen.end(begun, answered); // later calls avoid an instance that did not respond
+    try (CallAttempt attempt = chosen.begin()) {
+      try {
+        String body = http.send(request(chosen.entry(), path), BodyHandlers.ofString()).body();
+        attempt.end(CallOutcome.SUCCESS);
+        return body;
+      } catch (IOException e) {
+        attempt.end(CallOutcome.NO_RESPONSE);
+        throw e;
+      }
     }
   }
 

@@ -41,18 +41,32 @@ public final class Selection {
     this.freshness = Freshness.CURRENT;
   }
 
-  private Selection(Selection other, Freshness freshness) {
+  private Selection(Selection other, long validUntilEpochMillis, Freshness freshness) {
     this.entries = other.entries;
     this.cumulative = other.cumulative;
     this.hashes = other.hashes;
     this.uniform = other.uniform;
     this.near = other.near;
-    this.validUntilEpochMillis = other.validUntilEpochMillis;
+    this.validUntilEpochMillis = validUntilEpochMillis;
     this.freshness = freshness;
   }
 
   Selection withFreshness(Freshness value) {
-    return value.equals(freshness) ? this : new Selection(this, value);
+    return value.equals(freshness) ? this : new Selection(this, validUntilEpochMillis, value);
+  }
+
+  Selection expiringBy(long epochMillis) {
+    return new Selection(this, Math.min(epochMillis, validUntilEpochMillis), freshness);
+  }
+
+  /** The instances at these ascending indexes, with their shares in the same proportion. */
+  Selection only(int[] indexes) {
+    return new Selection(
+            Arrays.stream(indexes).mapToObj(entries::get).toList(),
+            Arrays.stream(indexes).mapToDouble(i -> uniform ? 1 : share(i)).toArray(),
+            (int) Arrays.stream(indexes).filter(i -> i < near).count(),
+            validUntilEpochMillis)
+        .withFreshness(freshness);
   }
 
   private static double[] cumulative(double[] weights) {
@@ -100,8 +114,8 @@ public final class Selection {
   }
 
   /**
-   * When drain, warm-up or new round trips change this selection; absent if only a change of the
-   * catalog does.
+   * When drain, warm-up, the end of an ejection or new round trips change this selection; absent if
+   * only a change of the catalog does.
    */
   public Optional<Instant> validUntil() {
     return validUntilEpochMillis == Long.MAX_VALUE

@@ -56,7 +56,16 @@ public final class Selector {
    */
   public static Selection select(
       List<ServiceEntry> entries, SelectionPolicy policy, SelectionContext context) {
-    return new Selector(policy, context).select(entries);
+    return select(entries, policy, context, entry -> false);
+  }
+
+  /** The same for a caller that has ejected instances. They count as unhealthy, unless all do. */
+  static Selection select(
+      List<ServiceEntry> entries,
+      SelectionPolicy policy,
+      SelectionContext context,
+      Predicate<ServiceEntry> isEjected) {
+    return new Selector(policy, context).select(entries, isEjected);
   }
 
   /** The same for a view. The selection has its freshness. */
@@ -65,8 +74,12 @@ public final class Selector {
     return select(view.entries(), policy, context).withFreshness(view.freshness());
   }
 
-  private Selection select(List<ServiceEntry> all) {
-    List<ServiceEntry> fit = withoutZeroWeight(withoutSuspects(withoutDraining(healthy(all))));
+  private Selection select(List<ServiceEntry> all, Predicate<ServiceEntry> isEjected) {
+    List<ServiceEntry> healthy = healthy(all);
+    List<ServiceEntry> fit = eligible(healthy.stream().filter(isEjected.negate()).toList());
+    if (fit.isEmpty()) {
+      fit = eligible(healthy);
+    }
     if (fit.isEmpty()) {
       return Selection.EMPTY;
     }
@@ -83,6 +96,10 @@ public final class Selector {
   }
 
   // Eligibility.
+
+  private List<ServiceEntry> eligible(List<ServiceEntry> healthy) {
+    return withoutZeroWeight(withoutSuspects(withoutDraining(healthy)));
+  }
 
   private List<ServiceEntry> healthy(List<ServiceEntry> entries) {
     return entries.stream()

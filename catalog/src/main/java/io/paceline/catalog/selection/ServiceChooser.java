@@ -1,17 +1,19 @@
 package io.paceline.catalog.selection;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Failover;
 import io.paceline.catalog.Freshness;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.failover.LastKnownGood;
-import io.paceline.catalog.selection.Chosen.Load;
+import io.paceline.catalog.selection.InstanceLoad.Identity;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -19,16 +21,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses instances of one service (client-side load balancing). It reads the catalog on each
  * choice, so it needs no subscription and no closing. While the service's view is unchanged, a
  * choice costs a few reads and allocates nothing. Safe for use by many threads.
  *
- * <p>Reuse one chooser per service: it holds the round-robin position and the reported loads.
+ * <p>Reuse one chooser per service: it holds the outstanding calls, the ejections and the retry
+ * budget.
+ *
+ * <p>An instance that fails a {@linkplain Chosen#begin reported call} is ejected, for this chooser
+ * only: see {@link CallOutcome}. It returns after 5 s, doubling up to 60 s while it keeps failing,
+ * or as soon as the catalog shows that it was replaced or has recovered. While all eligible
+ * instances are ejected, all are used.
  *
  * <p>It fails over to linked datacenters: see {@link CatalogSnapshot#preferred}.
  *
@@ -36,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * chooser keeps them. {@link Selection#freshness} tells when that is so.
  */
 public final class ServiceChooser {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceChooser.class);
+
   /**
    * The state derived from one view; replaced as a whole.
    *
@@ -49,17 +64,30 @@ public final class ServiceChooser {
       @Nullable Origin origin,
       boolean isKept,
       Selection selection,
-      List<Chosen> chosen)
+      List<Chosen> chosen,
+      Observed observed,
+      LongSupplier nanoTime)
       implements Loads {
     @Override
     public double cost(int index) {
-      return chosen.get(index).cost();
+      return chosen.get(index).load().cost(nanoTime.getAsLong());
     }
   }
 
-  private record Identity(String node, String id) {
-    static Identity of(ServiceEntry entry) {
-      return new Identity(entry.node().name(), entry.instance().id());
+  /**
+   * The loads of a view's instances, and their ejections at one moment.
+   *
+   * @param ejectionChanges the chooser's count at that moment
+   * @param validNanos the time until the first ejected instance returns; 0 if none is ejected
+   */
+  private record Observed(
+      Map<Identity, InstanceLoad> loads, long ejectionChanges, long atNanos, long validNanos) {
+    InstanceLoad load(ServiceEntry entry) {
+      return requireNonNull(loads.get(Identity.of(entry)));
+    }
+
+    boolean isEjected(ServiceEntry entry) {
+      return validNanos > 0 && load(entry).ejectionLeftNanos(atNanos) > 0;
     }
   }
 
@@ -93,6 +121,8 @@ public final class ServiceChooser {
   private final Builder settings;
   private final Strategy strategy;
   private final @Nullable LastKnownGood lastKnownGood;
+  private final RetryBudget retryBudget;
+  private final AtomicLong ejectionChanges = new AtomicLong();
 
   private volatile @Nullable State state;
   private volatile @Nullable Routed routed;
@@ -105,6 +135,7 @@ public final class ServiceChooser {
     LastKnownGood.Policy keep = settings.keep;
     this.lastKnownGood =
         keep == null ? null : new LastKnownGood(service, keep, settings.left, settings.nanoTime);
+    this.retryBudget = new RetryBudget(service, settings.nanoTime.getAsLong());
     catalog.load(service);
   }
 
@@ -130,7 +161,39 @@ public final class ServiceChooser {
     return now.chosen.get(strategy.choose(now.selection, now, key)).present;
   }
 
-  /** The currently eligible instances, their shares and their freshness. */
+  /**
+   * Like {@link #choose(String)}, among the eligible instances that the caller can use at this
+   * moment, such as those that it is connected to.
+   */
+  public Optional<Chosen> choose(String key, Predicate<? super ServiceEntry> isUsable) {
+    Optional<Chosen> first = choose(key);
+    if (first.isEmpty() || isUsable.test(first.get().entry())) {
+      return first;
+    }
+    State now = state();
+    int[] usable =
+        IntStream.range(0, now.chosen.size())
+            .filter(i -> isUsable.test(now.chosen.get(i).entry()))
+            .toArray();
+    if (usable.length == 0) {
+      return Optional.empty();
+    }
+    int index = strategy.choose(now.selection.only(usable), i -> now.cost(usable[i]), key);
+    return now.chosen.get(usable[index]).present;
+  }
+
+  /** The error for a call that got no instance. It says why. */
+  public NoInstanceException noInstance() {
+    State now = state();
+    return NoInstanceException.of(service, now.anywhere, now.view.entries().size());
+  }
+
+  /** How many retries the retry budget has rejected. */
+  public long retriesRejected() {
+    return retryBudget.rejected();
+  }
+
+  /** The currently eligible instances that are not ejected, their shares and their freshness. */
   public Selection selection() {
     return state().selection;
   }
@@ -139,6 +202,38 @@ public final class ServiceChooser {
   public Duration lastKnownGoodAge() {
     state();
     return lastKnownGood == null ? Duration.ZERO : lastKnownGood.age();
+  }
+
+  CallAttempt begin(Chosen chosen) {
+    long now = settings.nanoTime.getAsLong();
+    retryBudget.deposit(now);
+    return new CallAttempt(chosen, chosen.load().begin(now), null);
+  }
+
+  Optional<CallAttempt> retry(CallAttempt failed, String key) {
+    long now = settings.nanoTime.getAsLong();
+    Chosen next = choose(key, entry -> !failed.hasTried(entry)).orElse(null);
+    return next != null && retryBudget.tryWithdraw(now)
+        ? Optional.of(new CallAttempt(next, next.load().begin(now), failed))
+        : Optional.empty();
+  }
+
+  void onEnd(Chosen chosen, long attempt, CallOutcome outcome) {
+    long now = settings.nanoTime.getAsLong();
+    InstanceLoad.Change change = chosen.load().end(attempt, outcome, now);
+    if (change != InstanceLoad.Change.NONE) {
+      ejectionChanges.incrementAndGet();
+    }
+    if (change == InstanceLoad.Change.EJECTED) {
+      ServiceEntry entry = chosen.entry();
+      LOG.info(
+          "ejected instance {}/{} of {} for {} s: {}",
+          entry.node().name(),
+          entry.instance().id(),
+          service,
+          TimeUnit.NANOSECONDS.toSeconds(chosen.load().ejectionLeftNanos(now)),
+          outcome);
+    }
   }
 
   private State state() {
@@ -185,7 +280,14 @@ public final class ServiceChooser {
     return (last.view == view || (last.view.isEmpty() && view.isEmpty()))
         && last.anywhere.equals(anywhere)
         && (!last.isKept || requireNonNull(last.origin).isUnknownIn(snapshot))
-        && (validUntil == Long.MAX_VALUE || settings.clock.millis() < validUntil);
+        && (validUntil == Long.MAX_VALUE || settings.clock.millis() < validUntil)
+        && isCurrent(last.observed);
+  }
+
+  private boolean isCurrent(Observed observed) {
+    return observed.ejectionChanges == ejectionChanges.get()
+        && (observed.validNanos == 0
+            || settings.nanoTime.getAsLong() - observed.atNanos < observed.validNanos);
   }
 
   /** One thread at a time, so that no load is forgotten. */
@@ -195,42 +297,65 @@ public final class ServiceChooser {
       return last;
     }
     Origin origin = shown;
-    Selection selection = select(shown);
+    Observed observed = observe(shown.view, last);
+    Selection selection = select(shown, observed);
     boolean isKept = false;
     if (selection.isEmpty()) {
       Origin before = last == null ? null : last.origin;
       origin = before != null && before.isUnknownIn(snapshot) ? before : null;
-      isKept = origin != null;
-      selection = (origin == null ? selection : select(origin)).withFreshness(anywhere);
+      if (origin != null) {
+        isKept = true;
+        observed = observe(origin.view, last);
+        selection = select(origin, observed);
+      }
+      selection = selection.withFreshness(anywhere);
+    }
+    List<Chosen> chosen = new ArrayList<>(selection.size());
+    for (ServiceEntry entry : selection.entries()) {
+      chosen.add(new Chosen(this, entry, observed.load(entry)));
     }
     State renewed =
-        new State(shown.view, anywhere, origin, isKept, selection, withLoads(selection, last));
+        new State(
+            shown.view, anywhere, origin, isKept, selection, chosen, observed, settings.nanoTime);
     state = renewed;
     return renewed;
   }
 
-  private Selection select(Origin origin) {
+  private Selection select(Origin origin, Observed observed) {
     // Round trips are known by node name, which is unique only in the local datacenter.
     RoundTrips roundTrips = origin.datacenter == null ? settings.roundTrips : RoundTrips.UNKNOWN;
-    return Selector.select(
-            origin.view.select(settings.filter), settings.policy, settings.context(roundTrips))
-        .withFreshness(origin.view.freshness());
+    Selection selection =
+        Selector.select(
+                origin.view.select(settings.filter),
+                settings.policy,
+                settings.context(roundTrips),
+                observed::isEjected)
+            .withFreshness(origin.view.freshness());
+    return observed.validNanos == 0
+        ? selection
+        : selection.expiringBy(
+            settings.clock.millis() + TimeUnit.NANOSECONDS.toMillis(observed.validNanos) + 1);
   }
 
-  /** Instances of the previous selection keep their load statistics. */
-  private List<Chosen> withLoads(Selection selection, @Nullable State last) {
-    Map<Identity, Load> loads = new HashMap<>();
-    if (last != null) {
-      for (Chosen chosen : last.chosen) {
-        loads.put(Identity.of(chosen.entry()), chosen.load());
+  /** An instance keeps its load while it is in the view. One that was critical starts afresh. */
+  private Observed observe(ServiceView view, @Nullable State last) {
+    long changes = ejectionChanges.get(); // first: a change during this method must not be missed
+    long now = settings.nanoTime.getAsLong();
+    Map<Identity, InstanceLoad> before = last == null ? Map.of() : last.observed.loads;
+    Map<Identity, InstanceLoad> loads = new HashMap<>();
+    long validNanos = 0;
+    for (ServiceEntry entry : view.entries()) {
+      if (entry.instance().health() != HealthStatus.CRITICAL) {
+        Identity identity = Identity.of(entry);
+        InstanceLoad load = requireNonNullElseGet(before.get(identity), InstanceLoad::new);
+        loads.put(identity, load);
+        long left = load.ejectionLeftNanos(now);
+        if (left > 0 && (validNanos == 0 || left < validNanos)) {
+          validNanos = left;
+        }
       }
     }
-    List<Chosen> chosen = new ArrayList<>(selection.size());
-    for (ServiceEntry entry : selection.entries()) {
-      Load load = loads.get(Identity.of(entry));
-      chosen.add(new Chosen(entry, load == null ? new Load() : load, settings.nanoTime));
-    }
-    return List.copyOf(chosen);
+    return new Observed(loads, changes, now, validNanos);
   }
 
   /** Builds a chooser. Every setting has a default. Not thread-safe. */
@@ -340,7 +465,7 @@ public final class ServiceChooser {
       return this;
     }
 
-    /** The clock for latencies and ages: {@link System#nanoTime} by default. */
+    /** The clock for ejections and ages: {@link System#nanoTime} by default. */
     public Builder nanoTime(LongSupplier value) {
       nanoTime = requireNonNull(value, "nanoTime");
       return this;

@@ -28,17 +28,20 @@ public final class ServiceChoosers<K> {
     this.factory = requireNonNull(factory, "factory");
   }
 
-  /** The {@linkplain ServiceChooser#selection selection} of a name's chooser. */
-  public Selection selection(K name) {
+  /** A name's chooser. Ask again for each call: only the remembered one has the ejections. */
+  public ServiceChooser chooser(K name) {
     ServiceChooser remembered = get(name);
     ServiceChooser chooser = remembered == null ? factory.apply(name) : remembered;
-    Selection selection = chooser.selection();
-    if (selection.isEmpty()) {
+    if (chooser.selection().isEmpty()) {
       forget(name);
-    } else if (remembered == null) {
-      remember(name, chooser);
+      return chooser;
     }
-    return selection;
+    return remembered == null ? remember(name, chooser) : chooser;
+  }
+
+  /** The {@linkplain ServiceChooser#selection selection} of a name's chooser. */
+  public Selection selection(K name) {
+    return chooser(name).selection();
   }
 
   private synchronized @Nullable ServiceChooser get(K name) {
@@ -49,10 +52,12 @@ public final class ServiceChoosers<K> {
     known.remove(name);
   }
 
-  private synchronized void remember(K name, ServiceChooser chooser) {
-    known.put(name, chooser);
+  /** Concurrent first calls all get the chooser of the first. */
+  private synchronized ServiceChooser remember(K name, ServiceChooser chooser) {
+    ServiceChooser first = known.computeIfAbsent(name, unused -> chooser);
     if (known.size() > NAMES_MAX) {
       known.remove(known.keySet().iterator().next());
     }
+    return first;
   }
 }

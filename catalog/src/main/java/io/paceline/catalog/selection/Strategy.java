@@ -29,8 +29,10 @@ public interface Strategy {
   }
 
   /**
-   * The less loaded of two random instances (Mitzenmacher's power of two choices), based on the
-   * calls that the caller reports; see {@link Chosen#begin}.
+   * The less loaded of two random instances (Mitzenmacher's power of two choices; Envoy: least
+   * request). The load is the number of outstanding calls that the caller has reported; see {@link
+   * Chosen#begin}. They count more the longer the instance has answered none, so a frozen instance
+   * is avoided long before a timeout.
    */
   static Strategy leastLoaded() {
     return Strategies.leastLoaded(ThreadLocalRandom::current);

@@ -1,20 +1,33 @@
 package io.paceline.catalog.selection;
 
+import static io.paceline.catalog.selection.CallOutcome.CONNECT_FAILURE;
+import static io.paceline.catalog.selection.CallOutcome.NO_RESPONSE;
+import static io.paceline.catalog.selection.CallOutcome.SERVER_ERROR;
+import static io.paceline.catalog.selection.CallOutcome.SUCCESS;
+import static io.paceline.catalog.selection.Instances.nodes;
 import static io.paceline.catalog.selection.Instances.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ServiceChooserTest {
   private static final long START_MILLIS = 1_700_000_000_000L;
@@ -114,72 +127,185 @@ class ServiceChooserTest {
   }
 
   @Test
-  void an_instance_that_keeps_its_callers_waiting_is_avoided_until_that_is_forgotten() {
-    catalog.put(on("a"));
-    catalog.put(on("b"));
-    ServiceChooser chooser = chooser().build();
-    call(chooser, "a", Duration.ofMillis(10), true);
-    call(chooser, "b", Duration.ofMillis(500), true);
-    assertThat(choicesOf(chooser, "b")).as("seed %s", seed).isZero();
-    Chosen a = chosen(chooser, "a");
-    for (int i = 0; i < 100; i++) {
-      a.begin(); // a hundred calls wait at a
+  void an_instance_whose_first_call_was_slow_gets_its_share() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    call(chooser, "a", Duration.ofMillis(1), SUCCESS);
+    call(chooser, "b", Duration.ofSeconds(2), SUCCESS);
+    assertThat(choicesOf(chooser, "b")).as("seed %s", seed).isBetween(400, 600);
+  }
+
+  /** Calls arrive in bursts, as they do after a pause of the caller, and never time out. */
+  @ParameterizedTest
+  @CsvSource({"1, 1", "1, 200", "20, 1", "20, 500", "500, 1"})
+  void a_frozen_instance_of_four_gets_at_most_one_percent_of_1000_calls_a_second(
+      int latencyMillis, int burst) {
+    record Due(int millis, CallAttempt attempt) {}
+    ServiceChooser chooser = chooserOf("a", "b", "c", "frozen");
+    ArrayDeque<Due> due = new ArrayDeque<>();
+    int lost = 0;
+    for (int millis = -2_000; millis < 10_000; millis++) {
+      while (!due.isEmpty() && due.peek().millis <= millis) {
+        CallAttempt attempt = due.remove().attempt;
+        if (millis < 0 || !node(attempt).equals("frozen")) {
+          attempt.end(SUCCESS);
+        }
+      }
+      int calls = millis < 1_000 ? 1 : millis % burst == 0 ? burst : 0;
+      for (int i = 0; i < calls; i++) {
+        CallAttempt attempt = chooser.choose().orElseThrow().begin();
+        due.add(new Due(millis + latencyMillis, attempt));
+        lost += millis >= 0 && node(attempt).equals("frozen") ? 1 : 0;
+      }
+      pass(Duration.ofMillis(1));
     }
-    assertThat(choicesOf(chooser, "a")).as("seed %s", seed).isZero();
-    pass(Duration.ofMinutes(10));
-    assertThat(choicesOf(chooser, "b")).as("seed %s", seed).isPositive();
+    assertThat(lost).as("seed %s", seed).isLessThanOrEqualTo(100);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CONNECT_FAILURE", "NO_RESPONSE"})
+  void a_failure_ejects_one_of_two_instances_for_this_caller_only(CallOutcome failure) {
+    ServiceChooser chooser = chooserOf("a", "b");
+    ServiceChooser other = chooser().build();
+    call(chooser, "b", failure);
+    assertThat(nodes(chooser.selection())).containsExactly("a");
+    assertThat(nodes(other.selection())).containsExactly("a", "b");
   }
 
   @Test
-  void an_instance_that_fails_fast_does_not_look_fast() {
-    catalog.put(on("a"));
-    catalog.put(on("b"));
-    ServiceChooser chooser = chooser().build();
-    call(chooser, "a", Duration.ofMillis(50), true);
-    call(chooser, "b", Duration.ofMillis(1), false);
-    assertThat(choicesOf(chooser, "b")).as("seed %s", seed).isZero();
+  void while_all_instances_are_ejected_all_are_used_and_one_that_responds_returns() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    call(chooser, "a", CONNECT_FAILURE);
+    call(chooser, "b", CONNECT_FAILURE);
+    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+    call(chooser, "a", SUCCESS);
+    assertThat(nodes(chooser.selection())).containsExactly("a");
   }
 
   @Test
-  void a_failed_instance_ranks_behind_a_slow_one_for_ten_seconds() {
-    catalog.put(on("a"));
-    catalog.put(on("b"));
-    ServiceChooser chooser = chooser().build();
-    call(chooser, "a", Duration.ofSeconds(30), true);
-    call(chooser, "b", Duration.ofMillis(1), false);
-
-    pass(Duration.ofSeconds(9));
-    assertThat(chosenNode(chooser)).isEqualTo("a");
-    pass(Duration.ofSeconds(1));
-    assertThat(chosenNode(chooser)).isEqualTo("b");
+  void an_ejection_doubles_up_to_a_minute_until_a_call_succeeds() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    for (int seconds : new int[] {5, 10, 20, 40, 60, 60}) {
+      call(chooser, "b", CONNECT_FAILURE);
+      assertReturnsAfter(chooser, seconds);
+    }
+    call(chooser, "b", SUCCESS);
+    call(chooser, "b", CONNECT_FAILURE);
+    assertReturnsAfter(chooser, 5);
   }
 
   @Test
-  void of_two_failed_instances_the_one_with_fewer_failures_in_a_row_is_chosen() {
-    catalog.put(on("a"));
-    catalog.put(on("b"));
-    ServiceChooser chooser = chooser().build();
-    call(chooser, "a", Duration.ofSeconds(5), false);
-    call(chooser, "b", Duration.ofMillis(1), false);
-    call(chooser, "b", Duration.ofMillis(1), false);
-    assertThat(chosenNode(chooser)).isEqualTo("a");
-
-    call(chooser, "a", Duration.ofSeconds(2), true);
-    call(chooser, "a", Duration.ofSeconds(2), false);
-    assertThat(chosenNode(chooser)).isEqualTo("a");
+  void calls_that_began_before_an_ejection_neither_end_nor_repeat_it() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    CallAttempt answered = chosen(chooser, "b").begin();
+    CallAttempt lost = chosen(chooser, "b").begin();
+    call(chooser, "b", CONNECT_FAILURE);
+    answered.end(SUCCESS);
+    assertReturnsAfter(chooser, 5);
+    lost.end(NO_RESPONSE);
+    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
   }
 
   @Test
-  void what_is_known_of_an_instance_survives_changes_of_the_others_and_of_itself() {
-    catalog.put(on("a"));
-    catalog.put(on("b"));
-    ServiceChooser chooser = chooser().build();
-    call(chooser, "a", Duration.ofMillis(10), true);
-    call(chooser, "b", Duration.ofMillis(500), true);
+  void an_ejected_instance_returns_when_the_catalog_shows_a_restart() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    List<Runnable> restarts =
+        List.of(
+            () -> catalog.fail("b"),
+            () -> catalog.put(Instances.in(HealthStatus.CRITICAL, "b")),
+            () -> catalog.put(on("b", b -> b.drainingUntil(Instant.EPOCH))),
+            () -> catalog.put(on("b", b -> b.port(81))));
+    for (Runnable restart : restarts) {
+      call(chooser, "b", CONNECT_FAILURE);
+      restart.run();
+      assertThat(chooser.choose()).isPresent();
+      catalog.put(on("b"));
+      assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+    }
+  }
+
+  @Test
+  void an_ejection_survives_other_changes_of_the_catalog() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    call(chooser, "b", CONNECT_FAILURE);
     catalog.put(on("b", b -> b.tags("changed")));
     catalog.put(on("c"));
-    catalog.deregister("c");
-    assertThat(choicesOf(chooser, "b")).as("seed %s", seed).isZero();
+    assertThat(nodes(chooser.selection())).containsExactly("a", "c");
+  }
+
+  @Test
+  void calls_leave_the_zone_when_its_only_instance_is_ejected() {
+    catalog.put(Instances.inZone("here", "a"));
+    catalog.put(Instances.inZone("there", "b"));
+    SelectionPolicy near = SelectionPolicy.builder().locality(Locality.SAME_ZONE).build();
+    ServiceChooser chooser = chooser().zone("here").policy(near).build();
+    assertThat(call(chooser, "a", CONNECT_FAILURE).retry().map(ServiceChooserTest::node))
+        .contains("b");
+  }
+
+  @Test
+  void a_timeout_does_not_eject_an_instance_that_answered_a_later_call() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    CallAttempt slow = chosen(chooser, "b").begin();
+    call(chooser, "b", SUCCESS);
+    slow.end(NO_RESPONSE);
+    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+  }
+
+  @Test
+  void five_server_errors_in_a_row_eject() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    for (int i = 0; i < 9; i++) {
+      call(chooser, "b", i == 4 ? SUCCESS : SERVER_ERROR);
+    }
+    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+    call(chooser, "b", SERVER_ERROR);
+    assertThat(nodes(chooser.selection())).containsExactly("a");
+  }
+
+  @Test
+  void a_cancelled_call_leaves_no_trace_and_only_the_first_outcome_counts() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    CallAttempt attempt = chosen(chooser, "b").begin();
+    assertThat(choicesOf(chooser, "b")).isZero();
+    attempt.close();
+    attempt.end(CONNECT_FAILURE);
+    assertThat(choicesOf(chooser, "b")).as("seed %s", seed).isBetween(400, 600);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void only_a_call_that_was_never_sent_is_retried(CallOutcome outcome) {
+    assertThat(call(chooserOf("a", "b"), "a", outcome).retry().isPresent())
+        .isEqualTo(outcome == CONNECT_FAILURE);
+  }
+
+  @Test
+  void a_call_tries_each_instance_once_including_the_ejected() {
+    ServiceChooser chooser = chooserOf("a", "b", "c");
+    call(chooser, "c", NO_RESPONSE);
+    List<String> tried = new ArrayList<>();
+    Optional<CallAttempt> attempt = Optional.of(chosen(chooser, "a").begin());
+    for (; attempt.isPresent(); attempt = attempt.get().retry()) {
+      tried.add(node(attempt.get()));
+      attempt.get().end(CONNECT_FAILURE);
+    }
+    assertThat(tried).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void retries_are_limited_to_ten_a_second_and_a_fifth_of_the_calls() {
+    ServiceChooser chooser = chooserOf("a", "b");
+    int retries = 0;
+    for (int i = 0; i < 10_000; i++) { // 100 s
+      CallAttempt first = chooser.choose().orElseThrow().begin();
+      first.end(CONNECT_FAILURE);
+      Optional<CallAttempt> second = first.retry();
+      second.ifPresent(attempt -> attempt.end(CONNECT_FAILURE));
+      retries += second.isPresent() ? 1 : 0;
+      pass(Duration.ofMillis(10));
+    }
+    assertThat(retries).isBetween(3_000, 3_100);
+    assertThat(chooser.retriesRejected()).isEqualTo(10_000 - retries);
   }
 
   @Test
@@ -223,22 +349,39 @@ class ServiceChooserTest {
     assertThat(chooser.lastKnownGoodAge()).isZero();
   }
 
-  private void call(ServiceChooser chooser, String node, Duration takes, boolean succeeds) {
-    Chosen chosen = chosen(chooser, node);
-    long begun = chosen.begin();
-    pass(takes);
-    chosen.end(begun, succeeds);
+  private ServiceChooser chooserOf(String... nodes) {
+    for (String node : nodes) {
+      catalog.put(on(node));
+    }
+    return chooser().build();
   }
 
-  /** Chooses repeatedly until this node is picked. */
+  private void assertReturnsAfter(ServiceChooser chooser, int seconds) {
+    pass(Duration.ofSeconds(seconds).minusNanos(1));
+    assertThat(nodes(chooser.selection())).containsExactly("a");
+    assertThat(chooser.selection().validUntil()).isPresent();
+    pass(Duration.ofNanos(1));
+    assertThat(nodes(chooser.selection())).containsExactly("a", "b");
+  }
+
+  private CallAttempt call(ServiceChooser chooser, String node, CallOutcome outcome) {
+    return call(chooser, node, Duration.ZERO, outcome);
+  }
+
+  private CallAttempt call(
+      ServiceChooser chooser, String node, Duration takes, CallOutcome outcome) {
+    CallAttempt attempt = chosen(chooser, node).begin();
+    pass(takes);
+    attempt.end(outcome);
+    return attempt;
+  }
+
   private static Chosen chosen(ServiceChooser chooser, String node) {
-    for (int i = 0; i < 10_000; i++) {
-      Chosen chosen = chooser.choose("").orElseThrow();
-      if (chosen.entry().node().name().equals(node)) {
-        return chosen;
-      }
-    }
-    throw new AssertionError(node + " is never chosen");
+    return chooser.choose("", entry -> entry.node().name().equals(node)).orElseThrow();
+  }
+
+  private static String node(CallAttempt attempt) {
+    return attempt.entry().node().name();
   }
 
   private static String chosenNode(ServiceChooser chooser) {
