@@ -1,9 +1,13 @@
 package io.paceline.concurrent;
 
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,12 +22,19 @@ import org.slf4j.LoggerFactory;
 public final class CoalescedTask {
   private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
 
+  /** A listener may block, and must not hold up the callers of {@link #flush} for long. */
+  private static final long FLUSH_MILLIS_MAX = 500;
+
   private final String listener;
   private final Runnable task;
   private final Executor executor;
 
   /** The thread that raises it from 0 submits the task. */
   private final AtomicInteger wakeUps = new AtomicInteger();
+
+  /** Completed by the next run that begins. Shared, so that a blocked task costs one future. */
+  private final AtomicReference<@Nullable CompletableFuture<Void>> flushed =
+      new AtomicReference<>();
 
   private volatile boolean rejected;
   private volatile boolean closed;
@@ -45,6 +56,23 @@ public final class CoalescedTask {
     if (wakeUps.getAndIncrement() == 0) {
       submit();
     }
+  }
+
+  /**
+   * Completes when the task has answered all earlier wake-ups, or after half a second. A task that
+   * has missed that limit is not waited for again until it runs. Chained code must not block.
+   */
+  public CompletableFuture<Void> flush() {
+    if (wakeUps.get() == 0) {
+      return Futures.DONE;
+    }
+    CompletableFuture<Void> mine = new CompletableFuture<>();
+    CompletableFuture<Void> earlier = flushed.compareAndExchange(null, mine);
+    if (earlier != null) {
+      return earlier;
+    }
+    wake(); // the present run may have begun before the last change
+    return mine.completeOnTimeout(null, FLUSH_MILLIS_MAX, TimeUnit.MILLISECONDS);
   }
 
   /** Calls the listener from within the task, unless closed. What the listener throws is logged. */
@@ -82,7 +110,11 @@ public final class CoalescedTask {
   private void run() {
     rejected = false;
     int answered = wakeUps.get();
+    CompletableFuture<Void> awaited = flushed.getAndSet(null);
     task.run();
+    if (awaited != null) {
+      awaited.complete(null);
+    }
     if (wakeUps.addAndGet(-answered) > 0) {
       submit(); // rather than a loop: other tasks may wait for this executor
     }

@@ -16,6 +16,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.watch.CatalogRelay;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.concurrent.CoalescedTask;
 import io.paceline.concurrent.Futures;
@@ -168,7 +169,10 @@ public final class MergedCatalog implements ServiceCatalog, AutoCloseable {
   private MergedCatalog listen() {
     afterMerge(this::merge).join(); // the initial, empty snapshot would be current
     sources.add(peers.listen(member -> update.wake(), merging));
-    sources.add(peers.catalog().watchAll(snapshot -> update.wake(), merging));
+    CatalogRelay relay =
+        new CatalogRelay(
+            update::wake, () -> update.flush().thenCompose(done -> watches.delivered()));
+    sources.add(peers.catalog().watchAll(relay, merging));
     sources.add(consul.watchLoaded(snapshot -> update.wake(), merging));
     return this;
   }

@@ -126,7 +126,7 @@ public final class CatalogExample {
 
   private static void drain(GossipCatalog catalog) {
     // region drain
-    catalog.drain("orders-1", Duration.ofSeconds(30)).join(); // no new work from now on
+    catalog.drain("orders-1", Duration.ofSeconds(30)).join(); // peers send it no new work
     // … finish what is under way …
     catalog.deregister("orders-1").join();
     // endregion

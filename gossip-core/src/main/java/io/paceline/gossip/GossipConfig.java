@@ -117,7 +117,7 @@ public abstract class GossipConfig {
   /** The timers and limits of failure detection and gossip. */
   public abstract GossipTuning tuning();
 
-  /** How long {@link GossipNode#close} waits for a graceful leave. */
+  /** How long {@link GossipNode#close} waits for the drain, and then for the leave. */
   public abstract Duration leaveTimeout();
 
   /** Whether a node with keys rejects unencrypted messages. */
@@ -529,7 +529,10 @@ public abstract class GossipConfig {
     /** Links to other datacenters. Default: the node imports through the gateways of its pool. */
     public abstract Builder wan(WanConfig value);
 
-    /** The time limit of the leave in {@link GossipNode#close}; zero skips it. Default: 5 s. */
+    /**
+     * The time limit of the drain, and of the leave, in {@link GossipNode#close}; zero skips both.
+     * Default: 5 s.
+     */
     public abstract Builder leaveTimeout(Duration value);
 
     /**

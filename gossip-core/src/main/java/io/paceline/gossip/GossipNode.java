@@ -50,7 +50,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -436,17 +439,22 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /**
-   * Leaves gracefully: peers show this member as left, not failed. The future completes when the
-   * leave has been broadcast (best effort). The node keeps responding and must still be closed.
+   * Leaves gracefully: it {@linkplain GossipCatalog#drainAll drains} the local services, and peers
+   * then show this member as left, not failed. The future completes when the leave has been
+   * broadcast (best effort). The node keeps responding and must still be closed.
    */
   public CompletableFuture<Void> leave() {
-    return driver.command(new Command.Leave(), events::left).thenCompose(left -> left);
+    return catalog
+        .drainAll()
+        .thenCompose(drained -> driver.command(new Command.Leave(), events::left))
+        .thenCompose(left -> left);
   }
 
   /**
-   * Leaves gracefully, then calls {@link #shutdown}. It blocks for a few seconds if there are
-   * peers, until {@link GossipConfig#leaveTimeout} or an interrupt at most. After a leave, a
-   * restarted node needs seeds to rejoin. Idempotent; listeners may call it.
+   * Drains and leaves as {@link #leave} does, then calls {@link #shutdown}. It blocks for a few
+   * seconds if there are peers: until an interrupt, and at most {@link GossipConfig#leaveTimeout}
+   * for each of the two steps. After a leave, a restarted node needs seeds to rejoin. Idempotent;
+   * listeners may call it.
    */
   @Override
   public void close() {
@@ -485,8 +493,9 @@ public final class GossipNode implements AutoCloseable {
   }
 
   private void leaveAndWait() {
-    driver.command(new Command.Leave(), () -> null);
     try {
+      drainAndWait();
+      driver.command(new Command.Leave(), () -> null);
       if (!events.awaitLeftOrClosed(config.leaveTimeout())) {
         LOG.warn(
             "{} did not finish its leave within {} ms; stopping, so peers may declare it dead",
@@ -495,6 +504,16 @@ public final class GossipNode implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void drainAndWait() throws InterruptedException {
+    try {
+      catalog
+          .drainAll()
+          .get(TimeUnit.NANOSECONDS.convert(config.leaveTimeout()), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("{} leaves before its drain is acknowledged", config.name(), e);
     }
   }
 

@@ -13,6 +13,7 @@ import io.paceline.catalog.Subscription;
 import io.paceline.catalog.snapshot.Difference;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.catalog.snapshot.SnapshotBuilder;
+import io.paceline.catalog.watch.CatalogRelay;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
@@ -49,7 +50,7 @@ public final class MemberServiceCatalog implements ServiceCatalog {
   /** Follows the node until that is closed. */
   public static ServiceCatalog of(GossipNode node) {
     MemberServiceCatalog catalog = new MemberServiceCatalog(node);
-    node.catalog().watchAll(changed -> catalog.refresh());
+    node.catalog().watchAll(new CatalogRelay(catalog::refresh, catalog.watches::delivered));
     return catalog;
   }
 

@@ -11,6 +11,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceView;
 import io.paceline.catalog.Subscription;
+import io.paceline.catalog.watch.CatalogRelay;
 import io.paceline.catalog.watch.CatalogWatches;
 import io.paceline.concurrent.SharedThreads;
 import java.util.ArrayList;
@@ -49,7 +50,9 @@ public final class LinkedCatalog implements ServiceCatalog, AutoCloseable {
   /** Follows both sources until it is closed. */
   public static LinkedCatalog of(ServiceCatalog local, RemoteCatalogs remotes) {
     LinkedCatalog linked = new LinkedCatalog(local, remotes);
-    linked.sources.add(local.watchLoaded(changed -> linked.publish(), Runnable::run));
+    linked.sources.add(
+        local.watchLoaded(
+            new CatalogRelay(linked::publish, linked.watches::delivered), Runnable::run));
     linked.sources.add(remotes.watch(linked::publish, Runnable::run));
     return linked;
   }

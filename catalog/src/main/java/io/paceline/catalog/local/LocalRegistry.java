@@ -6,6 +6,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.catalog.local.RegistryOwner.Reservation;
+import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
@@ -16,6 +17,7 @@ import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
 import io.paceline.validation.DisplayText;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -78,6 +81,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
    */
   private static final Duration OUTPUT_DELAY = Duration.ofMinutes(5);
 
+  /** The time of {@link #drainAll}: the usual grace period of a process that is told to stop. */
+  private static final Duration STOP_TIME = Duration.ofSeconds(30);
+
   private final String nodeName;
   private final RegistryOwner owner;
   private final CheckTimer timer;
@@ -121,6 +127,9 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
 
   private boolean storeFailureLogged;
   private boolean closed; // guarded by this
+
+  private final AtomicReference<@Nullable CompletableFuture<Acknowledgements>> allDrained =
+      new AtomicReference<>();
 
   /**
    * An empty registry.
@@ -273,7 +282,7 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
         call.fail(e);
       }
     }
-    RegistryState next = new RegistryState(services, Map.of());
+    RegistryState next = new RegistryState(services, Map.of(), state.allDrainingUntil());
     List<String> modified =
         changes.keySet().stream().filter(id -> next.differs(state, id)).toList();
     return new Batch(calls, changes, modified, next, resultsUnstored);
@@ -382,6 +391,48 @@ public final class LocalRegistry implements ServiceRegistry, AutoCloseable {
       nodeWatchers.forEach(Runnable::run);
     }
     return seen;
+  }
+
+  // Draining.
+
+  @Override
+  public CompletableFuture<Acknowledgements> drainAll() {
+    CompletableFuture<Acknowledgements> first = new CompletableFuture<>();
+    CompletableFuture<Acknowledgements> earlier = allDrained.compareAndExchange(null, first);
+    if (earlier != null) {
+      return earlier.copy();
+    }
+    runUntilPublished(this::publishAllDraining)
+        .thenCompose(
+            shown ->
+                registrations().isEmpty()
+                    ? CompletableFuture.completedFuture(Acknowledgements.NONE)
+                    : owner.acknowledged())
+        .whenComplete(
+            (outcome, failure) -> {
+              if (failure == null) {
+                RegistryLog.onAllDrained(outcome);
+                first.complete(outcome);
+              } else {
+                first.completeExceptionally(Futures.unwrap(failure));
+              }
+            });
+    return first.copy();
+  }
+
+  private void publishAllDraining() {
+    state = state.withAllDraining(Instant.ofEpochMilli(epochMillis.getAsLong()).plus(STOP_TIME));
+    publish(List.of(RegisteredService.NODE), owner::publishStored)
+        .exceptionally(
+            failure -> {
+              LOG.warn("could not drain all services: {}", Futures.unwrap(failure).getMessage());
+              return null;
+            });
+  }
+
+  @Override
+  public CompletableFuture<Acknowledgements> acknowledged() {
+    return runUntilPublished(() -> {}).thenCompose(shown -> owner.acknowledged());
   }
 
   // Results of checks.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.validation.DisplayText;
@@ -55,6 +56,14 @@ final class RegistryLog {
       LOG.info("{} maintenance of {}", maintenanceVerb, subject(key));
     } else {
       LOG.info("{} check {} of {}", checkVerb, DisplayText.excerpt(check.id()), subject(key));
+    }
+  }
+
+  static void onAllDrained(Acknowledgements outcome) {
+    if (!outcome.isComplete()) {
+      LOG.warn("drained all services, but some callers may not know yet: {}", outcome);
+    } else if (outcome.received() > 0) {
+      LOG.info("drained all services: {}", outcome);
     }
   }
 

@@ -7,6 +7,7 @@ import io.paceline.catalog.registry.RegisteredCheck;
 import io.paceline.catalog.registry.RegisteredService;
 import io.paceline.catalog.snapshot.MirroredInstances;
 import io.paceline.catalog.snapshot.NodeChecks;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -24,9 +25,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param services the node is among them if it has checks
  * @param checks the local checks by id; the same object until a check is added or removed
+ * @param allDrainingUntil present once the node is stopping; shown, but not stored
  */
-record RegistryState(ServiceTable services, Map<String, RegisteredCheck> checks) {
-  static final RegistryState EMPTY = new RegistryState(ServiceTable.EMPTY, Map.of());
+record RegistryState(
+    ServiceTable services,
+    Map<String, RegisteredCheck> checks,
+    Optional<Instant> allDrainingUntil) {
+  static final RegistryState EMPTY =
+      new RegistryState(ServiceTable.EMPTY, Map.of(), Optional.empty());
+
+  RegistryState withAllDraining(Instant until) {
+    return new RegistryState(services, checks, Optional.of(until));
+  }
 
   RegistryState with(Map<String, Optional<LocalService>> changes) {
     ServiceTable now = services.with(changes);
@@ -37,13 +47,13 @@ record RegistryState(ServiceTable services, Map<String, RegisteredCheck> checks)
                     areSame(
                         checksOf(services.get(e.getKey())), checksOf(e.getValue().orElse(null))));
     if (sameChecks) {
-      return new RegistryState(now, checks);
+      return new RegistryState(now, checks, allDrainingUntil);
     }
     Map<String, RegisteredCheck> all = new LinkedHashMap<>();
     for (LocalService service : now.all()) {
       service.checks().forEach(c -> all.putIfAbsent(c.id(), RegisteredCheck.of(service.key(), c)));
     }
-    return new RegistryState(now, Collections.unmodifiableMap(all));
+    return new RegistryState(now, Collections.unmodifiableMap(all), allDrainingUntil);
   }
 
   @SuppressWarnings("ReferenceEquality") // an equal but new TTL check replaces the running one
@@ -80,7 +90,7 @@ record RegistryState(ServiceTable services, Map<String, RegisteredCheck> checks)
     if (service == null) {
       return this;
     }
-    return new RegistryState(services.with(service.withResult(result)), checks);
+    return new RegistryState(services.with(service.withResult(result)), checks, allDrainingUntil);
   }
 
   List<CheckReport> nodeChecks() {
@@ -88,7 +98,7 @@ record RegistryState(ServiceTable services, Map<String, RegisteredCheck> checks)
     return node == null ? List.of() : node.instance().checks();
   }
 
-  /** All services as readers see them: with the checks of their node. */
+  /** All services as readers see them: with the checks and the drain of their node. */
   List<ServiceInstance> shown() {
     return shown(List.of(RegisteredService.NODE));
   }
@@ -106,13 +116,15 @@ record RegistryState(ServiceTable services, Map<String, RegisteredCheck> checks)
         .toList();
   }
 
-  private static ServiceInstance shown(ServiceInstance instance, List<CheckReport> ofNode) {
-    if (ofNode.isEmpty() || runsElsewhere(instance)) {
+  private ServiceInstance shown(ServiceInstance instance, List<CheckReport> ofNode) {
+    if ((ofNode.isEmpty() && allDrainingUntil.isEmpty()) || runsElsewhere(instance)) {
       return instance;
     }
     List<CheckReport> all = new ArrayList<>(instance.checks());
     all.addAll(ofNode);
-    return instance.toBuilder().checks(all).build();
+    ServiceInstance.Builder shown = instance.toBuilder().checks(all);
+    instance.drainingUntil().or(() -> allDrainingUntil).ifPresent(shown::drainingUntil);
+    return shown.build();
   }
 
   /** The health of this node says nothing about such an instance. */

@@ -6,6 +6,7 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Subscription;
 import io.paceline.concurrent.SharedThreads;
+import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -130,19 +131,40 @@ public interface ServiceRegistry {
   }
 
   /**
-   * Marks a service as draining for this long, so that callers send it no new work. It is not
-   * deregistered automatically; deregister it when its work is done.
+   * Marks a service as draining, so that callers send it no new work, and waits until they know.
+   * Stop its server when the future has completed. The service stays registered, and drains until
+   * it is registered again.
    *
+   * @param time how long it still gets work if all instances of its service are draining
+   * @return completes as {@link #acknowledged} does; fails as {@link #update} does
    * @throws IllegalArgumentException if the time is negative
    */
-  default CompletableFuture<Void> drain(String id, Duration time) {
-    if (time.isNegative()) {
-      throw new IllegalArgumentException("drain time (" + time + ") must not be negative");
-    }
-
-    Instant until = Instant.now().plus(time);
-    return update(id, old -> old.toBuilder().drainingUntil(until).build());
+  default CompletableFuture<Acknowledgements> drain(String id, Duration time) {
+    Instant until = Instant.now().plus(Arguments.notNegative("drain time", time));
+    return update(id, old -> old.toBuilder().drainingUntil(until).build())
+        .thenCompose(published -> acknowledged());
   }
+
+  /**
+   * Drains all services of this node, because its process is about to stop. That includes services
+   * that are registered later, and cannot be undone. It is not stored, so no service drains after a
+   * restart. Services of external nodes are not drained. Later calls return the first outcome.
+   *
+   * @return completes as {@link #acknowledged} does; at once if there is no service
+   */
+  CompletableFuture<Acknowledgements> drainAll();
+
+  /**
+   * Waits until the other members have every change whose future has completed. A member
+   * acknowledges when its lookups, DNS and HTTP responses show the changes, and its listeners have
+   * returned or taken half a second. If this node registers in Consul, its servers must have the
+   * changes too. Suspect members, members without a catalog (serf, Consul) and other datacenters
+   * are not waited for. It costs two small datagrams per member.
+   *
+   * @return completes after {@link Acknowledgements#TIME_LIMIT} at most, and names the receivers
+   *     that are missing then. It fails only if the node is closed
+   */
+  CompletableFuture<Acknowledgements> acknowledged();
 
   /** Removes a service and its checks; returns whether it existed. */
   default CompletableFuture<Boolean> deregister(String id) {

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,20 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
       watch.onPublished(snapshot);
     }
     wholeWatches.forEach(SnapshotWatch::wake);
+  }
+
+  /**
+   * Completes when every listener has returned from the snapshots that were published so far, also
+   * those behind a {@link CatalogRelay}. See {@link CoalescedTask#flush} for slow listeners. Never
+   * fails; chained code must not block.
+   */
+  public CompletableFuture<Void> delivered() {
+    return CompletableFuture.allOf(
+        Stream.concat(
+                watches.stream().map(watch -> watch.task.flush()),
+                wholeWatches.stream().map(SnapshotWatch::flush))
+            .filter(flushed -> !flushed.isDone())
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   /**
@@ -188,6 +203,12 @@ public final class CatalogWatches implements ServiceCatalog, AutoCloseable {
 
     void wake() {
       task.wake();
+    }
+
+    CompletableFuture<Void> flush() {
+      return listener instanceof CatalogRelay relay
+          ? task.flush().thenCompose(passedOn -> relay.delivered().get())
+          : task.flush();
     }
 
     @SuppressWarnings("ReferenceEquality") // a snapshot is replaced only when something changed

@@ -77,6 +77,16 @@ public sealed interface Command {
   /** Drop the reserved changes. */
   record Release() implements Command {}
 
+  /**
+   * Wait until the peers have the local services; {@link EngineEvent.Acknowledged} reports it.
+   *
+   * @param token the owner's identifier for this wait
+   */
+  record AwaitAcks(long token) implements Command {}
+
+  /** The response to {@link EngineEvent.DeliveryAwaited}. */
+  record Delivered() implements Command {}
+
   /** Send a user event to all members. */
   record FireEvent(String name, Bytes payload, boolean coalesce) implements Command {}
 

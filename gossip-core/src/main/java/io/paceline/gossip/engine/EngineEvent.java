@@ -1,6 +1,7 @@
 package io.paceline.gossip.engine;
 
 import io.paceline.catalog.Transport;
+import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.QueryProgress;
 import io.paceline.gossip.cluster.UserEvent;
@@ -58,6 +59,15 @@ public sealed interface EngineEvent {
    * @param winner the address of the other process
    */
   record NameLost(PeerAddress winner) implements EngineEvent {}
+
+  /** The result of a {@link Command.AwaitAcks}. */
+  record Acknowledged(long token, Acknowledgements outcome) implements EngineEvent {}
+
+  /**
+   * Acks for peers are held back until the owner sends {@link Command.Delivered}, which says that
+   * its listeners have the catalog as published with this event. Not repeated before that.
+   */
+  record DeliveryAwaited() implements EngineEvent {}
 
   /** The local catalog log has started this epoch, which should be persisted. */
   record EpochChosen(long epoch) implements EngineEvent {}

@@ -70,6 +70,7 @@ public final class LayeredEngine implements GossipEngine {
   private final Rejoiner rejoiner;
   private final IsolationDetector isolation = new IsolationDetector();
   private final CatalogFreshness freshness;
+  private final DeliveryGate deliveries;
 
   // Metrics.
   private long userEvents;
@@ -95,6 +96,7 @@ public final class LayeredEngine implements GossipEngine {
     this.config = config;
     this.random = random;
     this.out = out;
+    deliveries = new DeliveryGate(out);
 
     swim =
         new SwimProtocol(
@@ -288,6 +290,11 @@ public final class LayeredEngine implements GossipEngine {
       catalog.publishReserved(nowNanos, publish.latest());
     } else if (command instanceof Command.Release) {
       catalog.release();
+    } else if (command instanceof Command.AwaitAcks await) {
+      catalog.awaitAcks(
+          nowNanos, outcome -> out.event(new EngineEvent.Acknowledged(await.token(), outcome)));
+    } else if (command instanceof Command.Delivered) {
+      deliveries.onDelivered();
     } else {
       onSerfCommand(nowNanos, command);
     }
@@ -587,6 +594,13 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void tcpBlockedFrom(long nowNanos, CatalogPeer peer) {
       reportBlocked(nowNanos, peer.name(), swim.local().address(), Transport.TCP);
+    }
+
+    @Override
+    public void afterDelivery(Runnable step) {
+      if (!deliveries.add(step)) {
+        out.fault("catalog limit reached", swim.local().address(), "too many acks are held back");
+      }
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.paceline.catalog.failover.LinkedCatalog;
 import io.paceline.catalog.local.LocalRegistry;
 import io.paceline.catalog.local.RegistryOwner;
 import io.paceline.catalog.local.StoredService;
+import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegisteredCheck;
@@ -47,6 +48,7 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
   private final LinkedCatalog linked;
   private final NodeStore store;
   private final Consumer<ServiceInstance> validator;
+  private final AckTracker acks;
   private final LocalRegistry registry;
   private final EstimatedRoundTrips roundTrips;
 
@@ -70,6 +72,7 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     this.linked = LinkedCatalog.of(events.watches(), remotes);
     this.store = store;
     this.validator = validator;
+    this.acks = events.trackAcks(driver);
     this.registry =
         LocalRegistry.of(nodeName, new Owner(), new NettyProber(nodeName, checkTargets));
     this.roundTrips =
@@ -200,6 +203,16 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     return registry.report(id, checkId, result, precondition);
   }
 
+  @Override
+  public CompletableFuture<Acknowledgements> drainAll() {
+    return registry.drainAll();
+  }
+
+  @Override
+  public CompletableFuture<Acknowledgements> acknowledged() {
+    return registry.acknowledged();
+  }
+
   /** Restores the stored services; readers see them when the future completes. */
   public CompletableFuture<Void> restore(Map<String, StoredService> kept) {
     return kept.isEmpty() ? CompletableFuture.completedFuture(null) : registry.restore(kept);
@@ -233,6 +246,11 @@ public final class NodeCatalog implements GossipCatalog, AutoCloseable {
     @Override
     public CompletableFuture<Void> publishStored(List<ServiceInstance> services) {
       return driver.commands(services.stream().map(Command.Register::new).toList());
+    }
+
+    @Override
+    public CompletableFuture<Acknowledgements> acknowledged() {
+      return acks.await();
     }
 
     @Override

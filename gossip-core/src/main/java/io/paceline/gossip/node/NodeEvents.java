@@ -52,6 +52,7 @@ public final class NodeEvents implements EngineOwner {
 
   private volatile @Nullable NodeState state;
   private volatile @Nullable EngineOwner wan;
+  private volatile @Nullable AckTracker acks;
   private volatile @Nullable InetSocketAddress nameConflictWinner;
 
   /**
@@ -69,6 +70,13 @@ public final class NodeEvents implements EngineOwner {
    */
   public void feed(EngineOwner fed) {
     wan = fed;
+  }
+
+  /** Starts to track acks. Call it once, before the engine starts. */
+  AckTracker trackAcks(NettyDriver driver) {
+    AckTracker tracker = new AckTracker(driver, watches);
+    acks = tracker;
+    return tracker;
   }
 
   @Override
@@ -105,6 +113,10 @@ public final class NodeEvents implements EngineOwner {
       queries.onProgress(progressed.token(), progressed.progress());
     } else if (event instanceof EngineEvent.KeysOperated operated) {
       queries.onKeysOperated(operated.token(), operated.responses().report());
+    } else if (event instanceof EngineEvent.Acknowledged acknowledged) {
+      requireNonNull(acks).onAcknowledged(acknowledged.token(), acknowledged.outcome());
+    } else if (event instanceof EngineEvent.DeliveryAwaited) {
+      requireNonNull(acks).onDeliveryAwaited();
     } else {
       onLifecycleEvent(event);
     }
@@ -231,6 +243,7 @@ public final class NodeEvents implements EngineOwner {
 
   public void close() {
     watches.close();
+    Optional.ofNullable(acks).ifPresent(AckTracker::close);
     synchronized (this) { // several threads may close the node
       joins.close();
       queries.close();

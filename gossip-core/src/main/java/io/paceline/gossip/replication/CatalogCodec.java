@@ -1,6 +1,8 @@
 package io.paceline.gossip.replication;
 
 import io.paceline.catalog.Bytes;
+import io.paceline.gossip.replication.CatalogMessage.Ack;
+import io.paceline.gossip.replication.CatalogMessage.AckRequest;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
@@ -53,8 +55,11 @@ final class CatalogCodec {
     } else if (message instanceof Summary summary) {
       writeSummary(out, summary);
     } else if (message instanceof Request request) {
-      out.mapHeader(2).string("s").string(request.sender());
-      writeStates(out, request.logs());
+      writeSenderAndStates(out, request.sender(), request.logs());
+    } else if (message instanceof AckRequest request) {
+      writeSenderAndStates(out, request.sender(), request.logs());
+    } else if (message instanceof Ack ack) {
+      writeSenderAndStates(out, ack.sender(), ack.logs());
     } else if (message instanceof Blocks blocks) {
       out.mapHeader(1).string("b").arrayHeader(blocks.blocks().size());
       blocks.blocks().forEach(block -> writeBlock(out, block));
@@ -64,6 +69,10 @@ final class CatalogCodec {
       writeFragment(out, ack);
     }
     return out.toBytes();
+  }
+
+  private static void writeSenderAndStates(MsgpackWriter out, String sender, List<LogState> logs) {
+    writeStates(out.mapHeader(2).string("s").string(sender), logs);
   }
 
   private static void writeSummary(MsgpackWriter out, Summary summary) {
@@ -180,7 +189,7 @@ final class CatalogCodec {
       throw new WireFormatException(Reason.TRUNCATED, "no catalog header");
     }
     int kind = body.at(2);
-    boolean known = kind >= Digest.KIND && kind <= FragmentAck.KIND;
+    boolean known = kind >= Digest.KIND && kind <= Ack.KIND;
     if (body.at(0) != CatalogProtocol.FIRST_BYTE
         || body.at(1) != CatalogProtocol.VERSION
         || !known) {
@@ -189,7 +198,7 @@ final class CatalogCodec {
     byte[] bytes = body.toByteArray();
     MsgpackReader in = new MsgpackReader(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
     in.limitElements(CatalogLimits.ELEMENTS);
-    return kind >= Fragment.KIND
+    return kind == Fragment.KIND || kind == FragmentAck.KIND
         ? readFragment(in, kind)
         : new Parts().read(in, kind).message(kind);
   }
@@ -225,6 +234,8 @@ final class CatalogCodec {
         case Digest.KIND -> digest();
         case Summary.KIND -> new Summary(sender, ranges, states, completeness);
         case Request.KIND -> new Request(sender, states);
+        case AckRequest.KIND -> new AckRequest(sender, states);
+        case Ack.KIND -> new Ack(sender, states);
         default -> new Blocks(blocks, kind == Blocks.BROADCAST_KIND);
       };
     }

@@ -114,6 +114,34 @@ sealed interface CatalogMessage {
   }
 
   /**
+   * The sender wants an {@link Ack} when the receiver's readers see its log up to this state.
+   *
+   * @param logs the state of the sender's own log; others are ignored
+   */
+  record AckRequest(String sender, List<LogState> logs) implements CatalogMessage {
+    static final int KIND = 8;
+
+    @Override
+    public int kind() {
+      return KIND;
+    }
+  }
+
+  /**
+   * The response to an {@link AckRequest}.
+   *
+   * @param logs the state of the sender's copy of the receiver's log; others are ignored
+   */
+  record Ack(String sender, List<LogState> logs) implements CatalogMessage {
+    static final int KIND = 9;
+
+    @Override
+    public int kind() {
+      return KIND;
+    }
+  }
+
+  /**
    * How much of a log a member holds.
    *
    * @param checksum see {@link OwnerLog#checksum}; 0 if it is not known

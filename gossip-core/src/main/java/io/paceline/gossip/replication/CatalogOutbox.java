@@ -28,6 +28,14 @@ public interface CatalogOutbox {
   /** A limit was reached in an exchange that concerns this member. To be logged. */
   default void limitReached(CatalogPeer peer, String detail) {}
 
+  /**
+   * Runs a step when the readers of the local catalog have its present state: later, as an input of
+   * its own. Without readers, it may run at once.
+   */
+  default void afterDelivery(Runnable step) {
+    step.run();
+  }
+
   /** The local log has started this epoch. A node with a data directory stores the number. */
   void epochChosen(long epoch);
 }

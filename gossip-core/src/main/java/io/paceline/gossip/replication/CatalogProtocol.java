@@ -4,8 +4,11 @@ import io.paceline.catalog.Bytes;
 import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.Freshness;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
 import io.paceline.catalog.snapshot.MemberNode;
 import io.paceline.gossip.message.PeerAddress;
+import io.paceline.gossip.replication.CatalogMessage.Ack;
+import io.paceline.gossip.replication.CatalogMessage.AckRequest;
 import io.paceline.gossip.replication.CatalogMessage.Blocks;
 import io.paceline.gossip.replication.CatalogMessage.Completeness;
 import io.paceline.gossip.replication.CatalogMessage.Digest;
@@ -18,6 +21,7 @@ import io.paceline.gossip.swim.Counters;
 import io.paceline.gossip.swim.DeadlineQueue;
 import io.paceline.gossip.wire.WireFormatException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link AntiEntropy}: comparison with one member at a time, which repairs the rest
  *   <li>{@link CatchUp}: whether all logs have arrived
  *   <li>{@link ReturnedOwners}: whether the kept log of a member that was down is current
+ *   <li>{@link AckCollector}, {@link AckResponder}: whether the peers have the local changes
  *   <li>{@link CatalogView}: what readers see
  * </ul>
  */
@@ -72,6 +77,8 @@ public final class CatalogProtocol {
   private final LogPublisher publication;
   private final DigestSchedule digests;
   private final Fragments fragments;
+  private final AckCollector ackCollector;
+  private final AckResponder ackResponder;
 
   /**
    * @param timers the engine's timer queue, which the engine runs
@@ -112,6 +119,8 @@ public final class CatalogProtocol {
             antiEntropy,
             peers,
             timers);
+    ackCollector = new AckCollector(localName, timers, peers, local, transmitter);
+    ackResponder = new AckResponder(localName, outbox, peers, replicas, antiEntropy, transmitter);
     digests = new DigestSchedule(timers, random, config, this::sendStandaloneDigest);
     local.log().listener((before, after) -> view.change(localName, before, after));
   }
@@ -175,6 +184,7 @@ public final class CatalogProtocol {
     replicas.onDown(nowNanos, name);
     refused.forget(name);
     returned.forget(name);
+    ackResponder.forget(name);
   }
 
   /**
@@ -261,6 +271,11 @@ public final class CatalogProtocol {
     return removed;
   }
 
+  /** Reports once, when the peers have acknowledged the local changes or at the time limit. */
+  public void awaitAcks(long nowNanos, Consumer<Acknowledgements> done) {
+    ackCollector.await(nowNanos, done);
+  }
+
   /** Changes may have been missed: {@link #isCatchingUp} is true until they have arrived. */
   public void catchUp(long nowNanos) {
     catchUp.begin(nowNanos);
@@ -343,6 +358,7 @@ public final class CatalogProtocol {
     if (message instanceof Blocks blocks) {
       blockReceiver.onBlocks(nowNanos, peers.capableAt(from), blocks);
       returned.onBlocks(nowNanos, blocks.blocks());
+      ackResponder.onBlocks(blocks.blocks());
       catchUp.onProgress(nowNanos);
       return;
     }
@@ -358,6 +374,10 @@ public final class CatalogProtocol {
       onSummary(nowNanos, sender, summary);
     } else if (message instanceof Request request) {
       antiEntropy.onRequest(nowNanos, sender, request);
+    } else if (message instanceof AckRequest request) {
+      ackResponder.onRequest(nowNanos, sender, request);
+    } else if (message instanceof Ack ack) {
+      ackCollector.onAck(sender, ack);
     } else if (message instanceof FragmentAck ack) {
       fragments.onAck(sender, ack);
     } else if (message instanceof Fragment fragment && from != null) {

@@ -77,6 +77,11 @@ final class PeerTable {
     return index.capable.get(name);
   }
 
+  /** All capable members, ordered by name. */
+  List<CatalogPeer> allCapable() {
+    return index.capable.values();
+  }
+
   int capableCount() {
     return index.capable.size();
   }

@@ -92,7 +92,7 @@ class CatalogCodecTest {
   @Test
   void a_body_of_another_version_or_kind_is_not_known() throws WireFormatException {
     assertThat(CatalogCodec.decode(hex("c0 02 01 80"))).isNull();
-    assertThat(CatalogCodec.decode(hex("c0 01 08 80"))).isNull();
+    assertThat(CatalogCodec.decode(hex("c0 01 0a 80"))).isNull();
     assertThat(CatalogCodec.decode(hex("c1 01 01 80"))).isNull();
     assertThat(CatalogCodec.decode(hex("c0 01 04 80"))).isEqualTo(new Blocks(List.of(), false));
   }

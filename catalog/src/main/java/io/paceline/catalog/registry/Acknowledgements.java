@@ -1,0 +1,59 @@
+package io.paceline.catalog.registry;
+
+import com.google.auto.value.AutoValue;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The outcome of {@link ServiceRegistry#acknowledged}: which receivers have the local changes. */
+@AutoValue
+public abstract class Acknowledgements {
+  /** How long a registry waits for acknowledgements. */
+  public static final Duration TIME_LIMIT = Duration.ofSeconds(3);
+
+  /** There was no receiver, or nothing to acknowledge. */
+  public static final Acknowledgements NONE = of(0, List.of());
+
+  private static final int NAMES_SHOWN = 5;
+
+  Acknowledgements() {}
+
+  /** An outcome with these values. */
+  public static Acknowledgements of(int received, List<String> missing) {
+    return new AutoValue_Acknowledgements(received, List.copyOf(missing));
+  }
+
+  /** How many receivers have acknowledged. Consul's servers count as one. */
+  public abstract int received();
+
+  /**
+   * The receivers that did not acknowledge in time: the names of members, or a description such as
+   * "Consul's servers". Their clients may not see the changes yet.
+   */
+  public abstract List<String> missing();
+
+  /** Whether no receiver is missing. */
+  public final boolean isComplete() {
+    return missing().isEmpty();
+  }
+
+  /** The receivers of both outcomes. */
+  public final Acknowledgements and(Acknowledgements other) {
+    return of(
+        received() + other.received(),
+        Stream.concat(missing().stream(), other.missing().stream()).toList());
+  }
+
+  /** For a log line, such as "acknowledged by 4 of 5, not by web-2". */
+  @Override
+  public final String toString() {
+    int absent = missing().size();
+    String names = String.join(", ", missing().subList(0, Math.min(absent, NAMES_SHOWN)));
+    return "acknowledged by "
+        + received()
+        + " of "
+        + (received() + absent)
+        + (absent == 0 ? "" : ", not by " + names)
+        + (absent > NAMES_SHOWN ? " and " + (absent - NAMES_SHOWN) + " more" : "");
+  }
+}

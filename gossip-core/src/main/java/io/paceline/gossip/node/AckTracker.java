@@ -1,0 +1,59 @@
+package io.paceline.gossip.node;
+
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.watch.CatalogWatches;
+import io.paceline.concurrent.Futures;
+import io.paceline.concurrent.SharedThreads;
+import io.paceline.gossip.engine.Command;
+import io.paceline.gossip.transport.NettyDriver;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Connects the engine's acks with the node's callers and listeners. Thread-safe. */
+final class AckTracker {
+  /** A node that has not found its cluster, or is cut off, cannot name the members it misses. */
+  private static final Acknowledgements CUT_OFF =
+      Acknowledgements.of(0, List.of("members that are out of reach"));
+
+  private final NettyDriver driver;
+  private final CatalogWatches watches;
+  private final AtomicLong tokens = new AtomicLong();
+  private final Map<Long, CompletableFuture<Acknowledgements>> waiting = new ConcurrentHashMap<>();
+
+  AckTracker(NettyDriver driver, CatalogWatches watches) {
+    this.driver = driver;
+    this.watches = watches;
+  }
+
+  /** Waits for the peers, and for the listeners of this node, which may be callers too. */
+  CompletableFuture<Acknowledgements> await() {
+    long token = tokens.incrementAndGet();
+    CompletableFuture<Acknowledgements> ofPeers = new CompletableFuture<>();
+    waiting.put(token, ofPeers);
+    return driver
+        .commands(List.of(new Command.AwaitAcks(token)))
+        .thenCompose(begun -> watches.delivered())
+        .thenCompose(delivered -> ofPeers)
+        .whenCompleteAsync((outcome, failure) -> waiting.remove(token), SharedThreads.EXECUTOR);
+  }
+
+  void onAcknowledged(long token, Acknowledgements outcome) {
+    CompletableFuture<Acknowledgements> ofPeers = waiting.get(token);
+    if (ofPeers != null) {
+      boolean knowsMembers = watches.snapshot().sourceFreshness().isCurrent();
+      ofPeers.complete(knowsMembers ? outcome : outcome.and(CUT_OFF));
+    }
+  }
+
+  void onDeliveryAwaited() {
+    Futures.logFailure(
+        watches.delivered().thenRun(() -> driver.commands(List.of(new Command.Delivered()))));
+  }
+
+  void close() {
+    waiting.values().forEach(ofPeers -> ofPeers.completeExceptionally(driver.stopped()));
+  }
+}

@@ -1,0 +1,133 @@
+package io.paceline.gossip.replication;
+
+import io.paceline.catalog.Suspicion;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.gossip.replication.CatalogMessage.Ack;
+import io.paceline.gossip.replication.CatalogMessage.AckRequest;
+import io.paceline.gossip.replication.CatalogMessage.LogState;
+import io.paceline.gossip.swim.DeadlineQueue;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Waits until the peers have acknowledged the local log (ADR 98). {@link AckResponder} is the other
+ * side.
+ *
+ * <p>It asks in passes. A pass goes to each capable peer that has not acknowledged the newest
+ * awaited version, so concurrent waits share their datagrams. Each tick compares the acks with the
+ * present members: one that joins is waited for, one that becomes suspect, dies or leaves is not.
+ */
+final class AckCollector {
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** The acks of one tick fit in a default receive buffer. A pass over 5,000 peers takes 200 ms. */
+  private static final int REQUESTS_PER_TICK = 128;
+
+  /** The time for the last acks of a pass, before their requests are repeated. */
+  private static final long PASS_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private record Wait(long version, long deadlineNanos, Consumer<Acknowledgements> done) {}
+
+  private final String localName;
+  private final DeadlineQueue timers;
+  private final PeerTable peers;
+  private final LocalLog local;
+  private final CatalogTransmitter transmitter;
+
+  /** In ascending order of both version and deadline. A tick is scheduled while there are any. */
+  private final Deque<Wait> waits = new ArrayDeque<>();
+
+  private final Map<String, Long> ackedVersions = new HashMap<>();
+  private final Deque<CatalogPeer> pass = new ArrayDeque<>();
+  private long nextPassNanos;
+
+  AckCollector(
+      String localName,
+      DeadlineQueue timers,
+      PeerTable peers,
+      LocalLog local,
+      CatalogTransmitter transmitter) {
+    this.localName = localName;
+    this.timers = timers;
+    this.peers = peers;
+    this.local = local;
+    this.transmitter = transmitter;
+  }
+
+  /** Reports once, when the peers have the present log or at the time limit. */
+  void await(long nowNanos, Consumer<Acknowledgements> done) {
+    if (local.isBlank()) {
+      done.accept(Acknowledgements.NONE);
+      return;
+    }
+    if (waits.isEmpty()) {
+      nextPassNanos = nowNanos;
+      timers.at(nowNanos, this::tick);
+    }
+    long deadline = nowNanos + Acknowledgements.TIME_LIMIT.toNanos();
+    waits.addLast(new Wait(local.log().upTo(), deadline, done));
+  }
+
+  void onAck(CatalogPeer sender, Ack ack) {
+    for (LogState copy : ack.logs()) {
+      if (!waits.isEmpty()
+          && copy.owner().equals(localName)
+          && copy.logId().equals(local.log().logId())) {
+        ackedVersions.merge(sender.name(), copy.upTo(), Math::max);
+      }
+    }
+  }
+
+  private void tick(long nowNanos) {
+    while (!waits.isEmpty() && isOver(nowNanos, waits.getFirst())) {
+      Wait over = waits.removeFirst();
+      over.done.accept(outcome(over));
+    }
+    if (waits.isEmpty()) {
+      ackedVersions.clear();
+      pass.clear();
+      return;
+    }
+    if (local.isPublished()) {
+      ask(nowNanos, waits.getLast());
+    }
+    timers.at(nowNanos + TICK_NANOS, this::tick);
+  }
+
+  private void ask(long nowNanos, Wait newest) {
+    if (pass.isEmpty() && nowNanos - nextPassNanos >= 0) {
+      peers.allCapable().stream().filter(peer -> !hasAcked(peer, newest)).forEach(pass::add);
+    }
+    for (int i = 0; i < REQUESTS_PER_TICK && !pass.isEmpty(); i++) {
+      LogState own = LogState.of(local.log());
+      transmitter.send(pass.removeFirst(), new AckRequest(localName, List.of(own)));
+      nextPassNanos = nowNanos + PASS_PAUSE_NANOS;
+    }
+  }
+
+  private boolean isOver(long nowNanos, Wait wait) {
+    return nowNanos - wait.deadlineNanos >= 0
+        || peers.allCapable().stream().noneMatch(peer -> isMissing(peer, wait));
+  }
+
+  private Acknowledgements outcome(Wait wait) {
+    List<CatalogPeer> all = peers.allCapable();
+    return Acknowledgements.of(
+        (int) all.stream().filter(peer -> hasAcked(peer, wait)).count(),
+        all.stream().filter(peer -> isMissing(peer, wait)).map(CatalogPeer::name).toList());
+  }
+
+  /** A suspect is asked, but not waited for: one crash would delay every stop in the cluster. */
+  private boolean isMissing(CatalogPeer peer, Wait wait) {
+    return peer.suspicion() == Suspicion.NONE && !hasAcked(peer, wait);
+  }
+
+  private boolean hasAcked(CatalogPeer peer, Wait wait) {
+    return ackedVersions.getOrDefault(peer.name(), -1L) >= wait.version;
+  }
+}

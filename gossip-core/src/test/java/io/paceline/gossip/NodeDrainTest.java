@@ -1,0 +1,122 @@
+package io.paceline.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.catalog.CatalogSnapshot;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.gossip.cluster.MemberStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Draining with acknowledgements, over real sockets. */
+final class NodeDrainTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final ServiceInstance WEB = ServiceInstance.builder("web").port(80).build();
+
+  private final List<GossipNode> nodes = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    nodes.forEach(GossipNode::shutdown);
+  }
+
+  private static GossipConfig.Builder config(String name) {
+    return GossipConfig.lan(name).bind("127.0.0.1", 0);
+  }
+
+  private GossipNode start(GossipConfig.Builder config) throws IOException {
+    GossipNode node = GossipNode.start(config.build());
+    nodes.add(node);
+    return node;
+  }
+
+  private GossipNode peerOf(GossipNode owner) throws IOException {
+    GossipNode peer = start(config("peer"));
+    owner.catalog().register(WEB).join();
+    peer.join(List.of("127.0.0.1:" + owner.address().getPort())).join();
+    await().atMost(MINUTE).until(() -> !peer.catalog().lookup("web").isEmpty());
+    await().atMost(MINUTE).until(() -> owner.catalog().snapshot().freshness().isCurrent());
+    return peer;
+  }
+
+  private static boolean drains(CatalogSnapshot catalog) {
+    return catalog.service("web").entries().stream()
+        .anyMatch(entry -> entry.instance().drainingUntil().isPresent());
+  }
+
+  @Test
+  void a_drain_completes_when_the_listeners_of_peers_have_it() throws IOException {
+    GossipNode owner = start(config("owner"));
+    GossipNode peer = peerOf(owner);
+    AtomicBoolean known = new AtomicBoolean();
+    Executor slow = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    peer.catalog().watchAll(snapshot -> known.set(drains(snapshot)), slow);
+
+    Acknowledgements outcome = owner.catalog().drain("web", MINUTE).join();
+
+    assertThat(known).isTrue();
+    assertThat(outcome).isEqualTo(Acknowledgements.of(1, List.of()));
+  }
+
+  @Test
+  void a_blocked_listener_does_not_withhold_the_acknowledgement() throws IOException {
+    GossipNode owner = start(config("owner"));
+    peerOf(owner).catalog().watchAll(snapshot -> {}, neverRun -> {});
+
+    assertThat(owner.catalog().drain("web", MINUTE).join().isComplete()).isTrue();
+  }
+
+  @Test
+  void a_node_that_has_not_found_its_cluster_reports_that() throws IOException {
+    GossipNode owner = start(config("owner").seeds("127.0.0.1:1"));
+    owner.catalog().register(WEB).join();
+
+    assertThat(owner.catalog().drainAll().join().missing())
+        .containsExactly("members that are out of reach");
+  }
+
+  @Test
+  void close_drains_before_it_leaves() throws IOException {
+    GossipNode owner = start(config("owner").leaveTimeout(MINUTE));
+    GossipNode peer = peerOf(owner);
+    CompletableFuture<MemberStatus> whenDrained = new CompletableFuture<>();
+    peer.catalog()
+        .watchAll(
+            snapshot -> {
+              if (drains(snapshot)) {
+                whenDrained.complete(peer.member("owner").orElseThrow().status());
+              }
+            });
+
+    owner.close();
+
+    assertThat(whenDrained).isCompletedWithValue(MemberStatus.ALIVE);
+  }
+
+  @Test
+  void the_drain_of_all_services_covers_later_ones_and_ends_with_the_process(@TempDir Path data)
+      throws IOException {
+    GossipNode first = start(config("owner").dataDirectory(data));
+    first.catalog().drainAll().join();
+    first.catalog().register(WEB).join();
+    assertThat(drains(first.catalog().snapshot())).isTrue();
+    first.close();
+
+    GossipNode second = start(config("owner").dataDirectory(data));
+
+    assertThat(second.catalog().lookup("web").entries()).hasSize(1);
+    assertThat(drains(second.catalog().snapshot())).isFalse();
+  }
+}
