@@ -30,6 +30,10 @@
       <artifactId>consul-agentless</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>probes</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>

@@ -19,6 +19,7 @@ module io.paceline.catalog {
       io.paceline,
       io.paceline.gossip;
   exports io.paceline.catalog.local to
+      io.paceline,
       io.paceline.consulapi,
       io.paceline.gossip,
       io.paceline.probes;

@@ -51,6 +51,7 @@ module io.paceline.gossip {
   exports io.paceline.gossip.wan.limits to
       io.paceline.simulator;
   exports io.paceline.gossip.wire to
+      io.paceline,
       io.paceline.http,
       io.paceline.sidecar,
       io.paceline.simulator;

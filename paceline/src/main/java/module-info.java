@@ -10,12 +10,15 @@ module io.paceline {
   requires transitive io.paceline.consul;
   requires transitive io.paceline.dns;
   requires transitive io.paceline.gossip;
+  requires io.paceline.probes;
   requires com.google.gson;
   requires org.slf4j;
 
   exports io.paceline;
 
   // Not API.
+  exports io.paceline.secrets to
+      io.paceline.sidecar;
   exports io.paceline.wiring to
       io.paceline.sidecar;
 }

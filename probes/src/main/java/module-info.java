@@ -11,6 +11,7 @@ module io.paceline.probes {
   requires io.netty.transport;
 
   exports io.paceline.probes to
+      io.paceline,
       io.paceline.consulapi,
       io.paceline.gossip;
 }

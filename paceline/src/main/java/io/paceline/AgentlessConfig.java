@@ -4,6 +4,7 @@ import com.google.auto.value.AutoValue;
 import io.paceline.consul.config.ConsulCatalogConfig;
 import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.SharedServices;
+import java.util.function.UnaryOperator;
 
 /** How a {@link Paceline} uses Consul's servers. Immutable. */
 @AutoValue
@@ -64,6 +65,17 @@ public abstract class AgentlessConfig {
 
     /** The servers' addresses, and the token and TLS settings for them. */
     public abstract Builder servers(ConsulConfig value);
+
+    abstract ConsulConfig servers();
+
+    /**
+     * Changes the TLS settings, timeouts or token of the servers that are set.
+     *
+     * @throws IllegalArgumentException naming the setting that is invalid
+     */
+    public final Builder connection(UnaryOperator<ConsulConfig.Builder> change) {
+      return servers(change.apply(servers().toBuilder()).build());
+    }
 
     /** Which of Consul's services are followed, and how. Default: stale reads of those in use. */
     public abstract Builder reads(ConsulCatalogConfig value);

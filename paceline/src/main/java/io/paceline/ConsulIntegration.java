@@ -3,6 +3,7 @@ package io.paceline;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.consul.AgentlessRegistration;
 import io.paceline.consul.CatalogMirror;
+import io.paceline.consul.Cluster;
 import io.paceline.consul.ConsulCatalog;
 import io.paceline.consul.ConsulServers;
 import io.paceline.consul.DeadPeerReaper;
@@ -13,7 +14,6 @@ import io.paceline.consul.config.ReaperConfig;
 import io.paceline.consul.config.RegistrationConfig;
 import io.paceline.consul.config.ServiceNameStore;
 import io.paceline.consul.config.SharedServices;
-import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.wiring.Parts;
@@ -21,6 +21,7 @@ import io.paceline.wiring.StoredNames;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,8 @@ public final class ConsulIntegration {
   private static final Logger log = LoggerFactory.getLogger(ConsulIntegration.class);
 
   private final AgentlessConfig config;
-  private final GossipNode node;
+  private final Cluster members;
+  private final Supplier<String> address;
   private final String datacenter;
   private final String cluster;
   private final boolean inLanPool;
@@ -56,15 +58,20 @@ public final class ConsulIntegration {
    */
   ConsulIntegration(
       AgentlessConfig config,
-      GossipNode node,
-      GossipConfig gossip,
-      String datacenter,
+      Settings.Resolved settings,
+      Cluster members,
+      Optional<GossipNode> node,
       Parts parts) {
     this.config = config;
-    this.node = node;
-    this.datacenter = datacenter;
-    this.cluster = gossip.label().orElse("");
-    this.inLanPool = gossip.consulLanPool().isPresent();
+    this.members = members;
+    this.address =
+        () ->
+            node.map(own -> own.address().getAddress().getHostAddress())
+                .or(settings::address)
+                .orElseThrow();
+    this.datacenter = settings.datacenter();
+    this.cluster = settings.gossip().flatMap(GossipConfig::label).orElse("");
+    this.inLanPool = settings.gossip().flatMap(GossipConfig::consulLanPool).isPresent();
     this.parts = parts;
 
     servers = parts.add(ConsulServers.of(config.servers()));
@@ -78,31 +85,34 @@ public final class ConsulIntegration {
             ? Optional.of(parts.add(ConsulCatalog.start(servers, config.reads())))
             : Optional.empty();
     shown =
+        node.map(own -> besideGossip(own, settings.gossip().orElseThrow()))
+            .orElseGet(catalog::orElseThrow);
+  }
+
+  private ServiceCatalog besideGossip(GossipNode node, GossipConfig gossip) {
+    ServiceCatalog both =
         switch (config.source()) {
           case GOSSIP -> node.catalog();
           case CONSUL ->
               parts.add(
                   MergedCatalog.startWithoutGossipServices(
-                      GossipCluster.of(node), catalog.orElseThrow(), cluster));
+                      members, catalog.orElseThrow(), cluster));
           case BOTH -> merge(catalog.orElseThrow(), gossip);
         };
     if (config.showsConsul() && gossip.wan().isCandidate()) {
-      node.wan().exportFrom(shown); // it waits until everything is loaded
+      node.wan().exportFrom(both); // it waits until everything is loaded
     }
+    return both;
   }
 
   private RegistrationConfig describeNode() {
+    String name = members.localName();
     RegistrationConfig.Builder own =
-        RegistrationConfig.builder(node.name(), address()).cluster(cluster);
-    String poolId = node.localMember().tags().get("id");
-    if (inLanPool && poolId != null) {
-      own.lanPoolNode(poolId);
+        RegistrationConfig.builder(name, address.get()).cluster(cluster);
+    if (inLanPool) {
+      members.member(name).map(self -> self.tags().get("id")).ifPresent(own::lanPoolNode);
     }
     return own.build();
-  }
-
-  private String address() {
-    return node.address().getAddress().getHostAddress();
   }
 
   private ServiceCatalog merge(ConsulCatalog consul, GossipConfig gossip) {
@@ -111,8 +121,7 @@ public final class ConsulIntegration {
             .dataDirectory()
             .<ServiceNameStore>map(data -> new StoredNames(data.resolve("consul-services")))
             .orElse(ServiceNameStore.NONE);
-    return parts.add(
-        MergedCatalog.start(GossipCluster.of(node), consul, config.shared(), cluster, names));
+    return parts.add(MergedCatalog.start(members, consul, config.shared(), cluster, names));
   }
 
   /** Starts all writes to Consul, unless they are turned off or the member has left already. */
@@ -123,12 +132,13 @@ public final class ConsulIntegration {
     AgentlessRegistration own = AgentlessRegistration.start(servers, ownNode);
     parts.<AutoCloseable>add(own::shutdown); // only leave() deregisters
     registration = Optional.of(own);
-    parts.add(node.catalog().watchAll(changed -> own.moveTo(address()))); // it lists the node
+    parts.add(
+        members.catalog().watchAll(changed -> own.moveTo(address.get()))); // it lists the node
     own.nodeRegistered().thenRun(() -> nodeRegistered.complete(null));
     mirror = Optional.of(parts.add(startMirror(own)));
     if (!inLanPool) { // in the LAN pool, the servers detect failures themselves
       ReaperConfig peers = ReaperConfig.builder(datacenter).peersOf(ownNode).build();
-      reaper = Optional.of(parts.add(DeadPeerReaper.start(servers, peers, GossipCluster.of(node))));
+      reaper = Optional.of(parts.add(DeadPeerReaper.start(servers, peers, members)));
     }
   }
 
@@ -140,8 +150,8 @@ public final class ConsulIntegration {
             .shared(config.mirror() ? config.shared() : SharedServices.NONE)
             .build();
     return catalog.isEmpty()
-        ? CatalogMirror.start(GossipCluster.of(node), own, carried)
-        : CatalogMirror.start(GossipCluster.of(node), own, catalog.get(), carried);
+        ? CatalogMirror.start(members, own, carried)
+        : CatalogMirror.start(members, own, catalog.get(), carried);
   }
 
   /** Takes this member's node out of Consul, once; blocks for at most 5 s. */
@@ -184,7 +194,7 @@ public final class ConsulIntegration {
   /** This member's node in Consul; absent if it neither registers nor is in Consul's LAN pool. */
   public Optional<RegistrationConfig> ownNode() {
     return config.register() || inLanPool
-        ? Optional.of(ownNode.toBuilder().address(address()).build())
+        ? Optional.of(ownNode.toBuilder().address(address.get()).build())
         : Optional.empty();
   }
 

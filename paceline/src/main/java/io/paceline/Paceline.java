@@ -2,106 +2,154 @@ package io.paceline;
 
 import static java.util.Objects.requireNonNull;
 
+import io.paceline.catalog.Bytes;
+import io.paceline.catalog.ListenException;
+import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.failover.LinkedCatalog;
+import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.concurrent.Futures;
 import io.paceline.concurrent.SharedThreads;
-import io.paceline.consul.CatalogMirror;
-import io.paceline.consul.status.ClusterMember;
+import io.paceline.consul.Cluster;
+import io.paceline.consul.config.ConsulToken;
+import io.paceline.consul.gossip.GossipCluster;
 import io.paceline.dns.DnsServer;
 import io.paceline.dns.MdnsBridge;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
-import io.paceline.gossip.wan.WanConfig;
+import io.paceline.gossip.wire.KeyringFile;
+import io.paceline.validation.Arguments;
+import io.paceline.wiring.LocalServices;
 import io.paceline.wiring.MemberServiceCatalog;
 import io.paceline.wiring.Parts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A member of a gossip cluster, with a DNS server, multicast DNS and Consul if they are configured.
- * All of them use one {@link #catalog}.
+ * Service discovery in this process: gossip, a DNS server, multicast DNS and Consul, as far as they
+ * are configured. All of them use one {@link #catalog} and one {@link #registry}.
  *
  * <pre>{@code
- * try (Paceline paceline =
- *     Paceline.builder()
- *         .gossip(GossipConfig.lan("web-1").seeds("127.0.0.1:7947").build())
- *         .dns(DnsConfig.builder().build())
- *         .start()) {
- *   paceline.registry().register(ServiceInstance.builder("web").port(8080).build()).join();
+ * try (Paceline paceline = Paceline.builder().join("seeds.example.net").keyFile(key).start()) {
+ *   paceline.register("orders", 8080);
+ *   URI billing = paceline.service("billing").await(Duration.ofSeconds(10)).uri("http");
  * }
  * }</pre>
  *
  * <p>It starts in two steps. {@link Builder#prepare} binds the ports and only reads. {@link #start}
  * then shows the member on the link, in Consul and to its peers. So a process that cannot start
- * leaves nothing behind. The parts are closed in the opposite order. Thread-safe.
+ * leaves nothing behind. The parts are closed in the opposite order, also when the JVM exits.
+ *
+ * <p>Thread-safe; a method blocks only if it says so. All threads are daemon threads, so they do
+ * not keep the JVM alive.
  */
 public final class Paceline implements AutoCloseable {
-  /** The datacenter of a member without the tag {@code dc}; it is Consul's default. */
+  /** The datacenter unless {@link Builder#datacenter} names another; it is Consul's default. */
   public static final String DEFAULT_DATACENTER = "dc1";
 
-  private static final String DATACENTER_TAG = "dc";
+  private static final Logger log = LoggerFactory.getLogger(Paceline.class);
 
   private final Parts parts = new Parts();
   private final String datacenter;
-  private final GossipNode node;
+  private final Optional<GossipNode> node;
+  private final Cluster cluster;
   private final Optional<ConsulIntegration> consul;
   private final ServiceCatalog catalog;
   private final Optional<DnsServer> dns;
   private final Optional<MdnsConfig> mdnsConfig;
+  private final Optional<Thread> shutdownHook;
+  private final Map<String, ServiceChooser> choosers = new ConcurrentHashMap<>();
 
   private volatile Optional<MdnsBridge> mdns = Optional.empty();
   private boolean startable = true; // guarded by this
 
-  private Paceline(Builder builder) throws IOException {
-    GossipConfig gossip = builder.completeGossip();
-    datacenter = datacenterOf(gossip);
-    mdnsConfig = builder.mdns;
-    node = GossipNode.bind(gossip);
+  private Paceline(Settings.Resolved settings, boolean closesAtExit) throws IOException {
+    datacenter = settings.datacenter();
+    mdnsConfig = settings.mdns();
+    shutdownHook =
+        closesAtExit ? Optional.of(new Thread(this::close, "paceline-exit")) : Optional.empty();
+    node = bindGossip(settings);
     try {
+      cluster = node.map(GossipCluster::of).orElseGet(() -> localServices(settings));
       // before the first answer: the link has not been asked yet
       mdnsConfig
           .map(MdnsConfig::browsedServices)
           .filter(services -> !services.isEmpty())
-          .ifPresent(services -> node.setIncompleteServices(services).join());
+          .ifPresent(services -> node().setIncompleteServices(services).join());
       consul =
-          builder.consul.map(own -> new ConsulIntegration(own, node, gossip, datacenter, parts));
-      catalog =
-          consul
-              .filter(side -> side.config().showsConsul())
-              .<ServiceCatalog>map(side -> parts.add(LinkedCatalog.of(side.shown(), node.wan())))
-              .orElseGet(() -> MemberServiceCatalog.of(node));
-      dns = builder.dns.isEmpty() ? Optional.empty() : Optional.of(startDns(builder.dns.get()));
+          settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
+      catalog = shownCatalog();
+      dns =
+          settings.dns().isEmpty() ? Optional.empty() : Optional.of(startDns(settings.dns().get()));
     } catch (IOException | RuntimeException e) {
       parts.close();
-      node.shutdown();
+      node.ifPresent(GossipNode::shutdown);
       throw e;
     }
   }
 
-  /** A builder without any part. It needs at least {@link Builder#gossip}. */
+  /** A builder with the defaults: a cluster of one on loopback, without DNS or Consul. */
   public static Builder builder() {
     return new Builder();
   }
 
-  private static String datacenterOf(GossipConfig gossip) {
-    String byDefault = gossip.consulLanPool().orElse(DEFAULT_DATACENTER);
-    return gossip.tags().getOrDefault(DATACENTER_TAG, byDefault);
+  private static Optional<GossipNode> bindGossip(Settings.Resolved settings) throws IOException {
+    if (settings.gossip().isEmpty()) {
+      return Optional.empty();
+    }
+    GossipConfig config = settings.gossip().get();
+    try {
+      return Optional.of(GossipNode.bind(config));
+    } catch (ListenException e) {
+      if (!settings.anyPort() || e.protocol() != ListenException.Protocol.GOSSIP) {
+        throw e;
+      }
+      log.info("port {} is in use; gossiping on a free port", config.bind().getPort());
+      InetSocketAddress anyPort = new InetSocketAddress(config.bind().getAddress(), 0);
+      return Optional.of(GossipNode.bind(config.toBuilder().bind(anyPort).build()));
+    }
+  }
+
+  private Cluster localServices(Settings.Resolved settings) {
+    String address = settings.address().orElseThrow();
+    NodeEntry self = NodeEntry.builder(settings.name(), address, datacenter).build();
+    return parts.add(new LocalServices(self, this::catalog));
+  }
+
+  private ServiceCatalog shownCatalog() {
+    Optional<ServiceCatalog> withConsul =
+        consul.filter(side -> side.config().showsConsul()).map(ConsulIntegration::shown);
+    if (withConsul.isEmpty()) {
+      return MemberServiceCatalog.of(node());
+    }
+    return node.isEmpty()
+        ? withConsul.get()
+        : parts.add(LinkedCatalog.of(withConsul.get(), node().wan()));
   }
 
   private DnsServer startDns(DnsConfig config) throws IOException {
-    DnsConfig own =
-        config.toBuilder()
-            .datacenter(datacenter)
-            .node(node.name())
-            .selection(
-                config.selection().toBuilder().roundTrips(node.catalog()::roundTrips).build())
-            .build();
-    return parts.add(DnsServer.start(own, catalog, registry()));
+    DnsConfig.Builder own = config.toBuilder().datacenter(datacenter).node(name());
+    node.ifPresent(
+        member ->
+            own.selection(
+                config.selection().toBuilder().roundTrips(member.catalog()::roundTrips).build()));
+    return parts.add(DnsServer.start(own.build(), catalog, registry()));
   }
 
   /**
@@ -112,16 +160,17 @@ public final class Paceline implements AutoCloseable {
    */
   public synchronized void start() {
     if (!startable) {
-      throw new IllegalStateException(node.name() + " is started or closed already");
+      throw new IllegalStateException(name() + " is started or closed already");
     }
     startable = false;
     try {
+      shutdownHook.ifPresent(Runtime.getRuntime()::addShutdownHook);
       mdns = mdnsConfig.map(this::startMdns);
       if (mdns.isEmpty()) {
-        MdnsBridge.deregisterImports(node.catalog()); // those of an earlier run
+        MdnsBridge.deregisterImports(registry()); // those of an earlier run
       }
       consul.ifPresent(ConsulIntegration::register);
-      node.startGossip();
+      node.ifPresent(GossipNode::startGossip);
     } catch (RuntimeException e) {
       shutdown();
       throw e;
@@ -131,7 +180,55 @@ public final class Paceline implements AutoCloseable {
   private MdnsBridge startMdns(MdnsConfig config) {
     return parts.add(
         MdnsBridge.start(
-            config, node.name(), node.catalog(), registry(), catalog, node::setIncompleteServices));
+            config, name(), node().catalog(), registry(), catalog, node()::setIncompleteServices));
+  }
+
+  /**
+   * Registers an instance at this process's address, with the service's name as its id. It blocks
+   * and fails as {@link #register(ServiceInstance, HealthCheck...)} does.
+   *
+   * @param port 1 to 65535
+   */
+  public void register(String service, int port) {
+    Arguments.require(port != 0, "port", port, "be the one that the server has bound");
+    register(ServiceInstance.builder(service).port(port).build());
+  }
+
+  /**
+   * Registers an instance, or replaces the one with its id. It blocks until the instance is stored
+   * and published locally, but waits for neither peers nor Consul. {@link #registry} has the same
+   * without blocking, and the other changes.
+   *
+   * @param checks run in this process
+   * @throws IllegalArgumentException if the instance breaks a limit of gossip or a rule of Consul
+   * @throws UncheckedIOException if the data directory could not be written
+   * @throws IllegalStateException if this is closed
+   */
+  public void register(ServiceInstance instance, HealthCheck... checks) {
+    try {
+      registry().register(instance, List.of(checks)).thenCompose(done -> catalog.caughtUp()).join();
+    } catch (CompletionException e) {
+      Throwable cause = Futures.unwrap(e);
+      if (cause instanceof IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+      throw cause instanceof RuntimeException failure ? failure : e;
+    }
+  }
+
+  /**
+   * The load balancer for a service: {@link ServiceChooser#await} waits for an instance, and {@link
+   * ServiceChooser#choose} does not. All callers share one chooser for each name, which is kept
+   * until this is closed. So do not pass names that a remote party chooses.
+   */
+  public ServiceChooser service(String name) {
+    return choosers.computeIfAbsent(name, service -> chooser(service).build());
+  }
+
+  /** A builder for a chooser like that of {@link #service}, to add a filter or a strategy. */
+  public ServiceChooser.Builder chooser(String service) {
+    return node.map(member -> member.catalog().chooser(service).catalog(catalog))
+        .orElseGet(() -> ServiceChooser.builder(catalog, service).caller(name()));
   }
 
   /**
@@ -144,7 +241,12 @@ public final class Paceline implements AutoCloseable {
 
   /** The local services and their checks. Gossip, DNS and Consul all follow it. */
   public ServiceRegistry registry() {
-    return node.catalog();
+    return cluster.registry();
+  }
+
+  /** The name of this member; see {@link Builder#name}. */
+  public String name() {
+    return cluster.localName();
   }
 
   /** The name of this member's datacenter. */
@@ -152,9 +254,14 @@ public final class Paceline implements AutoCloseable {
     return datacenter;
   }
 
-  /** Members, events, queries and keys. Like every part, it is closed with this object. */
+  /**
+   * Members, events, queries and keys. Like every part, it is closed with this object.
+   *
+   * @throws IllegalStateException if gossip is off: see {@link Builder#consul(String...)}
+   */
   public GossipNode node() {
-    return node;
+    return node.orElseThrow(
+        () -> new IllegalStateException("gossip is off, because only Consul is configured"));
   }
 
   /** The DNS server, if one is configured. */
@@ -180,9 +287,9 @@ public final class Paceline implements AutoCloseable {
    */
   public CompletableFuture<Void> leave() {
     return consul.isEmpty()
-        ? node.leave()
+        ? node().leave()
         : CompletableFuture.runAsync(consul.get()::leave, SharedThreads.EXECUTOR)
-            .thenCompose(out -> node.leave());
+            .thenCompose(out -> node.map(GossipNode::leave).orElse(Futures.DONE));
   }
 
   /**
@@ -193,7 +300,8 @@ public final class Paceline implements AutoCloseable {
   public void close() {
     consul.ifPresent(ConsulIntegration::leave);
     closeParts();
-    node.close();
+    node.ifPresent(GossipNode::close);
+    removeShutdownHook();
   }
 
   /**
@@ -202,7 +310,8 @@ public final class Paceline implements AutoCloseable {
    */
   public void shutdown() {
     closeParts();
-    node.shutdown();
+    node.ifPresent(GossipNode::shutdown);
+    removeShutdownHook();
   }
 
   private void closeParts() {
@@ -213,91 +322,212 @@ public final class Paceline implements AutoCloseable {
     parts.close();
   }
 
-  /** Collects the configurations of the parts. Not thread-safe. */
+  /** It comes last, so that a signal during the close still waits for the leave. */
+  private void removeShutdownHook() {
+    try {
+      shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
+    } catch (IllegalStateException exiting) {
+      // The JVM has taken its hooks already.
+    }
+  }
+
+  /**
+   * Configures a {@link Paceline}. Every setting has a default. Not thread-safe.
+   *
+   * <p>The common settings are one call each, and a later call replaces an earlier one. They are
+   * written as the agent's options of the same name. All other settings are in the builders of the
+   * parts, which {@link #gossip}, {@link #dns(UnaryOperator)} and {@link #consul(UnaryOperator)}
+   * pass to a function:
+   *
+   * <pre>{@code
+   * Paceline.builder().join("seeds").keyFile(key).gossip(gossip -> gossip.tag("role", "web"))
+   * }</pre>
+   *
+   * <p>These functions run on the thread that starts, in their order and after the common settings.
+   * Files are read and values are checked at the start too.
+   */
   public static final class Builder {
-    private @Nullable GossipConfig gossip;
-    private Optional<DnsConfig> dns = Optional.empty();
-    private Optional<MdnsConfig> mdns = Optional.empty();
-    private Optional<AgentlessConfig> consul = Optional.empty();
+    private final Settings settings = new Settings();
 
     private Builder() {}
 
     /**
-     * The member; required. Its name, its label, its data directory and the datacenter in its tag
-     * {@code dc} hold for all parts.
+     * The member's name, unique in the cluster and in Consul. Default: the host's name with a
+     * suffix, which is random, or derived from the path of the data directory if there is one.
      */
-    public Builder gossip(GossipConfig value) {
-      gossip = requireNonNull(value, "gossip");
+    public Builder name(String value) {
+      settings.name = requireNonNull(value, "name");
       return this;
     }
 
-    /** Adds a DNS server. Its node, datacenter and round-trip times are those of the member. */
-    public Builder dns(DnsConfig value) {
-      dns = Optional.of(value);
-      return this;
-    }
-
-    /** Adds multicast DNS. */
-    public Builder mdns(MdnsConfig value) {
-      mdns = Optional.of(value);
-      return this;
-    }
-
-    /** Adds Consul's servers. If they are unreachable, that only delays the work with them. */
-    public Builder consul(AgentlessConfig value) {
-      consul = Optional.of(value);
+    /** The datacenter, one DNS label. With Consul, it is that of the servers. Default: dc1. */
+    public Builder datacenter(String value) {
+      settings.datacenter = requireNonNull(value, "datacenter");
       return this;
     }
 
     /**
-     * Checks that the configurations fit together, without binding a port.
+     * The members to join through, written as for the agent's {@code --join}: {@code HOST} or
+     * {@code HOST:PORT}. They are tried in the background for as long as the member runs, and may
+     * include this member. Default: none; other members may join this one.
+     */
+    public Builder join(String... seeds) {
+      settings.seeds = List.of(seeds);
+      return this;
+    }
+
+    /**
+     * The cluster's key, in a file from {@code paceline keygen} that other users cannot read.
+     * Default: none, which confines gossip to this host.
+     */
+    public Builder keyFile(Path file) {
+      settings.keyFile(requireNonNull(file, "file"));
+      return this;
+    }
+
+    /**
+     * Like {@link #keyFile}, with the file's content: 16, 24 or 32 bytes in base64, or a JSON array
+     * of such keys with the primary first.
+     *
+     * @throws IllegalArgumentException if the text is neither; the message does not quote it
+     */
+    public Builder key(String text) {
+      List<Bytes> keys = KeyringFile.parse(text).keys();
+      settings.keys = () -> keys;
+      return this;
+    }
+
+    /**
+     * The gossip address, UDP and TCP: {@code ADDRESS[:PORT]}, or {@code :PORT} for all addresses.
+     * An interface or a CIDR block may stand for the address; port 0 selects a free port.
+     *
+     * <p>Default: all addresses with {@link #keyFile} or {@link #key}, and otherwise 127.0.0.1. The
+     * port is then 7946, or a free one if that is in use and {@link #advertise} is not set.
+     */
+    public Builder bind(String address) {
+      settings.bind = requireNonNull(address, "address");
+      return this;
+    }
+
+    /**
+     * The address that peers and callers connect to, written as for {@link #bind}. Default: the
+     * bound address, or a private address of this host if all are bound. Without gossip, the
+     * default is the address from which this host reaches Consul.
+     */
+    public Builder advertise(String address) {
+      settings.advertise = requireNonNull(address, "address");
+      return this;
+    }
+
+    /**
+     * Where registrations, known peers and rotated keys survive a restart. It is created if
+     * necessary, and needs gossip. Default: nothing is stored.
+     */
+    public Builder dataDirectory(Path directory) {
+      settings.dataDirectory = requireNonNull(directory, "directory");
+      return this;
+    }
+
+    /** Changes further settings of gossip. Its name, label and datacenter hold for all parts. */
+    public Builder gossip(UnaryOperator<GossipConfig.Builder> change) {
+      settings.gossip.add(requireNonNull(change, "change"));
+      return this;
+    }
+
+    /** Adds a DNS server at this port of 127.0.0.1, UDP and TCP; 0 selects a free port. */
+    public Builder dns(int port) {
+      return dns("127.0.0.1:" + Arguments.uint16("DNS port", port));
+    }
+
+    /** Adds a DNS server at an address, written as for {@link #bind}. The default port is 8600. */
+    public Builder dns(String address) {
+      settings.dnsBind = requireNonNull(address, "address");
+      return this;
+    }
+
+    /**
+     * Changes further settings of the DNS server, and adds one at 127.0.0.1:8600 if there is none.
+     * Its node, datacenter and round-trip times are always those of the member.
+     */
+    public Builder dns(UnaryOperator<DnsConfig.Builder> change) {
+      settings.dns.add(requireNonNull(change, "change"));
+      return this;
+    }
+
+    /** Adds multicast DNS, which needs gossip. */
+    public Builder mdns(MdnsConfig config) {
+      settings.mdns = requireNonNull(config, "config");
+      return this;
+    }
+
+    /**
+     * Adds Consul's servers, {@code [https://]HOST[:PORT]} each. The local services are registered
+     * there, and the catalog has Consul's services, from stale reads. Unreachable servers only
+     * delay that.
+     *
+     * <p>Gossip then runs only if {@link #join}, {@link #keyFile}, {@link #key}, {@link #bind} or
+     * {@link #gossip} is called too. Without it, no gossip port is opened, and it takes a minute or
+     * two instead of seconds until a crashed process is critical in Consul.
+     */
+    public Builder consul(String... servers) {
+      settings.consulServers = List.of(servers);
+      return this;
+    }
+
+    /** The ACL token for Consul's servers. Default: none. */
+    public Builder consulToken(ConsulToken token) {
+      settings.consulToken = requireNonNull(token, "token");
+      return this;
+    }
+
+    /** Changes how Consul is used, and adds the server 127.0.0.1:8500 if there is none. */
+    public Builder consul(UnaryOperator<AgentlessConfig.Builder> change) {
+      settings.consul.add(requireNonNull(change, "change"));
+      return this;
+    }
+
+    /**
+     * Whether the JVM calls {@link Paceline#close} when it exits, for instance after SIGTERM. The
+     * hook is removed by the close. Turn it off if a framework closes its components in order:
+     * hooks run concurrently, and a closed {@code Paceline} rejects lookups. Default: true.
+     */
+    public Builder shutdownHook(boolean value) {
+      settings.shutdownHook = value;
+      return this;
+    }
+
+    /**
+     * Checks the settings and reads their files, without binding a port. It may block to resolve
+     * names.
      *
      * @throws IllegalArgumentException naming the invalid value and the rule
-     * @throws IllegalStateException if {@link #gossip} is missing
+     * @throws IOException if the key file is unusable, or this host lacks a configured address
      */
-    public void validate() {
-      GossipConfig unused = completeGossip();
+    public void validate() throws IOException {
+      Settings.Resolved unused = settings.resolve();
     }
 
     /**
      * Binds the ports, but shows nothing to peers or Consul until {@link Paceline#start}. In
-     * between, a process can start other servers that may fail. It fails as {@link #start} does.
+     * between, a process can start other servers that may fail. It blocks and fails as {@link
+     * #start} does.
      */
     public Paceline prepare() throws IOException {
-      return new Paceline(this);
+      return new Paceline(settings.resolve(), settings.shutdownHook);
     }
 
     /**
-     * Binds the ports and starts. It joins the seeds and reaches Consul in the background. After a
-     * failure, no port is bound and no thread runs.
+     * Starts, and blocks until the ports are bound. It joins the seeds and reaches Consul in the
+     * background. After a failure, no port is bound and no thread runs.
      *
      * @throws java.net.BindException naming the address that could not be bound
-     * @throws IOException if the data directory or a TLS file cannot be used
+     * @throws IOException if the key file, the data directory or a TLS file cannot be used
      * @throws IllegalArgumentException naming the invalid value and the rule
-     * @throws IllegalStateException if {@link #gossip} is missing
      */
     public Paceline start() throws IOException {
       Paceline paceline = prepare();
       paceline.start();
       return paceline;
-    }
-
-    /** Adds what peers and gateways must know of the other parts. */
-    private GossipConfig completeGossip() {
-      if (gossip == null) {
-        throw new IllegalStateException("gossip must be configured");
-      }
-      String datacenter = datacenterOf(gossip);
-      GossipConfig.Builder complete = gossip.toBuilder().tag(DATACENTER_TAG, datacenter);
-      if (consul.filter(AgentlessConfig::register).isPresent()) {
-        complete.tag(ClusterMember.ACCESS_TAG, datacenter);
-        complete.serviceValidator(gossip.serviceValidator().andThen(CatalogMirror::requireValid));
-      }
-      WanConfig wan = gossip.wan();
-      if (wan.isCandidate() && consul.filter(AgentlessConfig::showsConsul).isPresent()) {
-        complete.wan(wan.toBuilder().externalSource(true).build());
-      }
-      return complete.build();
     }
   }
 }

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.status.ClusterMember;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.dns.config.MdnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.cluster.MemberStatus;
@@ -36,8 +34,7 @@ import org.xbill.DNS.Type;
 /** Real sockets on 127.0.0.1. */
 class PacelineTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final AgentlessConfig UNREACHABLE_CONSUL =
-      AgentlessConfig.builder(ConsulConfig.of("127.0.0.1:1")).build();
+  private static final String UNREACHABLE_CONSUL = "127.0.0.1:1";
 
   @Test
   void dns_answers_with_the_service_of_a_peer_until_that_closes() throws Exception {
@@ -140,7 +137,7 @@ class PacelineTest {
   void failed_start_releases_the_ports_and_is_not_seen_by_peers() throws Exception {
     try (Paceline a = member(gossip("a")).start()) {
       GossipConfig.Builder b = gossip("b").bind("127.0.0.1", Ports.free()).seeds(address(a));
-      DnsConfig taken = DnsConfig.builder().bind(a.dns().orElseThrow().address()).build();
+      int taken = a.dns().orElseThrow().address().getPort();
       assertThatThrownBy(member(b).consul(UNREACHABLE_CONSUL).dns(taken)::start)
           .isInstanceOf(BindException.class);
       assertThat(a.node().member("b")).isEmpty();
@@ -159,17 +156,11 @@ class PacelineTest {
   }
 
   @Test
-  void gossip_is_required() {
-    assertThatIllegalStateException().isThrownBy(Paceline.builder()::validate);
-  }
-
-  @Test
   @Interop
   void services_pass_between_dns_and_consul_until_it_is_closed() throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev()) {
       consul.put("/v1/agent/service/register", "{\"Name\":\"legacy\",\"Port\":70}");
-      AgentlessConfig servers = AgentlessConfig.builder(ConsulConfig.of(consul.http())).build();
-      try (Paceline a = member(gossip("a")).consul(servers).start()) {
+      try (Paceline a = member(gossip("a")).consul(consul.http()).start()) {
         a.registry().register(ServiceInstance.builder("web").port(8080).build()).join();
         eventually(() -> consul.get("/v1/health/service/web?passing").contains("paceline-a"));
         eventually(() -> srv(a, "legacy").toString().contains(":70"));
@@ -184,8 +175,7 @@ class PacelineTest {
   }
 
   private static Paceline.Builder member(GossipConfig.Builder gossip) {
-    DnsConfig dns = DnsConfig.builder().bind("127.0.0.1", 0).build();
-    return Paceline.builder().gossip(gossip.build()).dns(dns);
+    return Paceline.builder().gossip(defaults -> gossip).dns(0);
   }
 
   private static String address(Paceline member) {

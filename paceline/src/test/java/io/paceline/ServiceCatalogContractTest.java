@@ -210,7 +210,7 @@ final class ServiceCatalogContractTest {
   final class OfPacelineWithoutConsul extends WithGossip {
     @Override
     ServiceCatalog start() throws IOException {
-      Paceline paceline = parts.add(Paceline.builder().gossip(gossip()).start());
+      Paceline paceline = parts.add(Paceline.builder().bind("127.0.0.1:0").start());
       node = paceline.node();
       return paceline.catalog();
     }
@@ -232,12 +232,22 @@ final class ServiceCatalogContractTest {
   final class OfPacelineWithBoth extends WithConsul {
     @Override
     ServiceCatalog start() throws IOException {
-      AgentlessConfig agentless =
-          AgentlessConfig.builder(ConsulConfig.of(consul().http()))
-              .reads(SHORT_IDLE)
-              .register(false)
-              .build();
-      return parts.add(Paceline.builder().gossip(gossip()).consul(agentless).start()).catalog();
+      return parts.add(withConsul().bind("127.0.0.1:0").start()).catalog();
     }
+  }
+
+  @Nested
+  @Interop
+  final class OfPacelineWithoutGossip extends WithConsul {
+    @Override
+    ServiceCatalog start() throws IOException {
+      return parts.add(withConsul().start()).catalog();
+    }
+  }
+
+  private static Paceline.Builder withConsul() throws IOException {
+    return Paceline.builder()
+        .consul(consul().http())
+        .consul(use -> use.reads(SHORT_IDLE).register(false));
   }
 }

@@ -1,6 +1,8 @@
 package io.paceline.catalog;
 
 import com.google.auto.value.AutoValue;
+import java.net.InetSocketAddress;
+import java.net.URI;
 
 /** An instance together with its node, as a catalog shows it (Consul's service entry). */
 @AutoValue
@@ -45,5 +47,23 @@ public abstract class ServiceEntry {
   /** Where to reach it: the instance's own address, else its node's. */
   public String address() {
     return instance().address().orElse(node().address());
+  }
+
+  /**
+   * The address and the port, for a socket. If the address is a host name, this blocks to resolve
+   * it, and the result is unresolved if that fails.
+   */
+  public InetSocketAddress socketAddress() {
+    return new InetSocketAddress(address(), instance().port());
+  }
+
+  /**
+   * The instance's root, such as {@code http://10.0.0.5:8080/} or {@code http://[fd00::5]:8080/}.
+   * Add a path with {@link URI#resolve(String)}.
+   *
+   * @throws IllegalArgumentException if the scheme or the address cannot be part of a URI
+   */
+  public URI uri(String scheme) {
+    return URI.create(scheme + "://" + HostAndPort.of(address(), instance().port()) + "/");
   }
 }

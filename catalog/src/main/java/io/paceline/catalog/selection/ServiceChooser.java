@@ -12,6 +12,7 @@ import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.Subscription;
 import io.paceline.catalog.failover.LastKnownGood;
 import io.paceline.catalog.selection.InstanceLoad.Identity;
 import java.time.Duration;
@@ -21,7 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -193,6 +196,37 @@ public final class ServiceChooser {
     return retryBudget.rejected();
   }
 
+  /**
+   * Like {@link #choose()}, but blocks until an instance is eligible.
+   *
+   * @throws TimeoutException if none is eligible in time; the message tells whether the service has
+   *     none, or why the catalog does not know
+   * @throws IllegalStateException if the catalog is closed
+   */
+  public ServiceEntry await(Duration timeout) throws InterruptedException, TimeoutException {
+    Optional<Chosen> chosen = choose();
+    if (chosen.isPresent()) {
+      return chosen.get().entry();
+    }
+    long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
+    Semaphore changes = new Semaphore(0);
+    Subscription watch = catalog.watch(service, event -> changes.release());
+    try (watch) {
+      while (chosen.isEmpty()) {
+        long nanos = deadline - System.nanoTime();
+        if (nanos <= 0) {
+          throw new TimeoutException(
+              noInstance().getMessage() + " (waited " + timeout.toMillis() + " ms)");
+        }
+        // The end of a drain and the close of the catalog come without an event.
+        changes.tryAcquire(
+            Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(100)), TimeUnit.NANOSECONDS);
+        chosen = choose();
+      }
+      return chosen.get().entry();
+    }
+  }
+
   /** The currently eligible instances that are not ejected, their shares and their freshness. */
   public Selection selection() {
     return state().selection;
@@ -360,8 +394,8 @@ public final class ServiceChooser {
 
   /** Builds a chooser. Every setting has a default. Not thread-safe. */
   public static final class Builder {
-    private final ServiceCatalog catalog;
     private final String service;
+    private ServiceCatalog catalog;
     private Strategy strategy = Strategy.leastLoaded();
     private SelectionPolicy policy = SelectionPolicy.DEFAULT;
     private Predicate<? super ServiceEntry> filter = entry -> true;
@@ -399,6 +433,12 @@ public final class ServiceChooser {
           .zone(zone)
           .roundTrips(estimates)
           .build();
+    }
+
+    /** Replaces the catalog that the instances come from. */
+    public Builder catalog(ServiceCatalog value) {
+      catalog = requireNonNull(value, "catalog");
+      return this;
     }
 
     /** The strategy; least loaded by default. Use a separate object for each chooser. */

@@ -2,6 +2,10 @@ package io.paceline.consul.config;
 
 import com.google.auto.value.AutoValue;
 import io.paceline.validation.Arguments;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +63,26 @@ public abstract class ConsulConfig {
 
   /** See {@link Builder#bodyBytesMax}. */
   public abstract int bodyBytesMax();
+
+  /**
+   * The IP address from which this host reaches the servers. It may block to resolve their names,
+   * and sends nothing to them.
+   *
+   * @throws IOException if there is no route to any of them
+   */
+  public final String sourceAddress() throws IOException {
+    IOException failure =
+        new IOException("could not find this host's address: no route to any of " + servers());
+    for (ConsulAddress server : servers()) {
+      try (DatagramSocket socket = new DatagramSocket()) {
+        socket.connect(new InetSocketAddress(server.host(), server.port())); // selects the route
+        return socket.getLocalAddress().getHostAddress();
+      } catch (IOException | UncheckedIOException e) {
+        failure.addSuppressed(e);
+      }
+    }
+    throw failure;
+  }
 
   /** Collects the settings. Not thread-safe. */
   @AutoValue.Builder

@@ -13,6 +13,8 @@ import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -134,6 +136,20 @@ public final class LocalAddress {
         host.indexOf('/') >= 0
             || (host.matches("\\w[\\w.-]*") && NetworkInterface.getByName(host) != null);
     return written ? Optional.of(host) : Optional.empty();
+  }
+
+  /** This host's name; absent if it cannot be found. Except on Linux, it may block for DNS. */
+  public static Optional<String> hostName() {
+    Path linux = Path.of("/proc/sys/kernel/hostname"); // the JDK's method needs it to resolve
+    try {
+      return Optional.of(
+          Files.isReadable(linux)
+              ? Files.readAllLines(linux).get(0)
+              : InetAddress.getLocalHost().getHostName());
+    } catch (IOException e) {
+      LOG.debug("the name of this host cannot be found", e);
+      return Optional.empty();
+    }
   }
 
   /** All addresses of all interfaces that are up, in the order of the interfaces. */

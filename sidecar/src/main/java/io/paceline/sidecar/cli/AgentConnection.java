@@ -1,9 +1,9 @@
 package io.paceline.sidecar.cli;
 
 import io.paceline.consul.config.ConsulAddress;
+import io.paceline.secrets.KeyFileException;
+import io.paceline.secrets.SecretFile;
 import io.paceline.sidecar.options.HttpOptions;
-import io.paceline.sidecar.secrets.KeyFileException;
-import io.paceline.sidecar.secrets.SecretFile;
 import io.paceline.tls.PemTls;
 import io.paceline.validation.DisplayText;
 import java.io.IOException;

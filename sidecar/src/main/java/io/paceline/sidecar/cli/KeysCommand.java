@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.KeyFingerprint;
-import io.paceline.sidecar.secrets.KeyFile;
+import io.paceline.secrets.KeyFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.paceline.sidecar.cli;
 
 import io.paceline.catalog.ListenException;
 import io.paceline.gossip.host.DataDirectoryException;
+import io.paceline.secrets.KeyFileException;
 import io.paceline.sidecar.agent.AgentVersion;
 import io.paceline.sidecar.options.UnsafeBindException;
-import io.paceline.sidecar.secrets.KeyFileException;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.List;

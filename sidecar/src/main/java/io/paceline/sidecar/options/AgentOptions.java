@@ -2,10 +2,11 @@ package io.paceline.sidecar.options;
 
 import io.paceline.AgentlessConfig;
 import io.paceline.Paceline;
+import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.http.server.HttpSecurity;
+import io.paceline.secrets.KeyFileException;
 import io.paceline.sidecar.secrets.FollowedSecrets;
-import io.paceline.sidecar.secrets.KeyFileException;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.net.BindException;
@@ -124,10 +125,15 @@ public final class AgentOptions {
   /** Gossip, DNS and Consul, ready to be started. */
   public Paceline.Builder paceline() throws IOException {
     Optional<AgentlessConfig> agentless = agentless();
-    Paceline.Builder paceline = Paceline.builder().dns(dns.config(agentless));
+    DnsConfig server = dns.config(agentless);
+    Paceline.Builder paceline = Paceline.builder().dns(defaults -> server.toBuilder());
     dns.mdns.config().ifPresent(paceline::mdns);
-    agentless.ifPresent(paceline::consul);
-    return paceline.gossip(gossip());
+    agentless.ifPresent(config -> paceline.consul(defaults -> config.toBuilder()));
+    GossipConfig member = gossip();
+    return paceline
+        .name(member.name())
+        .gossip(defaults -> member.toBuilder())
+        .shutdownHook(false); // whether a signal makes the agent leave is an option
   }
 
   Optional<AgentlessConfig> agentless() {

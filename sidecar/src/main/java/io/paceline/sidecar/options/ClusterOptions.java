@@ -12,10 +12,7 @@ import io.paceline.gossip.host.LocalAddress;
 import io.paceline.sidecar.options.OptionValues.Pair;
 import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -89,20 +86,14 @@ public final class ClusterOptions {
       description = "whether SIGTERM leaves the cluster (default: the same as SIGINT)")
   private @Nullable Boolean leaveOnTerminate;
 
-  /** The JDK returns the host's name only if it resolves, so Linux is asked directly. */
   public String node() {
-    if (node != null) {
-      return node;
-    }
-    Path linux = Path.of("/proc/sys/kernel/hostname");
-    try {
-      return Files.isReadable(linux)
-          ? Files.readAllLines(linux).get(0)
-          : InetAddress.getLocalHost().getHostName();
-    } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "could not resolve this host's name; name the agent with --node", e);
-    }
+    return node != null
+        ? node
+        : LocalAddress.hostName()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "could not resolve this host's name; name the agent with --node"));
   }
 
   public boolean hasSeeds() {

@@ -2,7 +2,7 @@ package io.paceline.sidecar.options;
 
 import static io.paceline.sidecar.options.OptionValues.localAddress;
 
-import io.paceline.sidecar.secrets.KeyFileException;
+import io.paceline.secrets.KeyFileException;
 import io.paceline.sidecar.secrets.TlsFiles;
 import io.paceline.tls.PemTls;
 import java.io.IOException;

@@ -5,8 +5,8 @@ import static io.paceline.sidecar.options.OptionValues.localAddress;
 import static io.paceline.sidecar.options.OptionValues.naming;
 
 import io.paceline.gossip.wan.WanConfig;
+import io.paceline.secrets.KeyFileException;
 import io.paceline.sidecar.options.OptionValues.Time;
-import io.paceline.sidecar.secrets.KeyFileException;
 import io.paceline.sidecar.secrets.TlsFiles;
 import io.paceline.tls.PemTls;
 import java.io.IOException;

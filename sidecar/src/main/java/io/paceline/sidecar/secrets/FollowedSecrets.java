@@ -1,6 +1,7 @@
 package io.paceline.sidecar.secrets;
 
 import io.paceline.files.FollowedFile;
+import io.paceline.secrets.KeyFileException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

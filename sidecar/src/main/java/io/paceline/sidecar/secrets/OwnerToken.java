@@ -6,6 +6,7 @@ import io.paceline.files.AtomicFile;
 import io.paceline.http.access.Identity;
 import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
+import io.paceline.secrets.SecretFile;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;

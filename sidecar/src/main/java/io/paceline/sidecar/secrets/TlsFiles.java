@@ -1,5 +1,7 @@
 package io.paceline.sidecar.secrets;
 
+import io.paceline.secrets.KeyFileException;
+import io.paceline.secrets.SecretFile;
 import io.paceline.tls.PemTls;
 import java.io.IOException;
 import java.nio.file.Files;

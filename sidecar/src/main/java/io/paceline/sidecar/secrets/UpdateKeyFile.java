@@ -1,6 +1,8 @@
 package io.paceline.sidecar.secrets;
 
 import io.paceline.dns.config.UpdateKey;
+import io.paceline.secrets.KeyFileException;
+import io.paceline.secrets.SecretFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -6,7 +6,7 @@ import io.paceline.catalog.Bytes;
 import io.paceline.http.access.Identity;
 import io.paceline.http.access.Rights;
 import io.paceline.http.server.HttpTokens;
-import io.paceline.sidecar.secrets.KeyFile;
+import io.paceline.secrets.KeyFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.paceline.dns.config.UpdateConfig;
 import io.paceline.dns.config.UpdateKey;
+import io.paceline.secrets.KeyFileException;
 import io.paceline.sidecar.cli.Agents;
-import io.paceline.sidecar.secrets.KeyFileException;
 import io.paceline.testing.Interop;
 import io.paceline.testing.RealProgram;
 import java.io.IOException;

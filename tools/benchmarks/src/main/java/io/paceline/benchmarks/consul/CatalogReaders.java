@@ -1,11 +1,8 @@
 package io.paceline.benchmarks.consul;
 
-import io.paceline.AgentlessConfig;
 import io.paceline.Paceline;
 import io.paceline.catalog.CatalogEvent;
 import io.paceline.catalog.ServiceCatalog;
-import io.paceline.consul.config.ConsulConfig;
-import io.paceline.gossip.GossipConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -58,10 +55,14 @@ public final class CatalogReaders {
   }
 
   private ServiceCatalog member(String name, String server) throws IOException {
-    GossipConfig gossip =
-        GossipConfig.lan(name).bind("127.0.0.1", 0).seeds(seeds.toArray(String[]::new)).build();
-    AgentlessConfig consul = AgentlessConfig.builder(ConsulConfig.of(server)).build();
-    Paceline member = Paceline.builder().gossip(gossip).consul(consul).start();
+    Paceline member =
+        Paceline.builder()
+            .name(name)
+            .bind("127.0.0.1:0")
+            .join(seeds.toArray(String[]::new))
+            .consul(server)
+            .shutdownHook(false)
+            .start();
     if (seeds.isEmpty()) {
       seeds.add("127.0.0.1:" + member.node().address().getPort());
     }

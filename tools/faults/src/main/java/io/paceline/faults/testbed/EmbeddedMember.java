@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpServer;
-import io.paceline.AgentlessConfig;
 import io.paceline.Paceline;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
@@ -15,14 +14,10 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.ServiceRegistry;
 import io.paceline.consul.config.ConsulCatalogConfig;
-import io.paceline.consul.config.ConsulConfig;
 import io.paceline.consul.config.ConsulToken;
 import io.paceline.consul.config.SharedServices;
-import io.paceline.dns.config.DnsConfig;
 import io.paceline.faults.history.Reply;
 import io.paceline.faults.history.Reply.Endpoint;
-import io.paceline.gossip.GossipConfig;
-import io.paceline.gossip.host.LocalAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,27 +58,25 @@ public final class EmbeddedMember {
   }
 
   private static Paceline.Builder configure(Settings settings) throws IOException {
-    GossipConfig gossip =
-        GossipConfig.lan(settings.name())
-            .bind(LocalAddress.parse(settings.name(), GossipConfig.DEFAULT_PORT))
-            .network(settings.name())
-            .tag("dc", settings.datacenter())
-            .keyring(Files.readString(Path.of(settings.keyFile())))
-            .seeds(settings.seeds())
+    Paceline.Builder builder =
+        Paceline.builder()
+            .name(settings.name())
+            .bind(settings.name()) // its interface
+            .datacenter(settings.datacenter())
+            .key(Files.readString(Path.of(settings.keyFile())))
+            .join(settings.seeds().toArray(String[]::new))
             .dataDirectory(Path.of(Machine.DATA))
-            .build();
-    Paceline.Builder builder = Paceline.builder().gossip(gossip).dns(DnsConfig.builder().build());
+            .dns(8600);
     if (!settings.consulServers().isEmpty()) {
-      ConsulConfig servers =
-          ConsulConfig.builder(settings.consulServers().toArray(String[]::new))
-              .token(ConsulToken.of(ConsulCluster.MEMBER_TOKEN))
-              .build();
       ConsulCatalogConfig reads =
           ConsulCatalogConfig.builder()
               .maxStale(Duration.ofSeconds(ConsulCluster.MAX_STALE_SECONDS))
               .build();
       SharedServices shared = SharedServices.of(List.of(ConsulCluster.SHARED_SERVICE));
-      builder.consul(AgentlessConfig.builder(servers).reads(reads).shared(shared).build());
+      builder
+          .consul(settings.consulServers().toArray(String[]::new))
+          .consulToken(ConsulToken.of(ConsulCluster.MEMBER_TOKEN))
+          .consul(consul -> consul.reads(reads).shared(shared));
     }
     return builder;
   }
@@ -96,7 +89,6 @@ public final class EmbeddedMember {
     route("/heartbeat", String.class, id -> registry.report(id, "ttl", CheckResult.PASSING).join());
     route("/deregister", String.class, id -> registry.deregister(id).join());
     route("/heap", String.class, none -> heapKib());
-    Runtime.getRuntime().addShutdownHook(new Thread(paceline::close));
     server.setExecutor(Executors.newFixedThreadPool(3));
     server.start();
   }

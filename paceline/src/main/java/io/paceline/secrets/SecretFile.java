@@ -1,4 +1,4 @@
-package io.paceline.sidecar.secrets;
+package io.paceline.secrets;
 
 import io.paceline.files.FileProblem;
 import java.io.IOException;
@@ -58,7 +58,7 @@ public final class SecretFile {
     }
   }
 
-  static KeyFileException unusable(String what, Path file, String reason) {
+  public static KeyFileException unusable(String what, Path file, String reason) {
     return new KeyFileException("could not use " + what + " " + file + ": " + reason);
   }
 

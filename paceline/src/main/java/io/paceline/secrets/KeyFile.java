@@ -1,4 +1,4 @@
-package io.paceline.sidecar.secrets;
+package io.paceline.secrets;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.wire.KeyringFile;

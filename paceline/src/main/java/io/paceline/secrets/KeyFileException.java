@@ -1,4 +1,4 @@
-package io.paceline.sidecar.secrets;
+package io.paceline.secrets;
 
 import java.io.IOException;
 

@@ -1,4 +1,4 @@
-package io.paceline.sidecar.secrets;
+package io.paceline.secrets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
