@@ -41,7 +41,9 @@
     <module>adapters/paceline-bom</module>
     <module>adapters/consul-api</module>
     <module>adapters/grpc-resolver</module>
+    <module>adapters/jdk-http-client</module>
     <module>adapters/jdk-resolver</module>
+    <module>adapters/okhttp-interceptor</module>
     <module>adapters/spring-cloud-discovery</module>
     <module>adapters/spring-cloud-discovery/boot-4</module>
     <module>adapters/spring-cloud-consul</module>

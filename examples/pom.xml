@@ -48,7 +48,15 @@
     </dependency>
     <dependency>
       <groupId>io.paceline</groupId>
+      <artifactId>jdk-http-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
       <artifactId>jdk-resolver</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.paceline</groupId>
+      <artifactId>okhttp-interceptor</artifactId>
     </dependency>
     <dependency>
       <groupId>dnsjava</groupId>

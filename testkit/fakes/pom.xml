@@ -27,11 +27,30 @@
       <groupId>io.paceline</groupId>
       <artifactId>catalog</artifactId>
     </dependency>
-
     <dependency>
       <groupId>io.paceline</groupId>
       <artifactId>testkit</artifactId>
-      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <!-- A module whose tests use HttpCallerContract declares it. -->
+      <optional>true</optional>
     </dependency>
   </dependencies>
 </project>

@@ -2,18 +2,29 @@ package io.paceline.examples;
 
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import io.paceline.httpclient.DiscoveryHttpClient;
+import io.paceline.okhttp.DiscoveryInterceptor;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.Response;
 
 /**
- * Starts two web server processes and a client that calls them by service name. After one server is
- * killed, the other handles the next call, long before failure detection removes the dead server
- * from the catalog.
+ * Starts two web server processes and calls them by service name, with the JDK's client and with
+ * OkHttp. After one server is killed, the other answers every call. The program has no retries.
  */
 public final class HttpFailoverExample {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final int CALLS = 30;
 
   private HttpFailoverExample() {}
 
@@ -25,66 +36,75 @@ public final class HttpFailoverExample {
       String seed = "127.0.0.1:" + node.address().getPort();
       try (HttpServerProcess first = HttpServerProcess.start("orders-1", seed);
           HttpServerProcess second = HttpServerProcess.start("orders-2", seed)) {
-        run(node, first);
+        awaitBoth(node);
+        Callable<String> jdk = jdkCall(node);
+        Callable<String> okHttp = okHttpCall(node);
+        report("JDK", jdk);
+        report("OkHttp", okHttp);
+
+        first.kill();
+        System.out.println("orders-1 was killed (SIGKILL)");
+        report("JDK", jdk);
+        report("OkHttp", okHttp);
       }
     }
   }
 
-  private static void run(GossipNode node, HttpServerProcess first) throws Exception {
-    FailoverClient client = new FailoverClient(node, "orders");
-    awaitBoth(node, client);
-    System.out.println("calls are answered by orders-1 and orders-2");
+  private static Callable<String> jdkCall(GossipNode node) {
+    // region jdk
+    HttpClient http =
+        DiscoveryHttpClient.wrap(
+            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build(), node.catalog());
 
-    first.kill();
-    long killed = System.nanoTime();
-    System.out.println("orders-1 was killed (SIGKILL)");
-    boolean known = isKnown(node);
-    String answer = client.get("/");
-    System.out.printf(
-        "the next call was answered by %s after %d ms, orders-1 still in the catalog: %s%n",
-        answer, millisSince(killed), known);
-    int calls = 1;
-    while (isKnown(node)) {
-      requirePatience(killed);
-      require(client.get("/"));
-      calls++;
-    }
-    System.out.printf(
-        "orders-1 is out of the catalog after %d ms; %d calls were answered by orders-2, 0 failed%n",
-        millisSince(killed), calls);
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://orders/"))
+            .timeout(Duration.ofSeconds(10))
+            .build();
+    // endregion
+    return () -> http.send(request, BodyHandlers.ofString()).body();
   }
 
-  private static void require(String answer) {
-    if (!answer.equals("orders-2")) {
-      throw new IllegalStateException("answered by " + answer);
-    }
+  private static Callable<String> okHttpCall(GossipNode node) {
+    // region okhttp
+    OkHttpClient http =
+        DiscoveryInterceptor.install(new OkHttpClient.Builder(), node.catalog())
+            .connectTimeout(Duration.ofSeconds(1))
+            .build();
+
+    Request request = new Request.Builder().url("http://orders/").build();
+    // endregion
+    return () -> {
+      try (Response response = http.newCall(request).execute()) {
+        return response.body().string();
+      }
+    };
   }
 
-  private static void awaitBoth(GossipNode node, FailoverClient client) throws Exception {
-    long start = System.nanoTime();
-    Set<String> answers = new TreeSet<>();
-    while (answers.size() < 2) {
-      requirePatience(start);
-      if (node.catalog().lookup("orders").isEmpty()) {
-        Thread.onSpinWait();
-      } else {
-        answers.add(client.get("/"));
+  private static void report(String client, Callable<String> call) throws Exception {
+    Set<String> servers = new TreeSet<>();
+    int failed = 0;
+    for (int i = 0; i < CALLS; i++) {
+      try {
+        servers.add(call.call());
+      } catch (IOException e) {
+        failed++;
       }
     }
+    System.out.printf("%s: %d calls, answered by %s, %d failed%n", client, CALLS, servers, failed);
   }
 
-  private static boolean isKnown(GossipNode node) {
-    return node.catalog().lookup("orders").entries().stream()
-        .anyMatch(entry -> entry.node().name().equals("orders-1"));
-  }
-
-  private static void requirePatience(long start) throws TimeoutException {
-    if (System.nanoTime() - start > PATIENCE_NANOS) {
-      throw new TimeoutException("timed out");
+  @SuppressWarnings("try") // the watch is never referenced
+  private static void awaitBoth(GossipNode node) throws Exception {
+    CompletableFuture<Void> both = new CompletableFuture<>();
+    try (var watch =
+        node.catalog()
+            .watchAll(
+                snapshot -> {
+                  if (snapshot.service("orders").entries().size() == 2) {
+                    both.complete(null);
+                  }
+                })) {
+      both.get(60, TimeUnit.SECONDS);
     }
-  }
-
-  private static long millisSince(long start) {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
   }
 }

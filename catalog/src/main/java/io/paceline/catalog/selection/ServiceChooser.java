@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * <p>An instance that fails a {@linkplain Chosen#begin reported call} is ejected, for this chooser
  * only: see {@link CallOutcome}. It returns after 5 s, doubling up to 60 s while it keeps failing,
  * or as soon as the catalog shows that it was replaced or has recovered. While all eligible
- * instances are ejected, all are used.
+ * instances are ejected, all are used. A call without a response also {@linkplain
+ * ServiceCatalog#requestProbe asks gossip to probe} the instance's member.
  *
  * <p>It fails over to linked datacenters: see {@link CatalogSnapshot#preferred}.
  *
@@ -267,6 +268,9 @@ public final class ServiceChooser {
           service,
           TimeUnit.NANOSECONDS.toSeconds(chosen.load().ejectionLeftNanos(now)),
           outcome);
+    }
+    if (outcome == CallOutcome.CONNECT_FAILURE || outcome == CallOutcome.NO_RESPONSE) {
+      catalog.requestProbe(chosen.entry());
     }
   }
 

@@ -1,0 +1,232 @@
+package io.paceline.httpclient;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.CallOutcome;
+import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.selection.ServiceChoosers;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.PushPromiseHandler;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/** One request to a service, from the first choice to the last attempt. */
+final class HttpServiceCall<T> {
+  private final HttpClient client;
+  private final ServiceCatalog catalog;
+  private final ServiceChoosers<String> choosers;
+  private final HttpRequest request;
+  private final BodyHandler<T> handler;
+  private final String service;
+  private final long begunNanos = System.nanoTime();
+
+  /** The client reads the body only once it is connected, and a stream can be read only once. */
+  private volatile boolean isBodyRead;
+
+  HttpServiceCall(
+      HttpClient client,
+      ServiceCatalog catalog,
+      ServiceChoosers<String> choosers,
+      HttpRequest request,
+      BodyHandler<T> handler) {
+    this.client = client;
+    this.catalog = catalog;
+    this.choosers = choosers;
+    this.request = request;
+    this.handler = requireNonNull(handler, "handler");
+    this.service = request.uri().getHost();
+  }
+
+  HttpResponse<T> send() throws IOException, InterruptedException {
+    try {
+      loaded().get();
+    } catch (ExecutionException e) {
+      throw new IOException("could not load " + service, e.getCause());
+    }
+    CallAttempt next = begin();
+    while (true) {
+      try (CallAttempt attempt = next) {
+        try {
+          return client.send(requestTo(attempt.entry()), reportingTo(attempt));
+        } catch (IOException e) {
+          next = retry(attempt, e).orElseThrow(() -> e);
+        }
+      }
+    }
+  }
+
+  CompletableFuture<HttpResponse<T>> sendAsync(@Nullable PushPromiseHandler<T> pushes) {
+    CompletableFuture<HttpResponse<T>> result = new CallFuture<>(null);
+    loaded()
+        .whenComplete(
+            (done, never) -> {
+              try {
+                sendAsync(begin(), pushes, result);
+              } catch (NoInstanceException | RuntimeException e) {
+                result.completeExceptionally(e);
+              }
+            });
+    return result;
+  }
+
+  private void sendAsync(
+      CallAttempt attempt,
+      @Nullable PushPromiseHandler<T> pushes,
+      CompletableFuture<HttpResponse<T>> result) {
+    if (result.isDone()) {
+      attempt.close();
+      return;
+    }
+    CompletableFuture<HttpResponse<T>> exchange = exchange(attempt, pushes);
+    result.whenComplete(
+        (response, failure) -> {
+          // orTimeout() on the result is a timeout like the request's own.
+          boolean timedOut = failure instanceof TimeoutException;
+          attempt.end(timedOut ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED);
+          if (!exchange.isDone()) {
+            exchange.cancel(true);
+          }
+        });
+    exchange.whenComplete(
+        (response, failure) -> {
+          if (failure == null) {
+            result.complete(response);
+            return;
+          }
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          try {
+            Optional<CallAttempt> next =
+                cause instanceof IOException e ? retry(attempt, e) : Optional.empty();
+            next.ifPresentOrElse(
+                retry -> sendAsync(retry, pushes, result),
+                () -> result.completeExceptionally(failure));
+          } catch (RuntimeException e) { // from the application's filter or strategy
+            result.completeExceptionally(e);
+          }
+        });
+  }
+
+  private CompletableFuture<HttpResponse<T>> exchange(
+      CallAttempt attempt, @Nullable PushPromiseHandler<T> pushes) {
+    try {
+      return client.sendAsync(requestTo(attempt.entry()), reportingTo(attempt), pushes);
+    } catch (ConnectException | RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Only a call without an instance waits for an answer that the catalog expects. */
+  private CompletableFuture<Void> loaded() {
+    return choosers.selection(service).isEmpty()
+        ? catalog.load(service)
+        : CompletableFuture.completedFuture(null);
+  }
+
+  private CallAttempt begin() throws NoInstanceException {
+    ServiceChooser chooser = choosers.chooser(service);
+    return chooser.choose().orElseThrow(chooser::noInstance).begin();
+  }
+
+  private Optional<CallAttempt> retry(CallAttempt failed, IOException failure) {
+    boolean isUnsent =
+        !isBodyRead
+            && (failure instanceof ConnectException
+                || failure instanceof HttpConnectTimeoutException
+                || failure instanceof SSLHandshakeException);
+    failed.end(isUnsent ? CallOutcome.CONNECT_FAILURE : CallOutcome.NO_RESPONSE);
+    // When the request's own timeout ends, the client may report a connect timeout.
+    return timeLeft().filter(Duration::isZero).isPresent() ? Optional.empty() : failed.retry();
+  }
+
+  private Optional<Duration> timeLeft() {
+    return request
+        .timeout()
+        .map(timeout -> timeout.minusNanos(System.nanoTime() - begunNanos))
+        .map(left -> left.isNegative() ? Duration.ZERO : left);
+  }
+
+  private BodyHandler<T> reportingTo(CallAttempt attempt) {
+    return response -> {
+      attempt.end(CallOutcome.ofHttpStatus(response.statusCode()));
+      return handler.apply(response);
+    };
+  }
+
+  private HttpRequest requestTo(ServiceEntry instance) throws ConnectException {
+    URI uri = request.uri();
+    HostAndPort address = HostAndPort.of(instance.address(), instance.instance().port());
+    String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
+    HttpRequest.Builder copy = HttpRequest.newBuilder(request, (name, value) -> true);
+    try {
+      copy.uri(URI.create(uri.getScheme() + "://" + address + uri.getRawPath() + query));
+    } catch (IllegalArgumentException e) {
+      throw new ConnectException("the address " + address + " is not valid in a URI");
+    }
+    timeLeft().ifPresent(left -> copy.timeout(left.plusNanos(1))); // zero is not allowed
+    request.bodyPublisher().ifPresent(body -> copy.method(request.method(), new WatchedBody(body)));
+    return copy.build();
+  }
+
+  private final class WatchedBody implements BodyPublisher {
+    private final BodyPublisher body;
+
+    WatchedBody(BodyPublisher body) {
+      this.body = body;
+    }
+
+    @Override
+    public long contentLength() {
+      return body.contentLength();
+    }
+
+    @Override
+    public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
+      isBodyRead = true;
+      body.subscribe(subscriber);
+    }
+  }
+
+  /** As with the JDK's own client, cancelling a dependent future cancels the call. */
+  private static final class CallFuture<V> extends CompletableFuture<V> {
+    private final @Nullable CompletableFuture<?> source;
+
+    CallFuture(@Nullable CompletableFuture<?> source) {
+      this.source = source;
+    }
+
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+      return new CallFuture<>(source == null ? this : source);
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+      boolean cancelled = super.cancel(mayInterruptIfRunning);
+      if (cancelled && mayInterruptIfRunning && source != null) {
+        source.cancel(true);
+      }
+      return cancelled;
+    }
+  }
+}

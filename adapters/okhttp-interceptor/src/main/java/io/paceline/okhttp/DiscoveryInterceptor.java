@@ -1,0 +1,220 @@
+package io.paceline.okhttp;
+
+import static java.util.Objects.requireNonNull;
+
+import io.paceline.catalog.HostAndPort;
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.CallOutcome;
+import io.paceline.catalog.selection.NoInstanceException;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.catalog.selection.ServiceChoosers;
+import io.paceline.catalog.selection.ServiceUrls;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import okhttp3.Call;
+import okhttp3.Dns;
+import okhttp3.HttpUrl;
+import okhttp3.Interceptor;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.Response;
+
+/**
+ * Makes OkHttp send a request for {@code http://orders/…} to an instance of that service. Requests
+ * whose URL does not {@linkplain ServiceUrls#namesService name a service} are not changed.
+ *
+ * <p>A request that could not be sent goes to another instance. A call without an instance fails
+ * with a {@link NoInstanceException}. See {@link ServiceChooser} for balancing and ejection. Safe
+ * for use by many threads.
+ */
+public final class DiscoveryInterceptor {
+  /*
+   * The URL keeps its host and gets the instance's port; a Dns for the attempt supplies the address.
+   * So TLS, cookies and the Host header use the service's name. OkHttp pools connections by host,
+   * port and Dns, which keeps those of different instances apart.
+   *
+   * An exception does not tell whether the request was sent, because OkHttp follows redirects and
+   * retries by itself. A network interceptor does: it runs only once there is a connection.
+   */
+
+  private final ServiceCatalog catalog;
+  private final ServiceChoosers<String> choosers;
+  private final PooledSockets sockets = new PooledSockets();
+
+  private DiscoveryInterceptor(ServiceCatalog catalog, ServiceChoosers<String> choosers) {
+    this.catalog = catalog;
+    this.choosers = choosers;
+  }
+
+  /**
+   * Adds the interceptors to a builder, with the default chooser for each service.
+   *
+   * @return the same builder
+   */
+  public static OkHttpClient.Builder install(OkHttpClient.Builder client, ServiceCatalog catalog) {
+    return install(client, catalog, service -> ServiceChooser.builder(catalog, service));
+  }
+
+  /**
+   * Adds the interceptors to a builder. Application interceptors that were added earlier run once
+   * for each call, later ones once for each attempt.
+   *
+   * @param choosers sets up the chooser of a service: zone, tags, strategy
+   * @return the same builder
+   */
+  public static OkHttpClient.Builder install(
+      OkHttpClient.Builder client,
+      ServiceCatalog catalog,
+      Function<String, ServiceChooser.Builder> choosers) {
+    requireNonNull(catalog, "catalog");
+    requireNonNull(choosers, "choosers");
+    DiscoveryInterceptor discovery =
+        new DiscoveryInterceptor(
+            catalog, new ServiceChoosers<>(service -> choosers.apply(service).build()));
+    return client.addInterceptor(discovery::onCall).addNetworkInterceptor(discovery::onConnected);
+  }
+
+  private Response onCall(Interceptor.Chain chain) throws IOException {
+    HttpUrl url = chain.request().url();
+    if (!namesService(url)) {
+      return chain.proceed(chain.request());
+    }
+    long begunNanos = System.nanoTime();
+    CallAttempt next = begin(url.host());
+    while (true) {
+      try (CallAttempt attempt = next) {
+        Delivery delivery = new Delivery(attempt);
+        try {
+          Response response = send(chain, delivery);
+          // An interceptor may send the response's request again; it must name the service.
+          return response.priorResponse() != null
+              ? response
+              : response.newBuilder().request(chain.request()).build();
+        } catch (IOException e) {
+          if (isAbandoned(chain.call(), begunNanos)) {
+            throw e;
+          }
+          attempt.end(delivery.isSent ? CallOutcome.NO_RESPONSE : CallOutcome.CONNECT_FAILURE);
+          if (chain.call().isCanceled()) {
+            throw e;
+          }
+          next = attempt.retry().orElseThrow(() -> e);
+        }
+      }
+    }
+  }
+
+  /** Only a call without an instance waits for an answer that the catalog expects. */
+  private CallAttempt begin(String service) throws IOException {
+    try {
+      if (choosers.selection(service).isEmpty()) {
+        catalog.load(service).get();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while loading " + service);
+    } catch (ExecutionException e) {
+      throw new IOException("could not load " + service, e.getCause());
+    }
+    ServiceChooser chooser = choosers.chooser(service);
+    return chooser.choose().orElseThrow(chooser::noInstance).begin();
+  }
+
+  private Response send(Interceptor.Chain chain, Delivery delivery) throws IOException {
+    ServiceEntry instance = delivery.attempt.entry();
+    if (instance.instance().port() == 0) {
+      throw new ConnectException("instance " + instance.instance().id() + " has no port");
+    }
+    Request original = chain.request();
+    HttpUrl url = original.url().newBuilder().port(instance.instance().port()).build();
+    Request request = original.newBuilder().url(url).tag(Delivery.class, delivery).build();
+    Interceptor.Chain toInstance =
+        chain
+            .withDns(new InstanceDns(url.host(), instance.address(), chain.getDns()))
+            .withProxy(Proxy.NO_PROXY) // a proxy would resolve the service's name itself
+            .withSocketFactory(PooledSockets.checkable(chain.getSocketFactory()));
+    while (true) {
+      try {
+        return toInstance.proceed(request);
+      } catch (PooledSockets.ClosedByPeerException e) {
+        if (delivery.isSent) {
+          throw e;
+        }
+        // Nothing was written, and the pool has one connection less: try the next, or a new one.
+      }
+    }
+  }
+
+  private Response onConnected(Interceptor.Chain chain) throws IOException {
+    Request request = chain.request();
+    Delivery delivery = request.tag(Delivery.class);
+    if (delivery == null) {
+      return chain.proceed(request);
+    }
+    sockets.requireOpen(requireNonNull(chain.connection()));
+    delivery.isSent = true;
+    Response response = chain.proceed(request);
+    delivery.attempt.end(CallOutcome.ofHttpStatus(response.code()));
+    return chain.getFollowRedirects() ? withRedirectToSameInstance(response) : response;
+  }
+
+  /** OkHttp would follow a redirect to the service's name at the instance's port 80. */
+  private static Response withRedirectToSameInstance(Response response) {
+    HttpUrl url = response.request().url();
+    String location = response.isRedirect() ? response.header("Location") : null;
+    HttpUrl target = location == null ? null : url.resolve(location);
+    if (target == null
+        || !namesService(target)
+        || !target.host().equals(url.host())
+        || !target.scheme().equals(url.scheme())) {
+      return response;
+    }
+    HttpUrl atInstance = target.newBuilder().port(url.port()).build();
+    return response.newBuilder().header("Location", atInstance.toString()).build();
+  }
+
+  /**
+   * Whether the application gave up. OkHttp's call timeout cancels the call too, and can be told
+   * apart only by the time. Its timer starts before the interceptors, hence the margin.
+   */
+  private static boolean isAbandoned(Call call, long begunNanos) {
+    long timeoutNanos = call.timeout().timeoutNanos();
+    boolean isLate = timeoutNanos > 0 && System.nanoTime() - begunNanos > timeoutNanos / 2;
+    return Thread.currentThread().isInterrupted() || (call.isCanceled() && !isLate);
+  }
+
+  private static boolean namesService(HttpUrl url) {
+    return ServiceUrls.namesService(url.scheme(), url.host(), url.port());
+  }
+
+  /** An attempt, as a tag of its request. OkHttp runs all interceptors of a call on one thread. */
+  private static final class Delivery {
+    final CallAttempt attempt;
+    boolean isSent;
+
+    Delivery(CallAttempt attempt) {
+      this.attempt = attempt;
+    }
+  }
+
+  /** Resolves the service's name to one instance. Equal objects share their connections. */
+  private record InstanceDns(String service, String address, Dns dns) implements Dns {
+    @Override
+    public List<InetAddress> lookup(String host) throws UnknownHostException {
+      if (!host.equals(service)) {
+        return dns.lookup(host);
+      }
+      boolean isLiteral = HostAndPort.of(address, 0).isIpAddress();
+      return isLiteral ? List.of(InetAddress.getByName(address)) : dns.lookup(address);
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.paceline.testing.fakes;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import javax.net.ServerSocketFactory;
+
+/**
+ * An HTTP/1.1 server on a real socket that can freeze and die. It records the requests, and by
+ * default responds with its name. Safe for use by many threads.
+ */
+public final class ScriptedHttpServer implements AutoCloseable {
+  /** A request: its first line without the version, its Host header and its body. */
+  public record Received(String line, String host, String body) {}
+
+  private final ServerSocket listener;
+  private final Thread acceptor = new Thread(this::accept, "scripted-http");
+  private final List<Socket> connections = new CopyOnWriteArrayList<>();
+  private final List<Thread> readers = new CopyOnWriteArrayList<>();
+  private final List<Received> received = new CopyOnWriteArrayList<>();
+  private volatile Function<Received, String> script;
+
+  /** Listens on a free port of the address. */
+  public ScriptedHttpServer(String name, String address, ServerSocketFactory sockets)
+      throws IOException {
+    listener = sockets.createServerSocket(0, 128, InetAddress.getByName(address));
+    script = request -> response("200 OK", name);
+    acceptor.setDaemon(true);
+    acceptor.start();
+  }
+
+  /** A complete response. The status may be followed by header lines. */
+  public static String response(String status, String body) {
+    return "HTTP/1.1 " + status + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+  }
+
+  /** The port that it listens on. */
+  public int port() {
+    return listener.getLocalPort();
+  }
+
+  /** The requests so far. */
+  public List<Received> received() {
+    return List.copyOf(received);
+  }
+
+  /** How many connections it has accepted. */
+  public int accepted() {
+    return connections.size();
+  }
+
+  /** How many connections are open. */
+  public long open() {
+    return connections.stream().filter(socket -> !socket.isClosed()).count();
+  }
+
+  /** Sets the bytes that are written after each request. */
+  public void respond(Function<Received, String> value) {
+    script = value;
+  }
+
+  /** From now on it accepts connections and requests, but never responds. */
+  public void freeze() {
+    respond(request -> "");
+  }
+
+  /** Closes the connections, and returns when the kernel has closed them. */
+  public void closeConnections() throws IOException {
+    for (Socket socket : connections) {
+      socket.close();
+    }
+    readers.forEach(ScriptedHttpServer::join);
+  }
+
+  /** Closes all sockets, as the kernel does for a killed process. */
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    join(acceptor);
+    closeConnections();
+  }
+
+  /** A socket stays open until the thread that is blocked on it has returned. */
+  private static void join(Thread thread) {
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void accept() {
+    try {
+      while (true) {
+        Socket socket = listener.accept();
+        Thread reader = new Thread(() -> serve(socket), "scripted-http-connection");
+        reader.setDaemon(true);
+        connections.add(socket);
+        readers.add(reader);
+        reader.start();
+      }
+    } catch (IOException e) {
+      // the listener was closed
+    }
+  }
+
+  private void serve(Socket socket) {
+    try (socket) {
+      BufferedReader in =
+          new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        Received request = read(line.replace(" HTTP/1.1", ""), in);
+        received.add(request);
+        socket.getOutputStream().write(script.apply(request).getBytes(US_ASCII));
+      }
+    } catch (IOException e) {
+      // the connection was closed
+    }
+  }
+
+  private static Received read(String first, BufferedReader in) throws IOException {
+    String host = "";
+    int length = 0;
+    for (String line = in.readLine(); line != null && !line.isEmpty(); line = in.readLine()) {
+      String value = line.substring(line.indexOf(':') + 1).trim();
+      String lowerCase = line.toLowerCase(Locale.ROOT);
+      host = lowerCase.startsWith("host:") ? value : host;
+      length = lowerCase.startsWith("content-length:") ? Integer.parseInt(value) : length;
+    }
+    StringBuilder body = new StringBuilder();
+    for (int i = 0; i < length; i++) {
+      body.append((char) in.read());
+    }
+    return new Received(first, host, body.toString());
+  }
+}
