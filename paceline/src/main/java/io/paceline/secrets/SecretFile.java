@@ -35,7 +35,7 @@ public final class SecretFile {
   }
 
   private interface ModeRule {
-    void require(String what, Path file, Set<PosixFilePermission> mode) throws KeyFileException;
+    void require(String what, Path file, Set<PosixFilePermission> mode) throws IOException;
   }
 
   private static String read(String what, Path file, int bytesMax, ModeRule rule)
@@ -70,10 +70,22 @@ public final class SecretFile {
   }
 
   private static void requireOwnerOnly(String what, Path file, Set<PosixFilePermission> permissions)
-      throws KeyFileException {
-    if (!OWNER_ONLY.containsAll(permissions)) {
+      throws IOException {
+    if (!OWNER_ONLY.containsAll(permissions) && !isGrantedByRoot(file, permissions)) {
       String mode = PosixFilePermissions.toString(permissions);
       throw unusable(what, file, "other users may read it (" + mode + "): chmod 600 " + file);
     }
+  }
+
+  /**
+   * Root may let a group read a secret, as with PostgreSQL's keys. It may also let all users read a
+   * volume of Kubernetes, which only the containers that mount it can see. The kubelet's link
+   * {@code ..data} marks such a volume.
+   */
+  private static boolean isGrantedByRoot(Path file, Set<PosixFilePermission> permissions)
+      throws IOException {
+    String widest = Files.isSymbolicLink(file.resolveSibling("..data")) ? "rw-r--r--" : "rw-r-----";
+    return PosixFilePermissions.fromString(widest).containsAll(permissions)
+        && Set.of("root", "0").contains(Files.getOwner(file).getName());
   }
 }

@@ -28,12 +28,31 @@ class KeyFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"rw-r-----", "rw----r--", "rw--w----", "rwx-----x"})
+  @ValueSource(strings = {"rw-r--r--", "rw----r--", "rw--w----", "rwx-----x"})
   @Interop
   void file_that_is_open_to_others_is_rejected_with_the_remedy(String permissions)
       throws IOException {
     Path file = file("[\"" + KEY_32 + "\"]");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+    assertRefused(file, "chmod 600");
+  }
+
+  /** The layout is the kubelet's, and 0644 is its default mode. */
+  @Test
+  @Interop
+  void secret_that_kubernetes_has_mounted_is_accepted_as_it_is() throws IOException {
+    Path content = Files.createDirectory(directory.resolve("..2026")).resolve("keyring.json");
+    Files.writeString(content, KEY_32);
+    Files.createSymbolicLink(directory.resolve("..data"), Path.of("..2026"));
+    Path file =
+        Files.createSymbolicLink(directory.resolve("keyring.json"), Path.of("..data/keyring.json"));
+
+    Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-r--r--"));
+    assertThat(KeyFile.read(file)).hasSize(1);
+    Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-rw-rw-"));
+    assertRefused(file, "chmod 600");
+    Files.setPosixFilePermissions(content, PosixFilePermissions.fromString("rw-r--r--"));
+    Files.setAttribute(content, "unix:uid", 1);
     assertRefused(file, "chmod 600");
   }
 
