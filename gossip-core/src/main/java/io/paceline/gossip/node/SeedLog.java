@@ -2,17 +2,23 @@ package io.paceline.gossip.node;
 
 import io.paceline.gossip.engine.EngineEvent.SeedTried;
 import io.paceline.validation.DisplayText;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs the state of each seed when it changes. Confined to the engine's thread. */
 public final class SeedLog {
-  private static final Logger LOG = LoggerFactory.getLogger(SeedLog.class);
+  /**
+   * A failure is normal for a while: members start together, and the caches of DNS keep a seed's
+   * former addresses, or its absence, for 30 s in Kubernetes and 10 s more in the JVM.
+   */
+  private static final Duration WARN_AFTER = Duration.ofSeconds(45);
 
   /** The limit of distinct errors logged until a seed is reached again. */
   private static final int ERRORS_MAX = 8;
@@ -29,9 +35,22 @@ public final class SeedLog {
   private static final class Seed {
     Outcome outcome = Outcome.NONE;
     final Set<String> errors = new HashSet<>();
+    long failingSinceNanos;
+    boolean warns;
   }
 
   private final Map<String, Seed> seeds = new LinkedHashMap<>();
+  private final Logger log;
+  private final LongSupplier clockNanos;
+
+  SeedLog() {
+    this(LoggerFactory.getLogger(SeedLog.class), System::nanoTime);
+  }
+
+  SeedLog(Logger log, LongSupplier clockNanos) {
+    this.log = log;
+    this.clockNanos = clockNanos;
+  }
 
   /** Adds seeds that the engine is joining through. */
   public void add(List<String> names) {
@@ -41,7 +60,7 @@ public final class SeedLog {
   void onTried(SeedTried tried) {
     if (tried.error().isEmpty()) {
       if (changes(tried.seed(), Outcome.REACHED)) {
-        LOG.info(
+        log.info(
             "joined through seed {} at {}", DisplayText.excerpt(tried.seed()), tried.address());
       }
     } else if (tried.pending() == 0) {
@@ -55,7 +74,7 @@ public final class SeedLog {
 
   void onLocal(String seed) {
     if (changes(seed, Outcome.LOCAL)) {
-      LOG.info(
+      log.info(
           "seed {} lists only this node's own address; resolving it again in the background",
           DisplayText.excerpt(seed));
     }
@@ -63,8 +82,23 @@ public final class SeedLog {
 
   private void onError(String name, String what, String error) {
     Seed seed = seeds.get(name);
-    if (seed != null && seed.errors.size() < ERRORS_MAX && seed.errors.add(error)) {
-      LOG.warn("{}; retrying in the background: {}", what, DisplayText.excerpt(error));
+    if (seed == null) {
+      return;
+    }
+    long nowNanos = clockNanos.getAsLong();
+    if (seed.errors.isEmpty()) {
+      seed.failingSinceNanos = nowNanos;
+    } else if (!seed.warns && nowNanos - seed.failingSinceNanos >= WARN_AFTER.toNanos()) {
+      seed.warns = true;
+      seed.errors.clear();
+    }
+    if (seed.errors.size() < ERRORS_MAX && seed.errors.add(error)) {
+      String line = what + "; retrying in the background: " + DisplayText.excerpt(error);
+      if (seed.warns) {
+        log.warn("{}", line);
+      } else {
+        log.info("{}", line);
+      }
     }
   }
 
@@ -74,6 +108,7 @@ public final class SeedLog {
       return false;
     }
     seed.errors.clear();
+    seed.warns = false;
     boolean changed = seed.outcome != outcome;
     seed.outcome = outcome;
     return changed;
