@@ -1,22 +1,28 @@
 package io.paceline.gossip;
 
+import io.paceline.gossip.engine.RestartingPeers;
 import io.paceline.gossip.replication.CatalogProtocol;
 import io.paceline.validation.Arguments;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The user's tags together with the tag for incomplete services, so that a change of one keeps the
- * other. Thread-safe.
+ * The user's tags together with those that the node sets while it runs, so that a change of one
+ * keeps the others. Thread-safe.
  */
 final class AnnouncedTags {
   private final Function<Map<String, String>, CompletableFuture<Void>> announcer;
   private Map<String, String> own;
-  private String incomplete = "";
+
+  /** An empty value stands for an absent tag, which the user cannot set either. */
+  private Map<String, String> reserved =
+      new TreeMap<>(Map.of(CatalogProtocol.INCOMPLETE_TAG, "", RestartingPeers.TAG, ""));
 
   /**
    * @param announcer throws if the tags are invalid; nothing has changed then
@@ -28,24 +34,31 @@ final class AnnouncedTags {
   }
 
   synchronized CompletableFuture<Void> setOwn(Map<String, String> tags) {
-    return announce(new LinkedHashMap<>(tags), incomplete);
+    return announce(new LinkedHashMap<>(tags), reserved);
   }
 
   synchronized CompletableFuture<Void> setIncomplete(Set<String> services) {
     services.forEach(
         name -> Arguments.require(!name.contains(","), "service name", name, "have no comma"));
-    return announce(own, String.join(",", new TreeSet<>(services)));
+    return setReserved(CatalogProtocol.INCOMPLETE_TAG, String.join(",", new TreeSet<>(services)));
   }
 
-  private CompletableFuture<Void> announce(Map<String, String> tags, String services) {
+  synchronized CompletableFuture<Void> setRestarting(Duration grace) {
+    return setReserved(RestartingPeers.TAG, Long.toString(grace.toSeconds()));
+  }
+
+  private CompletableFuture<Void> setReserved(String tag, String value) {
+    Map<String, String> changed = new TreeMap<>(reserved);
+    changed.put(tag, value);
+    return announce(own, changed);
+  }
+
+  private CompletableFuture<Void> announce(Map<String, String> tags, Map<String, String> added) {
     Map<String, String> all = new LinkedHashMap<>(tags);
-    all.remove(CatalogProtocol.INCOMPLETE_TAG);
-    if (!services.isEmpty()) {
-      all.put(CatalogProtocol.INCOMPLETE_TAG, services);
-    }
+    added.forEach((tag, value) -> all.compute(tag, (name, old) -> value.isEmpty() ? null : value));
     CompletableFuture<Void> announced = announcer.apply(all);
     own = tags;
-    incomplete = services;
+    reserved = added;
     return announced;
   }
 }

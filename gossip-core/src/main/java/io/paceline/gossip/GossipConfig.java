@@ -175,9 +175,11 @@ public abstract class GossipConfig {
   }
 
   final SerfConfig serf() {
-    return consulLanPool().isPresent()
-        ? SerfConfig.consul(tuning().swim())
-        : SerfConfig.of(tuning().swim());
+    SerfConfig preset =
+        consulLanPool().isPresent()
+            ? SerfConfig.consul(tuning().swim())
+            : SerfConfig.of(tuning().swim());
+    return tuning().reconnectTimeout().map(preset::withRetention).orElse(preset);
   }
 
   final EngineConfig engine(PeerAddress address, boolean hasKeys, int wanPort) {

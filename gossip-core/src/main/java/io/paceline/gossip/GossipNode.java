@@ -20,6 +20,7 @@ import io.paceline.gossip.engine.Command;
 import io.paceline.gossip.engine.EngineConfig;
 import io.paceline.gossip.engine.GossipEngine;
 import io.paceline.gossip.engine.LayeredEngine;
+import io.paceline.gossip.engine.RestartingPeers;
 import io.paceline.gossip.message.Coordinate;
 import io.paceline.gossip.message.PeerAddress;
 import io.paceline.gossip.node.AddressMonitor;
@@ -37,6 +38,7 @@ import io.paceline.gossip.transport.NettyDriver;
 import io.paceline.gossip.wan.Wan;
 import io.paceline.gossip.wan.node.NodeWan;
 import io.paceline.gossip.wan.node.WanMetrics;
+import io.paceline.validation.Arguments;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -448,6 +450,31 @@ public final class GossipNode implements AutoCloseable {
         .drainAll()
         .thenCompose(drained -> driver.command(new Command.Leave(), events::left))
         .thenCompose(left -> left);
+  }
+
+  /**
+   * Announces that this member is about to {@link #shutdown} and to start again under its name.
+   * Peers do not probe it until it is back or the grace period has passed, so its services stay in
+   * the catalog. Serf and Consul members ignore the announcement. The future completes after three
+   * gossip intervals, in which the node has passed the broadcast on.
+   *
+   * @param grace from one second to one minute
+   * @throws IllegalArgumentException if it is not, or if the member's tags have no room for 14
+   *     bytes
+   */
+  public CompletableFuture<Void> announceRestart(Duration grace) {
+    Arguments.require(
+        grace.toSeconds() >= 1 && grace.compareTo(RestartingPeers.GRACE_MAX) <= 0,
+        "restart grace",
+        grace,
+        "be from 1s to 1m");
+    long delayNanos = 3 * config.tuning().gossipInterval().toNanos();
+    return announcedTags
+        .setRestarting(grace)
+        .thenRunAsync(
+            () -> {},
+            CompletableFuture.delayedExecutor(
+                delayNanos, TimeUnit.NANOSECONDS, SharedThreads.EXECUTOR));
   }
 
   /**

@@ -8,8 +8,10 @@ import io.paceline.gossip.swim.SwimConfig.Gossip;
 import io.paceline.gossip.swim.SwimConfig.Probe;
 import io.paceline.gossip.swim.SwimConfig.PushPull;
 import io.paceline.gossip.swim.SwimConfig.Suspicion;
+import io.paceline.validation.Arguments;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Optional;
 
 /**
  * The timers and limits of failure detection and gossip. The presets are memberlist's. All members
@@ -106,6 +108,14 @@ public abstract class GossipTuning {
   /** The limit of alive and suspect members; further ones are rejected. */
   public abstract int membersMax();
 
+  /**
+   * How long a member that has failed or left is remembered; a failed one is dialed for as long
+   * (Serf: ReconnectTimeout, TombstoneTimeout). By default 24 hours, and three days for a failed
+   * member of Consul's LAN pool. A member that is cut off for longer denies its peers' services,
+   * and finds them again only through its seeds.
+   */
+  public abstract Optional<Duration> reconnectTimeout();
+
   /** The engine's settings, which hold the defaults and the rules. */
   final SwimConfig swim() {
     return new SwimConfig(
@@ -169,6 +179,9 @@ public abstract class GossipTuning {
     /** Sets {@link GossipTuning#membersMax()}. */
     public abstract Builder membersMax(int value);
 
+    /** Sets {@link GossipTuning#reconnectTimeout()}. */
+    public abstract Builder reconnectTimeout(Duration value);
+
     /**
      * Builds the settings.
      *
@@ -178,6 +191,7 @@ public abstract class GossipTuning {
     public GossipTuning build() {
       GossipTuning tuning = autoBuild();
       tuning.swim(); // checks the values
+      tuning.reconnectTimeout().ifPresent(time -> Arguments.positive("reconnect timeout", time));
       return tuning;
     }
 

@@ -46,6 +46,14 @@ final class GossipTuningTest {
   }
 
   @Test
+  void reconnect_timeout_applies_to_members_that_failed_and_to_those_that_left() {
+    GossipTuning tuning = GossipTuning.lan().reconnectTimeout(ofSeconds(90)).build();
+    SerfConfig.Memory memory = GossipConfig.lan("a").tuning(tuning).build().serf().memory();
+    assertThat(memory.reconnectTimeout()).hasSeconds(90);
+    assertThat(memory.tombstoneTimeout()).hasSeconds(90);
+  }
+
+  @Test
   void local_preset_allows_a_join_as_much_time_as_the_lan_preset() {
     assertThat(GossipTuning.local().build().streamTimeout())
         .isEqualTo(GossipTuning.lan().build().streamTimeout());

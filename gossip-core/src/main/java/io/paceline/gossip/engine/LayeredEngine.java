@@ -69,6 +69,7 @@ public final class LayeredEngine implements GossipEngine {
   private final SeedJoiner seeds;
   private final Rejoiner rejoiner;
   private final IsolationDetector isolation = new IsolationDetector();
+  private final RestartingPeers restarting = new RestartingPeers();
   private final CatalogFreshness freshness;
   private final DeliveryGate deliveries;
 
@@ -438,6 +439,7 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void onJoined(long nowNanos, SwimMember member) {
       serf.onJoined(nowNanos, member);
+      restarting.onUp(nowNanos, member.name(), serf.tags(member.meta()));
       trackState(nowNanos, member);
       catalog.onMemberUp(nowNanos, peer(member));
     }
@@ -445,6 +447,7 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public void onUpdated(long nowNanos, SwimMember before, SwimMember member) {
       serf.onUpdated(nowNanos, before, member);
+      restarting.onUp(nowNanos, member.name(), serf.tags(member.meta()));
       if (before.state() != member.state()) {
         trackState(nowNanos, member);
       }
@@ -478,6 +481,7 @@ public final class LayeredEngine implements GossipEngine {
     public void onDown(long nowNanos, SwimMember member) {
       trackState(nowNanos, member); // first, because the Serf layer may know that it left
       serf.onDown(nowNanos, member);
+      restarting.onDown(member.name());
       catalog.onMemberDown(nowNanos, member.name());
     }
 
@@ -489,6 +493,11 @@ public final class LayeredEngine implements GossipEngine {
     @Override
     public boolean isRememberedDead(String name) {
       return serf.isRememberedDead(name);
+    }
+
+    @Override
+    public boolean isRestarting(long nowNanos, SwimMember peer) {
+      return restarting.contains(nowNanos, peer.name());
     }
 
     @Override

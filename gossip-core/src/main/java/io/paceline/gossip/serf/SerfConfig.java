@@ -133,6 +133,18 @@ public record SerfConfig(Leaving leaving, Memory memory, Events events, Queries 
         serf.queries());
   }
 
+  /** Returns a copy that keeps both failed and left members for this long. */
+  public SerfConfig withRetention(Duration time) {
+    return withMemory(
+        new Memory(
+            memory.reapInterval(),
+            memory.reconnectInterval(),
+            time,
+            time,
+            memory.intentTimeout(),
+            memory.membersMax()));
+  }
+
   /** Returns a copy with the given retention settings. */
   public SerfConfig withMemory(Memory value) {
     return new SerfConfig(leaving, value, events, queries);

@@ -92,15 +92,17 @@ final class ProbeCycle {
     tickMissed = false;
     SwimMember target = early.take();
     if (target == null) {
-      target = core.table.nextToProbe(this::isProbed);
+      target = core.table.nextToProbe(member -> isProbed(nowNanos, member));
     }
     if (target != null) {
       begin(nowNanos, target);
     }
   }
 
-  private boolean isProbed(SwimMember member) {
-    return member.state().isUp() && !core.isLocal(member.name());
+  private boolean isProbed(long nowNanos, SwimMember member) {
+    return member.state().isUp()
+        && !core.isLocal(member.name())
+        && !core.delegate.isRestarting(nowNanos, member);
   }
 
   // ---- the three stages of a round ----
@@ -136,7 +138,7 @@ final class ProbeCycle {
   private void goIndirect(long nowNanos, Round of) {
     of.indirect = true;
     of.ping.timeoutAt(of.deadlineNanos, now -> onRoundOver(now, of));
-    for (SwimMember helper : helpers(of.target)) {
+    for (SwimMember helper : helpers(nowNanos, of.target)) {
       boolean nack =
           helper.versions().protocolMax() >= Versions.NACK && core.uses(Mechanism.LHA_PROBE);
       of.nacksExpected += nack ? 1 : 0;
@@ -150,10 +152,13 @@ final class ProbeCycle {
     }
   }
 
-  private List<SwimMember> helpers(SwimMember target) {
+  private List<SwimMember> helpers(long nowNanos, SwimMember target) {
     return core.table.random(
         core.config.probe().indirectChecks(),
-        m -> m.state() == SwimState.ALIVE && isProbed(m) && !m.name().equals(target.name()));
+        m ->
+            m.state() == SwimState.ALIVE
+                && isProbed(nowNanos, m)
+                && !m.name().equals(target.name()));
   }
 
   private void onRoundOver(long nowNanos, Round of) {
@@ -195,7 +200,7 @@ final class ProbeCycle {
     SwimMember target = core.table.get(name);
     Round running = round;
     if (target == null
-        || !isProbed(target)
+        || !isProbed(nowNanos, target)
         || local.isLeaving()
         || (running != null && running.target.name().equals(name))
         || !requests.tryTake(nowNanos)) {

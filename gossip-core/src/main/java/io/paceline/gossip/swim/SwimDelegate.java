@@ -54,6 +54,11 @@ public interface SwimDelegate {
     return false;
   }
 
+  /** Whether a peer has announced a restart that may still be under way. It is not probed. */
+  default boolean isRestarting(long nowNanos, SwimMember peer) {
+    return false;
+  }
+
   /** Whether a peer verifies members before it broadcasts them. memberlist does not. */
   default boolean verifiesMembers(SwimMember peer) {
     return false;

@@ -72,6 +72,7 @@ public final class Agent implements AutoCloseable {
       new AtomicReference<>();
 
   private final Paceline paceline;
+  private final Optional<Duration> restartGrace;
   private final FollowedSecrets secrets;
   private final Optional<DefinedServices> defined;
   private final HttpApi api;
@@ -80,6 +81,7 @@ public final class Agent implements AutoCloseable {
 
   private Agent(AgentOptions options) throws IOException {
     Checked checked = Checked.of(options);
+    restartGrace = checked.restartGrace;
     secrets = options.secrets;
     paceline = checked.paceline.prepare();
     parts.<AutoCloseable>add(paceline::shutdown); // whether to leave is decided by leave()
@@ -132,14 +134,19 @@ public final class Agent implements AutoCloseable {
       Paceline.Builder paceline,
       InetSocketAddress httpBind,
       HttpSecurity httpSecurity,
-      ConsulToken defaultToken) {
+      ConsulToken defaultToken,
+      Optional<Duration> restartGrace) {
     static Checked of(AgentOptions options) throws IOException {
       Paceline.Builder paceline = options.paceline();
       paceline.validate();
       serviceDirectory(options).ifPresent(ServiceDirectory::read);
       InetSocketAddress http = options.http.bind();
       return new Checked(
-          paceline, http, options.httpSecurity(http.getAddress()), options.consul.defaultToken());
+          paceline,
+          http,
+          options.httpSecurity(http.getAddress()),
+          options.consul.defaultToken(),
+          options.cluster.restartGrace());
     }
   }
 
@@ -367,6 +374,24 @@ public final class Agent implements AutoCloseable {
     }
     done.complete(null);
     left.countDown();
+  }
+
+  /**
+   * Asks the peers to wait for this agent's return, if it has {@code --restart-grace}. The future
+   * never fails.
+   */
+  public CompletableFuture<Void> announceRestart() {
+    return restartGrace
+        .map(
+            grace ->
+                CompletableFuture.completedFuture(grace)
+                    .thenCompose(paceline.node()::announceRestart))
+        .orElseGet(() -> CompletableFuture.completedFuture(null))
+        .exceptionally(
+            failure -> {
+              log.warn("could not announce the restart; peers will not wait: {}", cause(failure));
+              return null;
+            });
   }
 
   /** Blocks until the agent has left the cluster or lost its name to another process. */

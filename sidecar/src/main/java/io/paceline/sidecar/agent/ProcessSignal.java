@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
  */
 public enum ProcessSignal {
   HUP,
+  INT,
   TERM;
 
   /** Runs the action on a new thread for each such signal. It replaces an earlier action. */

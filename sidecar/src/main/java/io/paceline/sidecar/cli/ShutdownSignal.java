@@ -16,9 +16,6 @@ final class ShutdownSignal {
   /** A little more than the agent itself allows for leaving. */
   private static final long SECONDS_MAX = 10;
 
-  /** The exit status of a JVM after SIGTERM. */
-  private static final int TERMINATED = 143;
-
   private volatile boolean leave;
   private final CompletableFuture<Optional<Agent>> started = new CompletableFuture<>();
   private final Thread hook = new Thread(this::end, "paceline-shutdown");
@@ -26,15 +23,16 @@ final class ShutdownSignal {
   /** Installs the signal handlers. */
   ShutdownSignal(boolean leaveOnInterrupt, boolean leaveOnTerminate) {
     this.leave = leaveOnInterrupt;
-    if (leaveOnTerminate != leaveOnInterrupt) { // a shutdown hook does not learn which signal came
-      ProcessSignal.TERM.handle(() -> terminate(leaveOnTerminate));
-    }
     Runtime.getRuntime().addShutdownHook(hook);
+    // A shutdown hook does not learn which signal came. And the JVM's own exit status would be 128
+    // plus the signal's number, which supervisors show as an error.
+    ProcessSignal.INT.handle(() -> terminate(leaveOnInterrupt));
+    ProcessSignal.TERM.handle(() -> terminate(leaveOnTerminate));
   }
 
   private void terminate(boolean leaveFirst) {
     leave = leaveFirst;
-    Runtime.getRuntime().exit(TERMINATED);
+    Runtime.getRuntime().exit(ExitCode.OK.status());
   }
 
   /** Reports the end of the start. The agent is null if the start failed. */
@@ -67,6 +65,7 @@ final class ShutdownSignal {
       agent.leave().completeOnTimeout(null, SECONDS_MAX, TimeUnit.SECONDS).join();
     } else {
       LoggerFactory.getLogger(ShutdownSignal.class).info("stopping without leaving the cluster");
+      agent.announceRestart().completeOnTimeout(null, SECONDS_MAX, TimeUnit.SECONDS).join();
     }
     agent.close();
   }

@@ -8,13 +8,17 @@ import static io.paceline.sidecar.options.OptionValues.toMap;
 import io.paceline.Paceline;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipTuning;
 import io.paceline.gossip.host.LocalAddress;
 import io.paceline.sidecar.options.OptionValues.Pair;
+import io.paceline.sidecar.options.OptionValues.Time;
 import io.paceline.sidecar.options.OptionValues.TrueOrFalse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -86,6 +90,21 @@ public final class ClusterOptions {
       description = "whether SIGTERM leaves the cluster (default: the same as SIGINT)")
   private @Nullable Boolean leaveOnTerminate;
 
+  @Option(
+      names = "--restart-grace",
+      paramLabel = "TIME",
+      converter = Time.class,
+      description =
+          "how long peers wait for an agent that stops without leaving, at most 1m (default: 0s)")
+  private Duration restartGrace = Duration.ZERO;
+
+  @Option(
+      names = "--reconnect-timeout",
+      paramLabel = "TIME",
+      converter = Time.class,
+      description = "how long members that have failed or left are remembered (default: 24h)")
+  private @Nullable Duration reconnectTimeout;
+
   public String node() {
     return node != null
         ? node
@@ -108,6 +127,17 @@ public final class ClusterOptions {
     return leaveOnTerminate == null ? leavesOnInterrupt() : leaveOnTerminate;
   }
 
+  /** What the agent announces when it stops without leaving. */
+  public Optional<Duration> restartGrace() {
+    if (restartGrace.isZero()) {
+      return Optional.empty();
+    }
+    if (restartGrace.toSeconds() < 1 || restartGrace.toSeconds() > 60) {
+      throw new IllegalArgumentException("--restart-grace must be 0s, or from 1s to 1m");
+    }
+    return Optional.of(Duration.ofSeconds(restartGrace.toSeconds()));
+  }
+
   InetSocketAddress bind() throws IOException {
     return localAddress("--bind", bind, GossipConfig.DEFAULT_PORT);
   }
@@ -122,15 +152,17 @@ public final class ClusterOptions {
 
   /** A builder with everything but {@link #bind}. */
   GossipConfig.Builder gossip() throws IOException {
-    GossipConfig.Builder gossip =
+    GossipTuning.Builder tuning =
         switch (profile) {
-          case "lan" -> GossipConfig.lan(node());
-          case "wan" -> GossipConfig.wan(node());
-          case "local" -> GossipConfig.local(node());
+          case "lan" -> GossipTuning.lan();
+          case "wan" -> GossipTuning.wan();
+          case "local" -> GossipTuning.local();
           default ->
               throw new IllegalArgumentException(
                   "profile must be lan, wan or local, not \"" + profile + "\"");
         };
+    ifGiven(reconnectTimeout, tuning::reconnectTimeout);
+    GossipConfig.Builder gossip = GossipConfig.builder(node()).tuning(tuning.build());
     // The seeds stay text, because a name is resolved again with every attempt.
     seeds.forEach(
         seed -> naming("--join", () -> HostAndPort.parse(seed, GossipConfig.DEFAULT_PORT)));

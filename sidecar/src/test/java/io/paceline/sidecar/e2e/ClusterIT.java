@@ -189,7 +189,7 @@ class ClusterIT {
   void sigterm_leaves_gracefully_too() {
     try (RunningAgent b = third("terminated")) {
       b.terminate();
-      assertThat(b.awaitEnd()).isEqualTo(143); // 128 + SIGTERM, as the JVM has it
+      assertThat(b.awaitEnd()).isZero();
       eventually(() -> status(a, "terminated") == LEFT);
     }
   }
@@ -205,7 +205,7 @@ class ClusterIT {
     Process early = PacelineJar.command(words).redirectError(log.toFile()).start();
     eventually(() -> PacelineJar.text(log).contains("listening on"));
     early.destroy();
-    assertThat(early.onExit().orTimeout(60, TimeUnit.SECONDS).join().exitValue()).isEqualTo(143);
+    assertThat(early.onExit().orTimeout(60, TimeUnit.SECONDS).join().exitValue()).isZero();
     assertThat(PacelineJar.text(log)).doesNotContain("Exception");
     eventually(() -> status(a, "early") == 0 || status(a, "early") == LEFT);
   }

@@ -1,0 +1,42 @@
+package io.paceline.gossip.engine;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The peers that have announced a restart, and until when they are not probed (ADR 107). The
+ * announcement is a tag, so the restarted process withdraws it with its first alive message.
+ * Confined to the engine's thread.
+ */
+public final class RestartingPeers {
+  /** Its value is the grace period in seconds. */
+  public static final String TAG = "pl_restart";
+
+  /** Limits how long a forged or mistaken tag can hide a crash. */
+  public static final Duration GRACE_MAX = Duration.ofMinutes(1);
+
+  private final Map<String, Long> deadlinesNanos = new HashMap<>(); // looked up, never iterated
+
+  RestartingPeers() {}
+
+  /** A peer is alive or suspect, and has these tags. Repeating the tag does not extend the time. */
+  void onUp(long nowNanos, String peer, Map<String, String> tags) {
+    String seconds = tags.get(TAG);
+    if (seconds != null && seconds.matches("[0-9]{1,9}")) {
+      long graceNanos = Duration.ofSeconds(Long.parseLong(seconds)).toNanos();
+      deadlinesNanos.putIfAbsent(peer, nowNanos + Math.min(graceNanos, GRACE_MAX.toNanos()));
+    } else {
+      deadlinesNanos.remove(peer);
+    }
+  }
+
+  void onDown(String peer) {
+    deadlinesNanos.remove(peer);
+  }
+
+  boolean contains(long nowNanos, String peer) {
+    Long deadlineNanos = deadlinesNanos.get(peer);
+    return deadlineNanos != null && nowNanos - deadlineNanos < 0;
+  }
+}
