@@ -1,48 +1,39 @@
 package io.paceline.spring;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.RemoteDatacenter;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceView;
-import io.paceline.catalog.selection.Locality;
 import io.paceline.catalog.selection.Selection;
-import io.paceline.catalog.selection.SelectionPolicy;
 import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.catalog.selection.ServiceChoosers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.cloud.client.ServiceInstance;
 
 /** Reads the instances that are eligible for traffic, for both discovery clients. Thread-safe. */
 final class CatalogReader {
+  /** Lists the members or Consul's servers. A gateway must not create a route to it. */
+  private static final String MEMBERS = "consul";
+
   private final ServiceCatalog catalog;
   private final ServiceChoosers<String> choosers;
 
   // Guarded by this.
   private List<String> lastServices = List.of();
 
-  CatalogReader(ServiceCatalog catalog, PacelineProperties properties) {
-    SelectionPolicy policy = policy(properties.discovery());
+  CatalogReader(ServiceCatalog catalog, DiscoveryRules rules) {
     this.catalog = catalog;
     this.choosers =
         new ServiceChoosers<>(
-            service ->
-                ServiceChooser.builder(catalog, service)
-                    .policy(policy)
-                    .zone(properties.zone())
-                    .build());
+            service -> rules.restrict(ServiceChooser.builder(catalog, service), service).build());
   }
 
-  private static SelectionPolicy policy(PacelineProperties.Discovery discovery) {
-    SelectionPolicy policy = SelectionPolicy.DEFAULT;
-    if (discovery.onlyPassing()) {
-      policy = policy.toBuilder().worstHealth(HealthStatus.PASSING).build();
-    }
-    return discovery.preferZone()
-        ? policy.toBuilder().locality(Locality.SAME_ZONE).build()
-        : policy;
+  /** A reader for each run of the node. */
+  static Supplier<CatalogReader> of(PacelineLifecycle lifecycle, DiscoveryRules rules) {
+    return lifecycle.derived(paceline -> new CatalogReader(paceline.catalog(), rules));
   }
 
   /**
@@ -63,10 +54,7 @@ final class CatalogReader {
     }
     CatalogSnapshot snapshot = catalog.snapshot();
     return selection.entries().stream()
-        .map(
-            entry ->
-                PacelineServiceInstance.of(
-                    entry, snapshot.remote(entry.node().datacenter()).isPresent()))
+        .map(entry -> PacelineServiceInstance.of(entry, snapshot))
         .toList();
   }
 
@@ -83,7 +71,8 @@ final class CatalogReader {
                     .filter(RemoteDatacenter::allowsFailover)
                     .map(RemoteDatacenter::catalog))
             .flatMap(one -> one.services().stream())
-            .map(ServiceView::service);
+            .map(ServiceView::service)
+            .filter(name -> !name.equals(MEMBERS));
     if (!snapshot.freshness().isUnknown()) {
       lastServices = shown.distinct().toList();
       return lastServices;

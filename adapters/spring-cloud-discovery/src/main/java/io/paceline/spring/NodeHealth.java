@@ -12,13 +12,17 @@ import java.util.Map;
  * The node's health, without the types of either generation of Actuator. Failed peers are counted
  * in the details and do not change the status.
  *
- * @param status DOWN if the node lost its name to another member; UNKNOWN if it has seeds and no
- *     alive peer; UP otherwise
+ * @param status DOWN if the node is stopped or lost its name to another member; UNKNOWN if it has
+ *     seeds and no alive peer; UP otherwise
  */
 record NodeHealth<S>(S status, Map<String, Object> details) {
   /** Takes Actuator's constants, because Spring Cloud Consul compares a status by identity. */
   static <S> NodeHealth<S> of(
-      GossipNode node, PacelineProperties properties, S up, S unknown, S down) {
+      PacelineLifecycle lifecycle, PacelineProperties properties, S up, S unknown, S down) {
+    if (!lifecycle.isRunning()) {
+      return new NodeHealth<>(down, Map.of("reason", "the application context is stopped"));
+    }
+    GossipNode node = lifecycle.paceline().node();
     List<Member> members = node.members();
     long alive = members.stream().filter(member -> member.status().isUp()).count();
     Map<String, Object> details = new LinkedHashMap<>();

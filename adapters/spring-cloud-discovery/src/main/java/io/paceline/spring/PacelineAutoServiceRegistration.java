@@ -2,7 +2,6 @@ package io.paceline.spring;
 
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.Weights;
-import io.paceline.gossip.GossipNode;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Registers the application after its web server has started, and deregisters it before the web
- * server stops taking requests: the default phase of a lifecycle starts last and stops first.
+ * server stops taking requests. In between, {@link TrafficGate} decides whether it is offered.
  *
  * <p>It does not extend {@code AbstractAutoServiceRegistration}, whose constructors and event type
  * differ between Spring Boot 3 and 4.
@@ -22,7 +21,7 @@ import org.springframework.context.SmartLifecycle;
 final class PacelineAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle {
   private final PacelineServiceRegistry registry;
   private final ApplicationContext context;
-  private final GossipNode node;
+  private final PacelineLifecycle lifecycle;
   private final PacelineProperties properties;
   private final String application;
 
@@ -31,12 +30,12 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
   PacelineAutoServiceRegistration(
       PacelineServiceRegistry registry,
       ApplicationContext context,
-      GossipNode node,
+      PacelineLifecycle lifecycle,
       PacelineProperties properties,
       String application) {
     this.registry = registry;
     this.context = context;
-    this.node = node;
+    this.lifecycle = lifecycle;
     this.properties = properties;
     this.application = application;
   }
@@ -74,6 +73,12 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
     return registered != null;
   }
 
+  /** Just before the gate opens, and just after it has drained. */
+  @Override
+  public int getPhase() {
+    return DEFAULT_PHASE - 1;
+  }
+
   private int port() {
     int configured = properties.registration().port();
     return configured != 0
@@ -96,7 +101,9 @@ final class PacelineAutoServiceRegistration implements AutoServiceRegistration, 
             .warmUp(what.warmUp())
             .build();
     String host =
-        what.address().isEmpty() ? node.address().getAddress().getHostAddress() : what.address();
+        what.address().isEmpty()
+            ? lifecycle.paceline().node().address().getAddress().getHostAddress()
+            : what.address();
     return PacelineRegistration.of(instance, host);
   }
 

@@ -1,30 +1,48 @@
 package io.paceline.spring;
 
-import io.paceline.gossip.GossipNode;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.annotation.Bean;
 
-/** The node's health under {@code /actuator/health}, with the Actuator of Spring Boot 4. */
+/**
+ * The node's health under {@code /actuator/health}, and the application's health in the catalog,
+ * with the Actuator of Spring Boot 4.
+ */
 @AutoConfiguration(after = PacelineAutoConfiguration.class)
 @ConditionalOnClass(
     name =
         "org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator")
-@ConditionalOnBean(GossipNode.class)
+@ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineBoot4HealthAutoConfiguration {
   @Bean
   @ConditionalOnEnabledHealthIndicator("paceline")
   @ConditionalOnMissingBean(name = "pacelineHealthIndicator")
-  HealthIndicator pacelineHealthIndicator(GossipNode node, PacelineProperties properties) {
+  HealthIndicator pacelineHealthIndicator(
+      PacelineLifecycle lifecycle, PacelineProperties properties) {
     return () -> {
-      var health = NodeHealth.of(node, properties, Status.UP, Status.UNKNOWN, Status.DOWN);
+      var health = NodeHealth.of(lifecycle, properties, Status.UP, Status.UNKNOWN, Status.DOWN);
       return Health.status(health.status()).withDetails(health.details()).build();
+    };
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  ApplicationHealth pacelineApplicationHealth(ObjectProvider<HealthEndpoint> endpoints) {
+    return path -> {
+      HealthEndpoint endpoint = endpoints.getIfAvailable();
+      if (endpoint == null) {
+        return Status.UNKNOWN.getCode();
+      }
+      var health = path.length == 0 ? endpoint.health() : endpoint.healthForPath(path);
+      return health == null ? null : health.getStatus().getCode();
     };
   }
 }

@@ -1,6 +1,5 @@
 package io.paceline.spring;
 
-import io.paceline.gossip.GossipNode;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -14,25 +13,25 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration(
     after = PacelineAutoConfiguration.class,
     before = {CommonsClientAutoConfiguration.class, SimpleDiscoveryClientAutoConfiguration.class})
-@ConditionalOnBean(GossipNode.class)
+@ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineDiscoveryAutoConfiguration {
   @Bean
-  @ConditionalOnMissingBean
-  CatalogReader pacelineCatalogReader(GossipNode node, PacelineProperties properties) {
-    return new CatalogReader(node.catalog(), properties);
+  PropertyRules pacelineDiscoveryRules(PacelineProperties properties) {
+    return new PropertyRules(properties);
   }
 
   @Bean
   @ConditionalOnMissingBean
   @ConditionalOnProperty(value = "spring.cloud.discovery.blocking.enabled", matchIfMissing = true)
   PacelineDiscoveryClient pacelineDiscoveryClient(
-      CatalogReader reader, PacelineProperties properties) {
-    return new PacelineDiscoveryClient(reader, properties.discovery().order());
+      PacelineLifecycle lifecycle, PropertyRules rules) {
+    return new PacelineDiscoveryClient(CatalogReader.of(lifecycle, rules), rules.order());
   }
 
   @Bean
   @ConditionalOnMissingBean
-  PacelineHeartbeats pacelineHeartbeats(GossipNode node, ApplicationEventPublisher publisher) {
-    return new PacelineHeartbeats(node, publisher);
+  PacelineHeartbeats pacelineHeartbeats(
+      PacelineLifecycle lifecycle, ApplicationEventPublisher publisher) {
+    return new PacelineHeartbeats(lifecycle, publisher);
   }
 }

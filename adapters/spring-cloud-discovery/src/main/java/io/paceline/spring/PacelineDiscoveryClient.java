@@ -2,6 +2,7 @@ package io.paceline.spring;
 
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
@@ -10,10 +11,10 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
  * for a second at most. Thread-safe.
  */
 final class PacelineDiscoveryClient implements DiscoveryClient {
-  private final CatalogReader reader;
+  private final Supplier<CatalogReader> reader;
   private final int order;
 
-  PacelineDiscoveryClient(CatalogReader reader, int order) {
+  PacelineDiscoveryClient(Supplier<CatalogReader> reader, int order) {
     this.reader = reader;
     this.order = order;
   }
@@ -26,7 +27,7 @@ final class PacelineDiscoveryClient implements DiscoveryClient {
   @Override
   public List<ServiceInstance> getInstances(String serviceId) {
     try {
-      return reader.instances(serviceId).join();
+      return reader.get().instances(serviceId).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof ServiceUnknownException unknown ? unknown : e;
     }
@@ -34,7 +35,7 @@ final class PacelineDiscoveryClient implements DiscoveryClient {
 
   @Override
   public List<String> getServices() {
-    return reader.services();
+    return reader.get().services();
   }
 
   /** Does nothing: the catalog is in memory and always available. */

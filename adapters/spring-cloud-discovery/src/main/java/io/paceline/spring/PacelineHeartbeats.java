@@ -1,7 +1,7 @@
 package io.paceline.spring;
 
+import io.paceline.Paceline;
 import io.paceline.catalog.Subscription;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.MembershipEvent;
 import io.paceline.gossip.cluster.MembershipListener;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.springframework.context.SmartLifecycle;
  * listeners fall behind.
  */
 final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
-  private final GossipNode node;
+  private final PacelineLifecycle lifecycle;
   private final ApplicationEventPublisher publisher;
   private final AtomicLong changes = new AtomicLong();
 
@@ -30,17 +30,18 @@ final class PacelineHeartbeats implements SmartLifecycle, MembershipListener {
   private final List<Subscription> subscriptions = new ArrayList<>();
   private @Nullable ExecutorService executor;
 
-  PacelineHeartbeats(GossipNode node, ApplicationEventPublisher publisher) {
-    this.node = node;
+  PacelineHeartbeats(PacelineLifecycle lifecycle, ApplicationEventPublisher publisher) {
+    this.lifecycle = lifecycle;
     this.publisher = publisher;
   }
 
   @Override
   public synchronized void start() {
     if (executor == null) {
+      Paceline paceline = lifecycle.paceline();
       executor = Executors.newSingleThreadExecutor(PacelineHeartbeats::thread);
-      subscriptions.add(node.listen(this, executor));
-      subscriptions.add(node.catalog().watchAll(snapshot -> beat(), executor));
+      subscriptions.add(paceline.node().listen(this, executor));
+      subscriptions.add(paceline.catalog().watchLoaded(snapshot -> beat(), executor));
     }
   }
 

@@ -15,17 +15,22 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param name node name, unique in the cluster; by default the application's name and a random
  *     number
  * @param profile timing of failure detection and gossip; must match the cluster's
- * @param bind listen address, HOST[:PORT], UDP and TCP; port 0 selects a free port. By default
- *     127.0.0.1:7946; if that is in use, a free port, with 127.0.0.1:7946 as the default seed
+ * @param bind listen address, HOST[:PORT], UDP and TCP; port 0 selects a free port. By default all
+ *     addresses with a key and 127.0.0.1 without one, at port 7946 or a free one if that is in use
  * @param advertise address that peers connect to, HOST[:PORT]; by default the bind address
- * @param seeds members to join through, HOST or HOST:PORT
+ * @param seeds members to join through, written as for the agent's --join; by default
+ *     127.0.0.1:7946 unless a bind address is set
  * @param tags member tags, at most 512 bytes
  * @param keys AES keys of 16, 24 or 32 bytes in Base64, the primary first
+ * @param keyFile a file from "paceline keygen", instead of the keys
  * @param allowUnencrypted whether to allow unencrypted gossip on non-loopback addresses
  * @param label separates clusters that share a network
  * @param dataDirectory directory for state that survives a restart
  * @param zone the failure domain that the application runs in
  * @param leaveTimeout how long a stopping application waits for its leave broadcast
+ * @param drainDelay how long the web server keeps taking requests after the other members have
+ *     acknowledged the drain, for calls that are under way and for clients that poll
+ * @param health how the application's health decides whether it is offered
  * @param registration how the application is registered
  * @param discovery which instances the discovery clients return
  * @param wan links to other datacenters
@@ -40,11 +45,14 @@ record PacelineProperties(
     @DefaultValue List<String> seeds,
     @DefaultValue Map<String, String> tags,
     @DefaultValue List<String> keys,
+    @DefaultValue("") String keyFile,
     @DefaultValue("false") boolean allowUnencrypted,
     @DefaultValue("") String label,
     @DefaultValue("") String dataDirectory,
     @DefaultValue("") String zone,
     @DefaultValue("5s") Duration leaveTimeout,
+    @DefaultValue("500ms") Duration drainDelay,
+    @DefaultValue Health health,
     @DefaultValue Registration registration,
     @DefaultValue Discovery discovery,
     @DefaultValue Wan wan) {
@@ -58,6 +66,14 @@ record PacelineProperties(
     /** One host. */
     LOCAL
   }
+
+  /**
+   * With Actuator, the application is not offered while its health is DOWN or OUT_OF_SERVICE.
+   *
+   * @param group the health group that decides; by default all indicators do
+   * @param interval the time between checks, at least 100 ms
+   */
+  record Health(@DefaultValue("") String group, @DefaultValue("10s") Duration interval) {}
 
   /**
    * The application's registration. It takes place after the web server has started, unless {@code

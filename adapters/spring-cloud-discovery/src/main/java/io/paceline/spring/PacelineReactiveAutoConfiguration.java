@@ -19,12 +19,12 @@ import reactor.core.publisher.Flux;
     before = ReactiveCommonsClientAutoConfiguration.class)
 @ConditionalOnClass(Flux.class)
 @ConditionalOnReactiveDiscoveryEnabled
-@ConditionalOnBean(CatalogReader.class)
+@ConditionalOnBean(PropertyRules.class)
 public class PacelineReactiveAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   PacelineReactiveDiscoveryClient pacelineReactiveDiscoveryClient(
-      CatalogReader reader, PacelineProperties properties) {
-    return new PacelineReactiveDiscoveryClient(reader, properties.discovery().order());
+      PacelineLifecycle lifecycle, PropertyRules rules) {
+    return new PacelineReactiveDiscoveryClient(CatalogReader.of(lifecycle, rules), rules.order());
   }
 }

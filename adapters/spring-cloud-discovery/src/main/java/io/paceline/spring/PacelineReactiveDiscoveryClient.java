@@ -1,5 +1,6 @@
 package io.paceline.spring;
 
+import java.util.function.Supplier;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
@@ -7,10 +8,10 @@ import reactor.core.publisher.Mono;
 
 /** Finds services by reading the catalog at each subscription. Never blocks. */
 final class PacelineReactiveDiscoveryClient implements ReactiveDiscoveryClient {
-  private final CatalogReader reader;
+  private final Supplier<CatalogReader> reader;
   private final int order;
 
-  PacelineReactiveDiscoveryClient(CatalogReader reader, int order) {
+  PacelineReactiveDiscoveryClient(Supplier<CatalogReader> reader, int order) {
     this.reader = reader;
     this.order = order;
   }
@@ -22,12 +23,12 @@ final class PacelineReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
   @Override
   public Flux<ServiceInstance> getInstances(String serviceId) {
-    return Mono.fromFuture(() -> reader.instances(serviceId)).flatMapMany(Flux::fromIterable);
+    return Mono.fromFuture(() -> reader.get().instances(serviceId)).flatMapMany(Flux::fromIterable);
   }
 
   @Override
   public Flux<String> getServices() {
-    return Flux.defer(() -> Flux.fromIterable(reader.services()));
+    return Flux.defer(() -> Flux.fromIterable(reader.get().services()));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.paceline.spring;
 
-import io.paceline.gossip.GossipNode;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -21,12 +20,12 @@ import org.springframework.context.annotation.Import;
       ServiceRegistryAutoConfiguration.class
     })
 @Import(AutoServiceRegistrationConfiguration.class)
-@ConditionalOnBean(GossipNode.class)
+@ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineRegistrationAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
-  PacelineServiceRegistry pacelineServiceRegistry(GossipNode node) {
-    return new PacelineServiceRegistry(node.catalog());
+  PacelineServiceRegistry pacelineServiceRegistry(PacelineLifecycle lifecycle) {
+    return new PacelineServiceRegistry(lifecycle);
   }
 
   @Bean
@@ -37,9 +36,10 @@ public class PacelineRegistrationAutoConfiguration {
   PacelineAutoServiceRegistration pacelineAutoServiceRegistration(
       PacelineServiceRegistry registry,
       ApplicationContext context,
-      GossipNode node,
+      PacelineLifecycle lifecycle,
       PacelineProperties properties,
       @Value("${spring.application.name:application}") String application) {
-    return new PacelineAutoServiceRegistration(registry, context, node, properties, application);
+    return new PacelineAutoServiceRegistration(
+        registry, context, lifecycle, properties, application);
   }
 }

@@ -1,5 +1,6 @@
 package io.paceline.spring;
 
+import io.paceline.catalog.CatalogSnapshot;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
@@ -23,7 +24,9 @@ final class PacelineServiceInstance {
 
   private PacelineServiceInstance() {}
 
-  static org.springframework.cloud.client.ServiceInstance of(ServiceEntry entry, boolean remote) {
+  static org.springframework.cloud.client.ServiceInstance of(
+      ServiceEntry entry, CatalogSnapshot snapshot) {
+    boolean remote = snapshot.remote(entry.node().datacenter()).isPresent();
     ServiceInstance instance = entry.instance();
     return new DefaultServiceInstance(
         entry.node().name() + "/" + instance.id(),

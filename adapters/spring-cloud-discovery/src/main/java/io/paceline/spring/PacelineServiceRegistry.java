@@ -3,7 +3,6 @@ package io.paceline.spring;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceInstance;
-import io.paceline.gossip.cluster.GossipCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +12,8 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
  * Registers services with the application's node. A status other than {@code UP} adds a critical
- * check to the instance, so that clients stop sending it requests. Thread-safe.
+ * check to the instance, so that clients stop sending it requests. While the context is stopped,
+ * the methods throw {@link IllegalStateException}. Thread-safe.
  */
 public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRegistration> {
   static final String UP = "UP";
@@ -21,10 +21,10 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
 
   private static final String CHECK = "spring:status";
 
-  private final GossipCatalog catalog;
+  private final PacelineLifecycle lifecycle;
 
-  PacelineServiceRegistry(GossipCatalog catalog) {
-    this.catalog = catalog;
+  PacelineServiceRegistry(PacelineLifecycle lifecycle) {
+    this.lifecycle = lifecycle;
   }
 
   /**
@@ -34,7 +34,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
    */
   @Override
   public void register(PacelineRegistration registration) {
-    done(catalog.register(registration.instance()));
+    lifecycle.paceline().register(registration.instance());
   }
 
   private static void done(CompletableFuture<Void> change) {
@@ -50,7 +50,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
 
   @Override
   public void deregister(PacelineRegistration registration) {
-    catalog.deregister(registration.getInstanceId()).join();
+    lifecycle.paceline().registry().deregister(registration.getInstanceId()).join();
   }
 
   /** Nothing to do: the node belongs to the application's context. */
@@ -65,7 +65,11 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
   @Override
   public void setStatus(PacelineRegistration registration, String status) {
     if (registered(registration).isPresent()) {
-      done(catalog.update(registration.getInstanceId(), old -> withStatus(old, status)));
+      done(
+          lifecycle
+              .paceline()
+              .registry()
+              .update(registration.getInstanceId(), old -> withStatus(old, status)));
     }
   }
 
@@ -91,7 +95,7 @@ public final class PacelineServiceRegistry implements ServiceRegistry<PacelineRe
   }
 
   private Optional<ServiceInstance> registered(PacelineRegistration registration) {
-    return catalog.registrations().stream()
+    return lifecycle.paceline().registry().registrations().stream()
         .filter(instance -> instance.id().equals(registration.getInstanceId()))
         .findFirst();
   }

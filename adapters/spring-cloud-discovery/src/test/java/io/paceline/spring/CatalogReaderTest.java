@@ -22,13 +22,17 @@ class CatalogReaderTest {
   private final PacelineProperties properties =
       new Binder(new MapConfigurationPropertySource())
           .bindOrCreate("paceline", PacelineProperties.class);
-  private final CatalogReader reader = new CatalogReader(world.catalog, properties);
+  private final CatalogReader reader =
+      new CatalogReader(world.catalog, new PropertyRules(properties));
 
   @Test
   void first_lookup_waits_for_the_import_and_later_ones_prefer_local_instances() {
     CompletableFuture<Void> imported = world.linkSlowly("dc2");
     var first =
-        new PacelineReactiveDiscoveryClient(reader, 0).getInstances("web").single().toFuture();
+        new PacelineReactiveDiscoveryClient(() -> reader, 0)
+            .getInstances("web")
+            .single()
+            .toFuture();
     world.put("dc2", web(PASSING));
     imported.complete(null);
     assertThat(first.join().getMetadata())
@@ -37,7 +41,7 @@ class CatalogReaderTest {
     assertThat(reader.services()).containsExactly("web");
 
     world.put("dc1", web(PASSING));
-    assertThat(new PacelineDiscoveryClient(reader, 0).getInstances("web"))
+    assertThat(new PacelineDiscoveryClient(() -> reader, 0).getInstances("web"))
         .extracting(one -> one.getHost())
         .containsExactly("10.0.0.1");
   }
@@ -46,7 +50,8 @@ class CatalogReaderTest {
   void unknown_service_keeps_its_instances_or_else_fails_with_the_reason() {
     SnapshotBuilder builder = new SnapshotBuilder();
     CatalogWatches catalog = new CatalogWatches();
-    var client = new PacelineDiscoveryClient(new CatalogReader(catalog, properties), 0);
+    CatalogReader own = new CatalogReader(catalog, new PropertyRules(properties));
+    var client = new PacelineDiscoveryClient(() -> own, 0);
     builder.put(
         ServiceEntry.of(web(PASSING).build(), NodeEntry.builder("n", "10.0.0.1", "dc1").build()));
     catalog.publish(builder.snapshot());

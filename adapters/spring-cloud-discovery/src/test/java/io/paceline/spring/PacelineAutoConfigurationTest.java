@@ -1,8 +1,10 @@
 package io.paceline.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.paceline.Paceline;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.gossip.GossipConfig;
@@ -12,8 +14,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -42,7 +42,7 @@ class PacelineAutoConfigurationTest {
           .run(
               context ->
                   assertThat(context)
-                      .doesNotHaveBean(GossipNode.class)
+                      .doesNotHaveBean(PacelineLifecycle.class)
                       .doesNotHaveBean(DiscoveryClient.class)
                       .doesNotHaveBean(PacelineServiceRegistry.class));
     }
@@ -77,18 +77,15 @@ class PacelineAutoConfigurationTest {
   }
 
   @Test
-  void a_node_of_the_application_s_own_is_used_in_place_of_ours() {
+  void a_customizer_changes_the_builder_after_the_properties() {
     runner
-        .withBean(
-            GossipNode.class,
-            () -> {
-              try {
-                return GossipNode.start(GossipConfig.local("own").bind("127.0.0.1", 0).build());
-              } catch (java.io.IOException e) {
-                throw new java.io.UncheckedIOException(e);
-              }
-            })
-        .run(context -> assertThat(context.getBean(GossipNode.class).name()).isEqualTo("own"));
+        .withPropertyValues("paceline.name=by-property")
+        .withBean(PacelineCustomizer.class, () -> builder -> builder.name("own"))
+        .run(
+            context -> {
+              Paceline paceline = context.getBean(PacelineLifecycle.class).paceline();
+              assertThat(paceline.name()).isEqualTo("own");
+            });
   }
 
   @Test
@@ -105,7 +102,7 @@ class PacelineAutoConfigurationTest {
 
   /** The label keeps both out of a cluster that a developer runs on this host. */
   @Test
-  void two_applications_start_side_by_side_without_a_configured_address() {
+  void two_applications_without_a_configured_address_meet_at_the_shared_port() {
     ApplicationContextRunner defaults =
         new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(PacelineAutoConfiguration.class))
@@ -113,20 +110,15 @@ class PacelineAutoConfigurationTest {
     defaults.run(
         first ->
             defaults.run(
-                second ->
-                    assertThat(second.getBean(GossipNode.class).address())
-                        .isNotEqualTo(first.getBean(GossipNode.class).address())));
-  }
-
-  @Test
-  void a_node_without_a_configured_address_joins_the_node_that_has_the_shared_port() {
-    PacelineProperties defaults =
-        new Binder(new MapConfigurationPropertySource())
-            .bindOrCreate("paceline", PacelineProperties.class);
-    try (GossipNode first = NodeStarter.start(defaults, "shop", 0);
-        GossipNode second = NodeStarter.start(defaults, "orders", first.address().getPort())) {
-      await().atMost(Duration.ofSeconds(60)).until(() -> first.member(second.name()).isPresent());
-    }
+                second -> {
+                  GossipNode one = first.getBean(PacelineLifecycle.class).paceline().node();
+                  GossipNode other = second.getBean(PacelineLifecycle.class).paceline().node();
+                  assertThat(other.address()).isNotEqualTo(one.address());
+                  assumeThat(one.address().getPort()).isEqualTo(GossipConfig.DEFAULT_PORT);
+                  await()
+                      .atMost(Duration.ofSeconds(60))
+                      .until(() -> one.member(other.name()).isPresent());
+                }));
   }
 
   @Test
@@ -137,7 +129,14 @@ class PacelineAutoConfigurationTest {
             "paceline.tags.dc=west", "paceline.wan.exports=app*", "paceline.registration.port=9090")
         .run(
             west -> {
-              int port = west.getBean(GossipNode.class).wan().address().orElseThrow().getPort();
+              int port =
+                  west.getBean(PacelineLifecycle.class)
+                      .paceline()
+                      .node()
+                      .wan()
+                      .address()
+                      .orElseThrow()
+                      .getPort();
               gateway
                   .withPropertyValues("paceline.wan.join=127.0.0.1:" + port)
                   .run(
@@ -160,7 +159,7 @@ class PacelineAutoConfigurationTest {
             "paceline.name=n1", "paceline.advertise=[::1]:7000", "paceline.tags.role=web")
         .run(
             context -> {
-              GossipNode node = context.getBean(GossipNode.class);
+              GossipNode node = context.getBean(PacelineLifecycle.class).paceline().node();
               assertThat(node.name()).isEqualTo("n1");
               assertThat(node.address().getPort()).isEqualTo(7000);
               assertThat(node.localMember().tags()).containsEntry("role", "web");

@@ -7,7 +7,6 @@ import io.netty.util.Version;
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.registry.HealthCheck;
-import io.paceline.gossip.GossipNode;
 import io.paceline.gossip.cluster.Member;
 import io.paceline.gossip.cluster.MemberStatus;
 import java.time.Duration;
@@ -81,7 +80,7 @@ class SpringApplicationTest {
   private ConfigurableApplicationContext joined(
       ConfigurableApplicationContext first, String application, String... properties) {
     List<String> all = new ArrayList<>(List.of(properties));
-    int port = first.getBean(GossipNode.class).address().getPort();
+    int port = first.getBean(PacelineLifecycle.class).paceline().node().address().getPort();
     all.add("paceline.seeds=127.0.0.1:" + port);
     return start(application, all.toArray(String[]::new));
   }
@@ -123,10 +122,11 @@ class SpringApplicationTest {
     assertThat(shop.getBean(DiscoveryClient.class).getServices()).contains("orders", "shop");
     assertThat(reactive(shop)).extracting(ServiceInstance::getPort).contains(instance.getPort());
 
-    String name = orders.getBean(GossipNode.class).name();
+    String name = orders.getBean(PacelineLifecycle.class).paceline().node().name();
     orders.close();
     awaitInstances(shop, "orders", 0);
-    Member member = shop.getBean(GossipNode.class).member(name).orElseThrow();
+    Member member =
+        shop.getBean(PacelineLifecycle.class).paceline().node().member(name).orElseThrow();
     assertThat(member.status()).isEqualTo(MemberStatus.LEFT);
   }
 
@@ -205,7 +205,13 @@ class SpringApplicationTest {
   }
 
   private static List<ServiceEntry> entries(ConfigurableApplicationContext context) {
-    return context.getBean(GossipNode.class).catalog().lookup("orders").entries();
+    return context
+        .getBean(PacelineLifecycle.class)
+        .paceline()
+        .node()
+        .catalog()
+        .lookup("orders")
+        .entries();
   }
 
   /**
@@ -214,7 +220,7 @@ class SpringApplicationTest {
   @Test
   void health_checks_run_on_the_netty_of_spring_boot() {
     ConfigurableApplicationContext shop = start("shop");
-    var catalog = shop.getBean(GossipNode.class).catalog();
+    var catalog = shop.getBean(PacelineLifecycle.class).paceline().node().catalog();
     Duration interval = Duration.ofMillis(200);
     String url = "http://127.0.0.1:" + port(shop) + "/actuator/health";
     catalog
@@ -233,6 +239,7 @@ class SpringApplicationTest {
             () ->
                 assertThat(catalog.lookup("checked").entries())
                     .flatExtracting(entry -> entry.instance().checks())
+                    .filteredOn(check -> !check.isNodeCheck())
                     .extracting(CheckReport::output)
                     .containsExactlyInAnyOrder(
                         "HTTP GET " + url + ": 200",

@@ -30,7 +30,7 @@ class StartupFailureAnalyzerTest {
   @ParameterizedTest
   @CsvSource({
     "paceline.bind=10.0.0.1:x, 10.0.0.1:x, paceline.bind",
-    "paceline.bind=0.0.0.0:0, unencrypted, paceline.keys",
+    "paceline.bind=0.0.0.0:0, without a key, paceline.allow-unencrypted",
     "paceline.seeds=203.0.113.1, 203.0.113.1, paceline.bind",
     "paceline.data-directory=pom.xml, pom.xml, paceline.data-directory",
     "paceline.wan.stale-time=1s, stale time, paceline.wan",

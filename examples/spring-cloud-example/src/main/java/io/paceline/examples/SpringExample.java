@@ -1,31 +1,40 @@
 package io.paceline.examples;
 
-import java.util.List;
+import jakarta.servlet.http.HttpServletRequest;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.cloud.client.ServiceInstance;
-import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.context.annotation.Bean;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
 
 // region spring
-/** {@code GET /instances/orders} shows where that service is. */
+/** {@code GET /ask/orders} calls an instance of that service by its name. */
 @SpringBootApplication
 @RestController
 public class SpringExample {
-  private final DiscoveryClient discovery;
+  private final RestClient client;
 
-  SpringExample(DiscoveryClient discovery) {
-    this.discovery = discovery;
+  SpringExample(@LoadBalanced RestClient.Builder builder) {
+    this.client = builder.build();
   }
 
-  @GetMapping("/instances/{service}")
-  List<String> instances(@PathVariable("service") String service) {
-    return discovery.getInstances(service).stream()
-        .map(ServiceInstance::getUri)
-        .map(Object::toString)
-        .toList();
+  @Bean
+  @LoadBalanced
+  static RestClient.Builder loadBalanced() {
+    return RestClient.builder();
+  }
+
+  @GetMapping("/hello")
+  String hello(HttpServletRequest request) {
+    return "hello from port " + request.getLocalPort();
+  }
+
+  @GetMapping("/ask/orders")
+  @Nullable String ask() {
+    return client.get().uri("http://orders/hello").retrieve().body(String.class);
   }
 
   public static void main(String[] args) {

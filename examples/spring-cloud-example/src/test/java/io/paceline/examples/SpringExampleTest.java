@@ -15,7 +15,7 @@ import org.springframework.boot.web.servlet.context.ServletWebServerApplicationC
 @Timeout(120)
 class SpringExampleTest {
   @Test
-  void the_application_finds_itself() throws Exception {
+  void the_application_calls_itself_by_its_name() throws Exception {
     try (var context =
         (ServletWebServerApplicationContext)
             SpringApplication.run(
@@ -24,12 +24,12 @@ class SpringExampleTest {
                 "--server.port=0",
                 "--paceline.bind=127.0.0.1:0")) {
       int port = context.getWebServer().getPort();
-      URI uri = URI.create("http://127.0.0.1:" + port + "/instances/orders");
+      URI uri = URI.create("http://127.0.0.1:" + port + "/ask/orders");
       String body =
           HttpClient.newHttpClient()
               .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
               .body();
-      assertThat(body).isEqualTo("[\"http://127.0.0.1:" + port + "\"]");
+      assertThat(body).isEqualTo("hello from port " + port);
     }
   }
 }

@@ -1,18 +1,19 @@
 package io.paceline.spring.consul;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.paceline.Paceline;
 import io.paceline.catalog.Bytes;
-import io.paceline.gossip.GossipNode;
 import io.paceline.http.HttpApi;
 import io.paceline.http.checks.CheckTargets;
 import io.paceline.http.routing.HttpCall;
 import io.paceline.http.routing.HttpReply;
+import io.paceline.spring.PacelineLifecycle;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpRequest;
@@ -26,15 +27,18 @@ import org.springframework.http.client.ClientHttpResponse;
  * without a socket (ADR 41). Thread-safe.
  */
 final class EmbeddedAgent implements ClientHttpRequestInterceptor {
-  private final HttpApi api;
+  private final Supplier<HttpApi> api;
 
-  EmbeddedAgent(GossipNode node) {
-    HttpApi.Builder builder =
-        HttpApi.builder(node.catalog(), node.catalog(), node.name())
-            .gossip(node)
-            .checkTargets(CheckTargets.ANYWHERE);
-    Optional.ofNullable(node.localMember().tags().get("dc")).ifPresent(builder::datacenter);
-    api = builder.build();
+  EmbeddedAgent(PacelineLifecycle lifecycle) {
+    this.api = lifecycle.derived(EmbeddedAgent::api);
+  }
+
+  private static HttpApi api(Paceline paceline) {
+    return HttpApi.builder(paceline.catalog(), paceline.registry(), paceline.name())
+        .gossip(paceline.node())
+        .datacenter(paceline.datacenter())
+        .checkTargets(CheckTargets.ANYWHERE)
+        .build();
   }
 
   @Override
@@ -52,7 +56,7 @@ final class EmbeddedAgent implements ClientHttpRequestInterceptor {
         request.getMethod().equals(HttpMethod.POST) ? HttpMethod.PUT : request.getMethod();
     HttpCall call = HttpCall.of(method.name(), uri.path(), "", uri.parameters(), Bytes.wrap(body));
     try {
-      return Response.of(api.handle(call).toCompletableFuture().get());
+      return Response.of(api.get().handle(call).toCompletableFuture().get());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for " + uri.path());

@@ -12,8 +12,9 @@ import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
 
 /**
- * Limits spring-cloud-discovery to its node and health indicator. Spring Cloud Consul does the
- * registration and the discovery, and Spring Cloud allows only one automatic registration.
+ * Limits spring-cloud-discovery to its node, its health indicator and its load balancer. Spring
+ * Cloud Consul does the registration and the discovery, and Spring Cloud allows only one automatic
+ * registration.
  */
 final class NodeOnlyFilter implements AutoConfigurationImportFilter, EnvironmentAware {
   private final Set<String> excluded =

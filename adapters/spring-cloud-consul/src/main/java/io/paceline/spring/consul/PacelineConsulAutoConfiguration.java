@@ -1,7 +1,7 @@
 package io.paceline.spring.consul;
 
-import io.paceline.gossip.GossipNode;
 import io.paceline.spring.PacelineAutoConfiguration;
+import io.paceline.spring.PacelineLifecycle;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -22,16 +22,16 @@ import org.springframework.web.client.support.RestClientAdapter;
 @AutoConfiguration(after = PacelineAutoConfiguration.class, before = ConsulAutoConfiguration.class)
 @ConditionalOnConsulEnabled
 @ConditionalOnProperty(value = "paceline.enabled", matchIfMissing = true)
-@ConditionalOnBean(GossipNode.class)
+@ConditionalOnBean(PacelineLifecycle.class)
 public class PacelineConsulAutoConfiguration {
   /** Primary, because {@code spring.config.import=consul:} registers a client before any bean. */
   @Bean
   @Primary
-  ConsulClient pacelineConsulClient(GossipNode node) {
+  ConsulClient pacelineConsulClient(PacelineLifecycle lifecycle) {
     RestClient client =
         RestClient.builder()
             .requestFactory(new SimpleClientHttpRequestFactory()) // never reached; starts no thread
-            .requestInterceptor(new EmbeddedAgent(node))
+            .requestInterceptor(new EmbeddedAgent(lifecycle))
             .build();
     return ConsulAutoConfiguration.createNewConsulClient(RestClientAdapter.create(client));
   }

@@ -6,18 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.paceline.gossip.GossipNode;
+import io.paceline.spring.PacelineLifecycle;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.consul.ConsulClient;
 import org.springframework.cloud.consul.ConsulClient.QueryParams;
 import org.springframework.cloud.consul.model.http.ConsulHeaders;
@@ -53,6 +63,7 @@ class EmbeddedConsulTest {
             DISCOVERY + "query-passing=true",
             DISCOVERY + "heartbeat.enabled=true",
             DISCOVERY + "heartbeat.ttl=5s",
+            DISCOVERY + "server-list-query-tags.stock=v2",
             DISCOVERY + "server-list-query-tags.orders=v2");
     consul = shop.getBean(ConsulClient.class);
   }
@@ -68,7 +79,8 @@ class EmbeddedConsulTest {
     try (ConfigurableApplicationContext orders =
         start(
             "orders",
-            "paceline.seeds=127.0.0.1:" + shop.getBean(GossipNode.class).address().getPort(),
+            "paceline.seeds=127.0.0.1:"
+                + shop.getBean(PacelineLifecycle.class).paceline().node().address().getPort(),
             DISCOVERY + "instance-id=orders-1",
             DISCOVERY + "tags=v2",
             DISCOVERY + "metadata.team=blue",
@@ -102,6 +114,47 @@ class EmbeddedConsulTest {
   }
 
   @Test
+  void the_load_balancer_follows_the_query_tags_and_each_change_and_retries_unsent_calls()
+      throws IOException {
+    LoadBalancerClient balancer = shop.getBean(LoadBalancerClient.class);
+    consul.agentServiceRegister(null, tagged("stock", 8080, "v1"));
+    consul.agentServiceRegister(null, tagged("stock", 8081, "v2"));
+    assertThat(chosenPorts(balancer)).containsExactly(8081);
+    consul.agentServiceRegister(null, tagged("stock", 8082, "v2"));
+    assertThat(chosenPorts(balancer)).containsExactlyInAnyOrder(8081, 8082);
+
+    List<Integer> attempts = new ArrayList<>();
+    int answered =
+        balancer.execute(
+            "stock",
+            instance -> {
+              attempts.add(instance.getPort());
+              if (attempts.size() == 1) {
+                throw new ConnectException();
+              }
+              return instance.getPort();
+            });
+    assertThat(attempts).containsExactlyInAnyOrder(8081, 8082);
+    assertThat(chosenPorts(balancer)).containsExactly(answered);
+  }
+
+  @Test
+  void is_offered_only_while_it_accepts_traffic_and_again_after_a_restart() {
+    try (ConfigurableApplicationContext app =
+        start("app", DISCOVERY + "register-health-check=false", DISCOVERY + "query-passing=true")) {
+      DiscoveryClient discovery = app.getBean(DiscoveryClient.class);
+      assertThat(discovery.getInstances("app")).hasSize(1);
+      AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
+      assertThat(discovery.getInstances("app")).isEmpty();
+      AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
+
+      app.stop();
+      app.start();
+      assertThat(discovery.getInstances("app")).hasSize(1);
+    }
+  }
+
+  @Test
   void a_blocking_query_returns_the_next_change() {
     FutureTask<List<HealthService>> query = new FutureTask<>(() -> watchUntilFound("billing"));
     Thread watcher = new Thread(query);
@@ -114,7 +167,7 @@ class EmbeddedConsulTest {
 
   @Test
   void status_catalog_and_events_are_answered_by_the_node() {
-    GossipNode node = shop.getBean(GossipNode.class);
+    GossipNode node = shop.getBean(PacelineLifecycle.class).paceline().node();
     assertThat(consul.getStatusLeader().getBody()).contains(":" + node.address().getPort());
     assertThat(consul.getCatalogDatacenters(null).getBody()).containsExactly("eu");
     assertThat(consul.getCatalogNodes().getBody()).anyMatch(n -> n.getNode().equals(node.name()));
@@ -154,14 +207,21 @@ class EmbeddedConsulTest {
   void an_application_with_an_optional_import_of_configuration_registers_at_its_node() {
     try (ConfigurableApplicationContext app =
         start("app", "spring.config.import=optional:consul:")) {
-      assertThat(app.getBean(GossipNode.class).catalog().lookup("app").entries()).hasSize(1);
+      assertThat(
+              app.getBean(PacelineLifecycle.class)
+                  .paceline()
+                  .node()
+                  .catalog()
+                  .lookup("app")
+                  .entries())
+          .hasSize(1);
     }
   }
 
   @Test
   void no_node_starts_if_consul_is_disabled() {
     try (ConfigurableApplicationContext app = start("app", "spring.cloud.consul.enabled=false")) {
-      assertThat(app.getBeansOfType(GossipNode.class)).isEmpty();
+      assertThat(app.getBeansOfType(PacelineLifecycle.class)).isEmpty();
     }
   }
 
@@ -207,6 +267,20 @@ class EmbeddedConsulTest {
       response = consul.getHealthServices(service, false, null, null, new QueryParams(300, index));
     }
     return response.getBody();
+  }
+
+  private static Set<Integer> chosenPorts(LoadBalancerClient balancer) {
+    return Stream.generate(() -> requireNonNull(balancer.choose("stock")).getPort())
+        .limit(100)
+        .collect(Collectors.toSet());
+  }
+
+  private static NewService tagged(String name, int port, String tag) {
+    NewService service = service(name);
+    service.setId(name + port);
+    service.setPort(port);
+    service.setTags(List.of(tag));
+    return service;
   }
 
   private static NewService service(String name) {

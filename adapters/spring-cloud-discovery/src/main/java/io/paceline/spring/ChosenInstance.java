@@ -1,0 +1,43 @@
+package io.paceline.spring;
+
+import io.paceline.catalog.ServiceCatalog;
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.Chosen;
+import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * An instance that {@link CatalogLoadBalancer} chose. Spring passes it on to the HTTP client, which
+ * reports the call through it. A choice that is never called leaves no trace.
+ */
+final class ChosenInstance extends DefaultServiceInstance {
+  private final Chosen chosen;
+  private final ServiceCatalog catalog;
+
+  ChosenInstance(Chosen chosen, ServiceCatalog catalog) {
+    this(PacelineServiceInstance.of(chosen.entry(), catalog.snapshot()), chosen, catalog);
+  }
+
+  private ChosenInstance(ServiceInstance it, Chosen chosen, ServiceCatalog catalog) {
+    super(
+        it.getInstanceId(),
+        it.getServiceId(),
+        it.getHost(),
+        it.getPort(),
+        it.isSecure(),
+        it.getMetadata());
+    this.chosen = chosen;
+    this.catalog = catalog;
+  }
+
+  CallAttempt begin() {
+    return chosen.begin();
+  }
+
+  /** The instance of the first attempt or of a retry. */
+  ServiceInstance target(CallAttempt attempt) {
+    return attempt.entry().equals(chosen.entry())
+        ? this
+        : PacelineServiceInstance.of(attempt.entry(), catalog.snapshot());
+  }
+}

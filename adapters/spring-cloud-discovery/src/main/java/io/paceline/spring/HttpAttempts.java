@@ -1,0 +1,76 @@
+package io.paceline.spring;
+
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.CallOutcome;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.net.http.HttpConnectTimeoutException;
+import java.util.Locale;
+import java.util.Optional;
+import org.springframework.cloud.client.ServiceInstance;
+
+/** Reports the attempts of an HTTP call, whichever client library sends it. */
+final class HttpAttempts {
+  /** Exceptions can have a cycle of causes. */
+  private static final int CAUSES_MAX = 8;
+
+  /** A blocking call that can be sent to any instance of its service. */
+  interface Exchange<T> {
+    T send(ServiceInstance instance) throws IOException;
+
+    CallOutcome outcome(T response) throws IOException;
+  }
+
+  private HttpAttempts() {}
+
+  /** Sends the call, and again to other instances while it was never sent and the budget lasts. */
+  static <T> T run(ServiceInstance instance, Exchange<T> exchange) throws IOException {
+    if (!(instance instanceof ChosenInstance chosen)) {
+      return exchange.send(instance);
+    }
+    CallAttempt attempt = chosen.begin();
+    while (true) {
+      try {
+        T response = exchange.send(chosen.target(attempt));
+        attempt.end(exchange.outcome(response));
+        return response;
+      } catch (IOException e) {
+        attempt.end(Thread.currentThread().isInterrupted() ? CallOutcome.CANCELLED : outcome(e));
+        attempt = attempt.retry().orElseThrow(() -> e);
+      } catch (RuntimeException | Error e) {
+        attempt.close();
+        throw e;
+      }
+    }
+  }
+
+  /** The outcome of a transport's failure. In doubt, the request may have been sent. */
+  static CallOutcome outcome(Throwable failure) {
+    Throwable cause = failure;
+    for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+      if (isConnectFailure(cause)) {
+        return CallOutcome.CONNECT_FAILURE;
+      }
+      cause = cause.getCause();
+    }
+    return CallOutcome.NO_RESPONSE;
+  }
+
+  private static boolean isConnectFailure(Throwable failure) {
+    return failure instanceof ConnectException
+        || failure instanceof NoRouteToHostException
+        || failure instanceof UnknownHostException
+        || failure instanceof HttpConnectTimeoutException
+        || (failure instanceof SocketTimeoutException timeout && isOfConnect(timeout));
+  }
+
+  /** A socket's two timeouts differ only in the message: "Connect timed out", "Read timed out". */
+  private static boolean isOfConnect(SocketTimeoutException timeout) {
+    return Optional.ofNullable(timeout.getMessage())
+        .filter(message -> message.toLowerCase(Locale.ROOT).startsWith("connect "))
+        .isPresent();
+  }
+}

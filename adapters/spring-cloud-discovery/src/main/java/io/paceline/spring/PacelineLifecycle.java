@@ -1,0 +1,188 @@
+package io.paceline.spring;
+
+import io.paceline.Paceline;
+import io.paceline.catalog.registry.RegisteredService;
+import io.paceline.catalog.registry.ServiceRegistry;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
+
+/**
+ * The bean that owns the application's {@link Paceline}. Stopping the context closes it with all
+ * its sockets, and starting the context again starts a new one with the same registrations. So
+ * inject this bean and call {@link #paceline} for each use. Listeners that were added to one {@code
+ * Paceline} end with it.
+ *
+ * <p>It starts before other beans and stops after them, because they make calls. Thread-safe.
+ */
+public final class PacelineLifecycle
+    implements SmartLifecycle,
+        InitializingBean,
+        DisposableBean,
+        ApplicationListener<ContextClosedEvent> {
+  private final ApplicationContext context;
+  private final Supplier<Paceline> factory;
+
+  private volatile @Nullable Paceline current;
+
+  // Guarded by this.
+  private boolean stopped;
+  private boolean closing;
+  private List<RegisteredService> lastServices = List.of();
+
+  /**
+   * @param factory {@linkplain Paceline.Builder#prepare prepares} a new node
+   */
+  PacelineLifecycle(ApplicationContext context, Supplier<Paceline> factory) {
+    this.context = context;
+    this.factory = factory;
+  }
+
+  /**
+   * The running {@code Paceline}. Do not close or keep it.
+   *
+   * @throws IllegalStateException while the context is stopped
+   */
+  public Paceline paceline() {
+    Paceline running = current;
+    return running != null ? running : startOnFirstUse();
+  }
+
+  private synchronized Paceline startOnFirstUse() {
+    if (stopped) {
+      throw new IllegalStateException("Paceline is stopped, because the application context is");
+    }
+    return open();
+  }
+
+  /**
+   * Derives an object, such as a chooser, from the running {@code Paceline}, and again after each
+   * restart. The supplier is thread-safe, and fails as {@link #paceline} does.
+   *
+   * @param derive runs on the first call of the supplier after each start
+   */
+  public <T> Supplier<T> derived(Function<? super Paceline, ? extends T> derive) {
+    return new Derived<>(derive);
+  }
+
+  /** Joins early, so that the catalog arrives while the other beans are created. */
+  @Override
+  public void afterPropertiesSet() {
+    String checkpoint =
+        SpringProperties.getProperty(DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME);
+    if (!DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(checkpoint)) {
+      start();
+    }
+  }
+
+  @Override
+  public synchronized void start() {
+    open();
+    stopped = false;
+  }
+
+  private Paceline open() {
+    Paceline paceline = current;
+    if (paceline == null) {
+      paceline = factory.get();
+      restore(paceline);
+      paceline.start();
+      current = paceline;
+    }
+    return paceline;
+  }
+
+  /** Peers see nothing yet, so no instance is offered before the application is ready. */
+  private void restore(Paceline paceline) {
+    List<RegisteredService> services = lastServices;
+    try {
+      paceline
+          .registry()
+          .change(
+              draft -> {
+                TrafficGate.refuse(draft);
+                services.forEach(service -> draft.register(service.instance(), service.checks()));
+                return null;
+              })
+          .join();
+    } catch (CompletionException e) {
+      paceline.shutdown();
+      throw e;
+    }
+  }
+
+  /** A context that closes keeps its node until {@link #destroy}, for other destroy methods. */
+  @Override
+  public synchronized void stop() {
+    if (!closing) {
+      destroy();
+    }
+  }
+
+  @Override
+  public synchronized void onApplicationEvent(ContextClosedEvent event) {
+    closing |= event.getApplicationContext().equals(context); // not a child
+  }
+
+  @Override
+  public synchronized void destroy() {
+    Paceline paceline = current;
+    current = null;
+    stopped = true;
+    if (paceline != null) {
+      ServiceRegistry registry = paceline.registry();
+      lastServices =
+          registry.registrations().stream()
+              .flatMap(instance -> registry.service(instance.id()).stream())
+              .toList();
+      paceline.close();
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return current != null;
+  }
+
+  @Override
+  public int getPhase() {
+    return Integer.MIN_VALUE;
+  }
+
+  private record Derivation<T>(Paceline source, T value) {}
+
+  private final class Derived<T> implements Supplier<T> {
+    private final Function<? super Paceline, ? extends T> derive;
+    private volatile @Nullable Derivation<T> last;
+
+    Derived(Function<? super Paceline, ? extends T> derive) {
+      this.derive = derive;
+    }
+
+    @Override
+    public T get() {
+      Paceline paceline = paceline();
+      Derivation<T> known = last;
+      return known != null && known.source == paceline ? known.value : renew(paceline);
+    }
+
+    private synchronized T renew(Paceline paceline) {
+      Derivation<T> known = last;
+      if (known == null || known.source != paceline) {
+        known = new Derivation<>(paceline, derive.apply(paceline));
+        last = known;
+      }
+      return known.value;
+    }
+  }
+}

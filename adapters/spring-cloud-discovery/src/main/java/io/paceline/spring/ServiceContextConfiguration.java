@@ -1,0 +1,87 @@
+package io.paceline.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Map;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
+import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Configures the child context that Spring Cloud LoadBalancer creates for each called service. */
+final class ServiceContextConfiguration {
+  /** Exists unless the application has its own supplier or chose one by a property. */
+  private static final String DEFAULT_SUPPLIER = "discoveryClientServiceInstanceListSupplier";
+
+  /**
+   * A post-processor and not a conditional bean, because Spring loads the application's default
+   * configurations and this one in no defined order.
+   */
+  @Bean
+  static BeanPostProcessor pacelineLoadBalancerReplacer(ConfigurableApplicationContext context) {
+    return new BeanPostProcessor() {
+      @Override
+      public Object postProcessAfterInitialization(Object bean, String name) {
+        return bean instanceof ReactorServiceInstanceLoadBalancer balancer
+                && SpringDefaults.include(context.getBeanFactory(), name)
+                && SpringDefaults.include(context.getBeanFactory(), DEFAULT_SUPPLIER)
+            ? replace(balancer, context)
+            : bean;
+      }
+    };
+  }
+
+  private static ReactorServiceInstanceLoadBalancer replace(
+      ReactorServiceInstanceLoadBalancer balancer, ConfigurableApplicationContext context) {
+    DiscoveryRules rules = context.getBean(DiscoveryRules.class);
+    boolean anotherComesFirst =
+        BeanFactoryUtils.beansOfTypeIncludingAncestors(context, DiscoveryClient.class)
+            .values()
+            .stream()
+            .filter(client -> !(client instanceof CompositeDiscoveryClient))
+            .anyMatch(client -> client.getOrder() < rules.order());
+    if (anotherComesFirst) {
+      return balancer;
+    }
+    String service = requireNonNull(LoadBalancerClientFactory.getName(context.getEnvironment()));
+    return new CatalogLoadBalancer(
+        service, context.getBean(PacelineLifecycle.class), rules, balancer);
+  }
+
+  /**
+   * Hides the parent's 35 s cache from Spring's suppliers, so that an application's own load
+   * balancer sees changes at once too. The condition ignores the parent's default, which is no
+   * autowire candidate.
+   */
+  @Bean
+  @ConditionalOnMissingBean
+  @Conditional(CacheIsNotConfigured.class)
+  LoadBalancerCacheManager pacelineLoadBalancerCache() {
+    return new NoCache();
+  }
+
+  private static final class NoCache extends NoOpCacheManager implements LoadBalancerCacheManager {}
+
+  static final class CacheIsNotConfigured implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      Bindable<Map<String, String>> any = Bindable.mapOf(String.class, String.class);
+      return !Binder.get(context.getEnvironment())
+          .bind("spring.cloud.loadbalancer.cache", any)
+          .isBound();
+    }
+  }
+}

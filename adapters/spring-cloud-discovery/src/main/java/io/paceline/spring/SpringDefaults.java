@@ -1,0 +1,24 @@
+package io.paceline.spring;
+
+import java.lang.reflect.Method;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+
+/** Tells Spring Cloud's default beans, which the adapter replaces, from the application's own. */
+final class SpringDefaults {
+  private SpringDefaults() {}
+
+  /** The name alone says nothing: applications copy the names from Spring's guide. */
+  static boolean include(ConfigurableListableBeanFactory beans, String name) {
+    // Asking for the type resolves the factory method.
+    if (!beans.containsBeanDefinition(name) || beans.getType(name) == null) {
+      return false;
+    }
+    Method factory =
+        beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+            ? definition.getResolvedFactoryMethod()
+            : null;
+    return factory != null
+        && factory.getDeclaringClass().getName().startsWith("org.springframework.cloud.");
+  }
+}

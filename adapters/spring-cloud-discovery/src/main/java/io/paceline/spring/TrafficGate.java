@@ -1,0 +1,168 @@
+package io.paceline.spring;
+
+import static io.paceline.catalog.registry.RegisteredService.NODE;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.HealthCheck;
+import io.paceline.catalog.registry.RegistryDraft;
+import io.paceline.catalog.registry.ServiceRegistry;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Offers the application's instances only while it is running, accepts traffic and is healthy. It
+ * uses checks of the node, which apply to every instance, however that was registered.
+ *
+ * <p>The default phase of a lifecycle stops first, so the drain ends before the web server begins
+ * its shutdown. Thread-safe.
+ */
+final class TrafficGate
+    implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+  private static final Logger LOG = LoggerFactory.getLogger(TrafficGate.class);
+
+  private static final String HEALTH = "spring:health";
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Critical for as long as it exists: no result is ever reported to it. */
+  private static final HealthCheck NOT_READY =
+      HealthCheck.ttl(Duration.ofDays(365))
+          .id("spring:readiness")
+          .name("readiness")
+          .notes("the application does not accept traffic")
+          .build();
+
+  private final PacelineLifecycle lifecycle;
+  private final Optional<ApplicationAvailability> availability;
+  private final Optional<ApplicationHealth> health;
+  private final PacelineProperties properties;
+
+  private volatile boolean running;
+
+  /**
+   * @param availability was created earlier, so it receives each event before this listener does
+   */
+  TrafficGate(
+      PacelineLifecycle lifecycle,
+      Optional<ApplicationAvailability> availability,
+      Optional<ApplicationHealth> health,
+      PacelineProperties properties) {
+    this.lifecycle = lifecycle;
+    this.availability = availability;
+    this.health = health;
+    this.properties = properties;
+  }
+
+  /** Makes all instances critical. A node starts in this state. */
+  static void refuse(RegistryDraft draft) {
+    draft.putCheck(NODE, NOT_READY);
+    draft.removeCheck(NODE, HEALTH);
+  }
+
+  @Override
+  public void start() {
+    running = true;
+    reconcile();
+  }
+
+  @Override
+  public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+    if (running) {
+      reconcile();
+    }
+  }
+
+  private void reconcile() {
+    // Outside the lock: a health indicator that hangs must not delay a stop.
+    Optional<HealthCheck> check = isReady() ? health.map(this::healthCheck) : Optional.empty();
+    synchronized (this) {
+      if (!running) {
+        return;
+      }
+      if (!isReady()) {
+        change(TrafficGate::refuse);
+      } else if (check.isPresent() == health.isPresent()) { // else a later event is under way
+        change(
+            draft -> {
+              check.ifPresent(it -> draft.putCheck(NODE, it));
+              draft.removeCheck(NODE, NOT_READY.id());
+            });
+      }
+    }
+  }
+
+  private boolean isReady() {
+    return availability
+        .map(it -> it.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC)
+        .orElse(true);
+  }
+
+  /** The first scheduled run is up to an interval away, so the first status is read now. */
+  private HealthCheck healthCheck(ApplicationHealth endpoint) {
+    String group = properties.health().group();
+    HealthStatus first;
+    try {
+      first = endpoint.check(group).status();
+    } catch (RuntimeException e) {
+      LOG.warn("could not read the application's health; retrying at the next check", e);
+      first = HealthStatus.CRITICAL;
+    }
+    return HealthCheck.callback(() -> endpoint.check(group))
+        .id(HEALTH)
+        .name("health")
+        .interval(properties.health().interval())
+        .timeout(HEALTH_TIMEOUT)
+        .initially(first)
+        .build();
+  }
+
+  @Override
+  public synchronized void stop() {
+    running = false;
+    change(TrafficGate::refuse); // a drain alone leaves the last instance in use
+    try {
+      Acknowledgements receivers = registry().drainAll().join();
+      if (!receivers.equals(Acknowledgements.NONE)) {
+        Thread.sleep(properties.drainDelay().toMillis());
+      }
+    } catch (CompletionException e) {
+      LOG.warn("could not drain the application; stopping it anyway: {}", e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return running;
+  }
+
+  /** It fails if the node has lost its name, which must not fail the publisher of an event. */
+  private void change(Consumer<RegistryDraft> change) {
+    try {
+      registry()
+          .change(
+              draft -> {
+                change.accept(draft);
+                return null;
+              })
+          .thenCompose(published -> lifecycle.paceline().catalog().caughtUp())
+          .join();
+    } catch (CompletionException e) {
+      LOG.warn("could not publish the application's readiness: {}", e.getMessage());
+    }
+  }
+
+  private ServiceRegistry registry() {
+    return lifecycle.paceline().registry();
+  }
+}

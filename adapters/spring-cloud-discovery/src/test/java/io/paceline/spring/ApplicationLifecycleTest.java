@@ -1,0 +1,194 @@
+package io.paceline.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.Paceline;
+import io.paceline.catalog.ServiceInstance;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
+
+/** When an application is offered to callers, from its start to its stop. */
+@Timeout(180)
+class ApplicationLifecycleTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableAutoConfiguration
+  static class WarmingUp {
+    final AtomicBoolean offeredDuringStartUp = new AtomicBoolean(true);
+    final AtomicBoolean lookedUpWhenDestroyed = new AtomicBoolean();
+
+    @Bean
+    ApplicationRunner warmUp(DiscoveryClient discovery) {
+      return arguments -> offeredDuringStartUp.set(isOffered(discovery));
+    }
+
+    @Bean
+    DisposableBean lastLookup(DiscoveryClient discovery) {
+      return () -> lookedUpWhenDestroyed.set(!isOffered(discovery));
+    }
+  }
+
+  private static SpringApplicationBuilder orders(String... properties) {
+    return new SpringApplicationBuilder(WarmingUp.class)
+        .properties(
+            "spring.application.name=orders",
+            "spring.main.banner-mode=off",
+            "server.port=0",
+            "paceline.profile=local",
+            "paceline.bind=127.0.0.1:0")
+        .properties(properties);
+  }
+
+  private static boolean isOffered(DiscoveryClient discovery) {
+    return !discovery.getInstances("orders").isEmpty();
+  }
+
+  @Test
+  void is_offered_only_while_it_accepts_traffic_and_is_healthy() {
+    // The liveness state is an indicator that both generations of Actuator have.
+    try (var context =
+        orders(
+                "management.health.livenessstate.enabled=true",
+                "management.health.readinessstate.enabled=true",
+                "paceline.health.interval=100ms")
+            .run()) {
+      DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+      assertThat(context.getBean(WarmingUp.class).offeredDuringStartUp).isFalse();
+      assertThat(isOffered(discovery)).as("when ready").isTrue();
+
+      AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+      assertThat(isOffered(discovery)).as("while refusing traffic").isFalse();
+      AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+      assertThat(isOffered(discovery)).as("when ready again").isTrue();
+
+      AvailabilityChangeEvent.publish(context, LivenessState.BROKEN);
+      await("hidden while DOWN").atMost(PATIENCE).until(() -> !isOffered(discovery));
+      AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+      AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+      assertThat(isOffered(discovery)).as("ready, but DOWN").isFalse();
+      AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
+      await("offered when UP").atMost(PATIENCE).until(() -> isOffered(discovery));
+    }
+  }
+
+  @Test
+  void a_health_group_limits_the_indicators_that_decide() {
+    try (var context =
+        orders(
+                "spring.main.web-application-type=none",
+                "management.endpoints.jmx.exposure.include=health",
+                "spring.jmx.enabled=true",
+                "paceline.registration.port=9090",
+                "management.health.diskspace.threshold=8000000TB",
+                "management.endpoint.health.group.traffic.include=ping",
+                "paceline.health.group=traffic")
+            .run()) {
+      assertThat(context.getBean(ApplicationHealth.class).status()).isEqualTo("DOWN");
+      assertThat(isOffered(context.getBean(DiscoveryClient.class))).isTrue();
+    }
+  }
+
+  @Test
+  void stop_closes_the_sockets_and_injected_beans_work_after_start() throws IOException {
+    WarmingUp application;
+    try (var context = orders().run()) {
+      application = context.getBean(WarmingUp.class);
+      DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+      PacelineLifecycle lifecycle = context.getBean(PacelineLifecycle.class);
+      lifecycle.paceline().register("admin", 9090);
+      InetSocketAddress gossip = lifecycle.paceline().node().address();
+      assertThat(isOffered(discovery)).isTrue();
+
+      context.stop();
+      new DatagramSocket(gossip).close();
+      new ServerSocket(gossip.getPort(), 1, gossip.getAddress()).close();
+      assertThatIllegalStateException().isThrownBy(() -> isOffered(discovery));
+
+      context.start();
+      assertThat(discovery.getInstances("orders"))
+          .extracting(one -> Integer.toString(one.getPort()))
+          .containsExactly(context.getEnvironment().getProperty("local.server.port"));
+      assertThat(discovery.getInstances("admin")).hasSize(1);
+      assertThat(lifecycle.paceline().registry().registrations())
+          .extracting(ServiceInstance::drainingUntil)
+          .allMatch(until -> until.isEmpty());
+    }
+    assertThat(application.lookedUpWhenDestroyed).isTrue();
+  }
+
+  @Test
+  void peers_stop_choosing_it_before_its_web_server_begins_to_stop() throws IOException {
+    try (Paceline caller = Paceline.builder().bind("127.0.0.1:0").start()) {
+      List<Boolean> chosen = new CopyOnWriteArrayList<>();
+      Runnable choose = () -> chosen.add(caller.service("orders").choose().isPresent());
+      ConfigurableApplicationContext context =
+          orders(
+                  "paceline.seeds=127.0.0.1:" + caller.node().address().getPort(),
+                  "paceline.drain-delay=0s")
+              .initializers(
+                  (GenericApplicationContext it) ->
+                      it.registerBean(StopsAfterTheGate.class, () -> new StopsAfterTheGate(choose)))
+              .run();
+      try (context) {
+        await().atMost(PATIENCE).until(() -> caller.service("orders").choose().isPresent());
+        context.stop(); // unlike close(), it publishes no change of the readiness
+      }
+      assertThat(chosen).containsExactly(false);
+    }
+  }
+
+  private static final class StopsAfterTheGate implements SmartLifecycle {
+    private final Runnable onStop;
+    private volatile boolean running;
+
+    StopsAfterTheGate(Runnable onStop) {
+      this.onStop = onStop;
+    }
+
+    @Override
+    public void start() {
+      running = true;
+    }
+
+    @Override
+    public void stop() {
+      running = false;
+      onStop.run();
+    }
+
+    @Override
+    public boolean isRunning() {
+      return running;
+    }
+
+    /** The web server's graceful shutdown is 1,024 phases later. */
+    @Override
+    public int getPhase() {
+      return DEFAULT_PHASE - 2;
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.paceline.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.paceline.Paceline;
+import io.paceline.gossip.GossipConfig;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+
+/** Tests as users write them. The arguments stand for the application's own configuration. */
+@Timeout(120)
+class TestIsolationTest {
+  private static Paceline cluster;
+
+  @Configuration(proxyBeanMethods = false)
+  @ImportAutoConfiguration(PacelineAutoConfiguration.class)
+  static class Isolated {
+    @Bean
+    PacelineCustomizer inProduction() {
+      return builder -> builder.datacenter("customized");
+    }
+  }
+
+  @BeforeAll
+  static void startCluster() throws IOException {
+    cluster = Paceline.builder().datacenter("customized").bind("127.0.0.1:0").start();
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    cluster.shutdown();
+  }
+
+  @Nested
+  @DirtiesContext
+  @SpringBootTest(
+      classes = Isolated.class,
+      args = {
+        "--paceline.seeds[0]=127.0.0.1:1",
+        "--paceline.wan.bind=127.0.0.1:0",
+        "--paceline.tags.role=web"
+      })
+  class WithoutSeeds {
+    @Test
+    void is_a_cluster_of_one_on_a_free_port(@Autowired PacelineLifecycle lifecycle) {
+      Paceline paceline = lifecycle.paceline();
+      assertThat(paceline.catalog().lookup("billing").isAbsent()).as("waits for no seed").isTrue();
+      assertThat(paceline.node().address().getPort()).isNotEqualTo(GossipConfig.DEFAULT_PORT);
+      assertThat(paceline.node().wan().address()).isEmpty();
+      assertThat(paceline.node().localMember().tags())
+          .containsEntry("role", "web")
+          .containsEntry("dc", Paceline.DEFAULT_DATACENTER);
+    }
+  }
+
+  @Nested
+  @DirtiesContext
+  @SpringBootTest(classes = Isolated.class, properties = "paceline.profile=local")
+  class WithSeeds {
+    @DynamicPropertySource
+    static void seeds(DynamicPropertyRegistry properties) {
+      properties.add("paceline.seeds", () -> "127.0.0.1:" + cluster.node().address().getPort());
+    }
+
+    @Test
+    void joins_them_and_is_customized(@Autowired PacelineLifecycle lifecycle) {
+      String name = lifecycle.paceline().name();
+      await().atMost(Duration.ofSeconds(60)).until(() -> cluster.node().member(name).isPresent());
+      assertThat(lifecycle.paceline().datacenter()).isEqualTo("customized");
+    }
+  }
+}
