@@ -37,6 +37,7 @@
     <module>consul-agentless</module>
     <module>consul-http</module>
     <module>paceline</module>
+    <module>kubernetes</module>
     <module>sidecar</module>
     <module>adapters/paceline-bom</module>
     <module>adapters/consul-api</module>

@@ -33,6 +33,12 @@
       <artifactId>consul-http</artifactId>
     </dependency>
     <dependency>
+      <!-- Optional, so that dependent modules do not get its client. paceline.jar contains it. -->
+      <groupId>io.paceline</groupId>
+      <artifactId>kubernetes</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-all</artifactId>
       <exclusions>
@@ -193,11 +199,30 @@
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
+                    <exclude>META-INF/jandex.idx</exclude>
+                    <!-- Lists the Kubernetes models, most of which are left out below. -->
+                    <exclude>META-INF/services/*.KubernetesResource</exclude>
                     <!-- Do not register dnsjava as the JVM's resolver, or the BlockHound integration. -->
                     <exclude>META-INF/services/*Resolver*</exclude>
                     <exclude>META-INF/services/sun.net.*</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
                   </excludes>
+                </filter>
+                <filter>
+                  <!-- The Kubernetes models that the client loads for the agent's three requests (ADR 108). -->
+                  <artifact>io.fabric8:kubernetes-model-*</artifact>
+                  <includes>
+                    <include>io/fabric8/kubernetes/api/*.class</include>
+                    <include>io/fabric8/kubernetes/api/builder/**</include>
+                    <include>io/fabric8/kubernetes/internal/**</include>
+                    <include>io/fabric8/kubernetes/model/**</include>
+                    <!-- Those that it reads or writes, with their builders. -->
+                    <include>%regex[io/fabric8/kubernetes/api/model/(FieldsV1|ListMeta|ListOptions|ManagedFieldsEntry|ObjectMeta|OwnerReference|ShardInfo|Status)[^/]*class]</include>
+                    <include>%regex[io/fabric8/kubernetes/api/model/WatchEvent(Builder|Fluent)?.class]</include>
+                    <!-- Those that its code only names. -->
+                    <include>%regex[io/fabric8/kubernetes/api/model/((Default|Generic)?KubernetesResource|DeletionPropagation|HasMetadata|LabelSelector|NamedContext|Namespaced|ObjectReference|PartialObjectMetadata|Pod|ReplicationController|Service|ServiceAccount|Table)(List)?.class]</include>
+                    <include>%regex[io/fabric8/kubernetes/api/model/.+/(CertificateSigningRequest|Deployment|DeploymentRollback|Job|ReplicaSet|Scale|StatefulSet)(List)?.class]</include>
+                  </includes>
                 </filter>
                 <filter>
                   <!-- The ASN.1 classes without the cryptography: 0.6 MB of 8.9 MB (ADR 94). -->

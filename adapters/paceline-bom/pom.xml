@@ -50,6 +50,11 @@
       </dependency>
       <dependency>
         <groupId>io.paceline</groupId>
+        <artifactId>kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.paceline</groupId>
         <artifactId>probes</artifactId>
         <version>${project.version}</version>
       </dependency>

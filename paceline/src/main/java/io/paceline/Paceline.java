@@ -91,7 +91,7 @@ public final class Paceline implements AutoCloseable {
       mdnsConfig
           .map(MdnsConfig::browsedServices)
           .filter(services -> !services.isEmpty())
-          .ifPresent(services -> node().setIncompleteServices(services).join());
+          .ifPresent(services -> node().setIncompleteServices("mdns", services).join());
       consul =
           settings.consul().map(own -> new ConsulIntegration(own, settings, cluster, node, parts));
       catalog = shownCatalog();
@@ -180,7 +180,12 @@ public final class Paceline implements AutoCloseable {
   private MdnsBridge startMdns(MdnsConfig config) {
     return parts.add(
         MdnsBridge.start(
-            config, name(), node().catalog(), registry(), catalog, node()::setIncompleteServices));
+            config,
+            name(),
+            node().catalog(),
+            registry(),
+            catalog,
+            services -> node().setIncompleteServices("mdns", services)));
   }
 
   /**

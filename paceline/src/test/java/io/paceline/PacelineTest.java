@@ -77,8 +77,9 @@ class PacelineTest {
   @Test
   void a_service_is_incomplete_until_its_member_says_otherwise() throws Exception {
     try (Paceline a = member(gossip("a").tag("role", "x")).start()) {
-      a.node().setIncompleteServices(Set.of("ipp", "smb")).join();
-      a.node().setIncompleteServices(Set.of("smb")).join();
+      a.node().setIncompleteServices("one", Set.of("ipp", "smb")).join();
+      a.node().setIncompleteServices("one", Set.of("smb")).join();
+      a.node().setIncompleteServices("another", Set.of()).join();
       assertThat(a.catalog().lookup("ipp").isAbsent()).isTrue();
       assertThat(a.catalog().lookup("smb").isUnknown()).isTrue();
       assertThat(a.node().localMember().tags()).containsEntry("role", "x");

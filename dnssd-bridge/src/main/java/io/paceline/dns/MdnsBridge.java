@@ -43,7 +43,7 @@ public final class MdnsBridge implements AutoCloseable {
    * which node imports an instance.
    *
    * @param incomplete is told the browsed services whose imports may be incomplete, initially and
-   *     after each change; it must not block. With {@code GossipNode::setIncompleteServices}, no
+   *     after each change; it must not block. With {@code GossipNode.setIncompleteServices}, no
    *     member denies such a service
    */
   public static MdnsBridge start(

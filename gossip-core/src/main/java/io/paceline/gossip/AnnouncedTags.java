@@ -19,6 +19,7 @@ import java.util.function.Function;
 final class AnnouncedTags {
   private final Function<Map<String, String>, CompletableFuture<Void>> announcer;
   private Map<String, String> own;
+  private Map<String, Set<String>> incompleteBySource = Map.of();
 
   /** An empty value stands for an absent tag, which the user cannot set either. */
   private Map<String, String> reserved =
@@ -37,10 +38,17 @@ final class AnnouncedTags {
     return announce(new LinkedHashMap<>(tags), reserved);
   }
 
-  synchronized CompletableFuture<Void> setIncomplete(Set<String> services) {
+  synchronized CompletableFuture<Void> setIncomplete(String source, Set<String> services) {
     services.forEach(
         name -> Arguments.require(!name.contains(","), "service name", name, "have no comma"));
-    return setReserved(CatalogProtocol.INCOMPLETE_TAG, String.join(",", new TreeSet<>(services)));
+    Map<String, Set<String>> bySource = new TreeMap<>(incompleteBySource);
+    bySource.put(source, Set.copyOf(services));
+    Set<String> all = new TreeSet<>();
+    bySource.values().forEach(all::addAll);
+    CompletableFuture<Void> announced =
+        setReserved(CatalogProtocol.INCOMPLETE_TAG, String.join(",", all));
+    incompleteBySource = bySource;
+    return announced;
   }
 
   synchronized CompletableFuture<Void> setRestarting(Duration grace) {

@@ -293,13 +293,14 @@ public final class GossipNode implements AutoCloseable {
   /**
    * Declares the services of which this member may have more instances than it has registered,
    * because it imports them from a source that has not responded, such as multicast DNS. Every
-   * member shows them as unknown instead of absent, until a later call omits them.
+   * member shows them as unknown instead of absent, until a later call for this source omits them.
    *
+   * @param source any name; it keeps the calls for several sources apart
    * @throws IllegalArgumentException if a name has a comma, or the names do not fit in the 512
    *     bytes of the member's tags
    */
-  public CompletableFuture<Void> setIncompleteServices(Set<String> services) {
-    return announcedTags.setIncomplete(services);
+  public CompletableFuture<Void> setIncompleteServices(String source, Set<String> services) {
+    return announcedTags.setIncomplete(source, services);
   }
 
   /**

@@ -75,6 +75,8 @@ public enum RealProgram {
   KUBERNETES_VALIDATE("kubernetes-validate", "1.37.0", "KUBERNETES_VALIDATE_BIN"),
   GPG("gpg", "any", "GPG_BIN"),
   DPKG_SHLIBDEPS("dpkg-shlibdeps", "any", "DPKG_SHLIBDEPS_BIN"),
+  /** A folder whose {@code bin} has the programs of Kubernetes, and etcd. */
+  KUBERNETES("kubernetes", "1.34.3", "KUBERNETES_DIR"),
   SYSTEMD_ANALYZE("systemd-analyze", "any", "SYSTEMD_ANALYZE_BIN");
 
   private final String command;

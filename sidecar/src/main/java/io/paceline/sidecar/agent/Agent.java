@@ -26,6 +26,7 @@ import io.paceline.http.proxy.PassThrough;
 import io.paceline.http.proxy.SessionNode;
 import io.paceline.http.server.HttpSecurity;
 import io.paceline.http.server.HttpServer;
+import io.paceline.kubernetes.PodsConfig;
 import io.paceline.sidecar.api.AgentProcessApi;
 import io.paceline.sidecar.api.DiagnosticsApi;
 import io.paceline.sidecar.api.MetricsApi;
@@ -73,6 +74,7 @@ public final class Agent implements AutoCloseable {
 
   private final Paceline paceline;
   private final Optional<Duration> restartGrace;
+  private final AgentPods pods;
   private final FollowedSecrets secrets;
   private final Optional<DefinedServices> defined;
   private final HttpApi api;
@@ -83,9 +85,11 @@ public final class Agent implements AutoCloseable {
     Checked checked = Checked.of(options);
     restartGrace = checked.restartGrace;
     secrets = options.secrets;
-    paceline = checked.paceline.prepare();
-    parts.<AutoCloseable>add(paceline::shutdown); // whether to leave is decided by leave()
+    pods = new AgentPods(checked.pods);
     try {
+      paceline = checked.paceline.prepare();
+      parts.<AutoCloseable>add(paceline::shutdown); // whether to leave is decided by leave()
+      parts.add(pods).registerIn(paceline);
       paceline.node().listen(new MemberLog(left::countDown));
       certificates = parts.add(new CertificateMonitor(options.certificates));
       Optional<Path> data = options.files.dataDirectory();
@@ -103,6 +107,7 @@ public final class Agent implements AutoCloseable {
       paceline.start();
     } catch (IOException | RuntimeException e) {
       parts.close();
+      pods.close(); // it is a part only once there is a registry
       throw e;
     }
   }
@@ -135,7 +140,8 @@ public final class Agent implements AutoCloseable {
       InetSocketAddress httpBind,
       HttpSecurity httpSecurity,
       ConsulToken defaultToken,
-      Optional<Duration> restartGrace) {
+      Optional<Duration> restartGrace,
+      Optional<PodsConfig> pods) {
     static Checked of(AgentOptions options) throws IOException {
       Paceline.Builder paceline = options.paceline();
       paceline.validate();
@@ -146,7 +152,8 @@ public final class Agent implements AutoCloseable {
           http,
           options.httpSecurity(http.getAddress()),
           options.consul.defaultToken(),
-          options.cluster.restartGrace());
+          options.cluster.restartGrace(),
+          options.pods());
     }
   }
 
@@ -216,6 +223,7 @@ public final class Agent implements AutoCloseable {
   private List<Metric> otherMetrics() {
     List<Metric> metrics = new ArrayList<>(ProcessMetrics.of(name()));
     metrics.addAll(certificates.metrics());
+    metrics.addAll(pods.metrics());
     httpFaults
         .counts()
         .forEach(

@@ -43,6 +43,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
     context.getLogger("javax.jmdns").setLevel(Level.ERROR);
+    context.getLogger("io.fabric8").setLevel(Level.OFF); // it may quote pods; we log its failures
     context.getLogger(OURS).setLevel(stderrLevel);
 
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();

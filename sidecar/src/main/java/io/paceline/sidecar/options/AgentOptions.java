@@ -5,6 +5,7 @@ import io.paceline.Paceline;
 import io.paceline.dns.config.DnsConfig;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.http.server.HttpSecurity;
+import io.paceline.kubernetes.PodsConfig;
 import io.paceline.secrets.KeyFileException;
 import io.paceline.sidecar.secrets.FollowedSecrets;
 import io.paceline.tls.PemTls;
@@ -63,6 +64,7 @@ public final class AgentOptions {
           "--wan-ca-file",
           "--wan-cert-file",
           "--wan-key-file",
+          "--kubernetes-node",
           "--key-file",
           "--http-tokens",
           "--config",
@@ -93,6 +95,9 @@ public final class AgentOptions {
 
   @Mixin(name = "Other datacenters")
   final WanOptions wan = new WanOptions();
+
+  @Mixin(name = "Kubernetes")
+  final KubernetesOptions kubernetes = new KubernetesOptions();
 
   @Mixin(name = "Security")
   public final SecurityOptions security = new SecurityOptions(secrets);
@@ -134,6 +139,11 @@ public final class AgentOptions {
         .name(member.name())
         .gossip(defaults -> member.toBuilder())
         .shutdownHook(false); // whether a signal makes the agent leave is an option
+  }
+
+  /** The pods to register; absent unless that is turned on. */
+  public Optional<PodsConfig> pods() {
+    return kubernetes.config(environment, files.dataDirectory());
   }
 
   Optional<AgentlessConfig> agentless() {

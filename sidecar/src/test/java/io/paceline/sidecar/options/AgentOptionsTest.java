@@ -157,6 +157,7 @@ class AgentOptionsTest {
           --node a --node b           | only once
           --mdns-publish web          | need --mdns
           --mdns-proxy web            | need --mdns
+          --kubernetes-allow a:b      | need --kubernetes-node
           --mdns 127.0.0.1:5353       | --mdns takes no port
           --mdns 10.0.0.1 --mdns-browse ipp | mDNS type (ipp) must be _NAME._tcp
           """)

@@ -1,0 +1,198 @@
+package io.paceline.kubernetes;
+
+import io.fabric8.kubernetes.api.model.KubernetesResourceList;
+import io.fabric8.kubernetes.api.model.ListOptions;
+import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.api.model.WatchEvent;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.Watch;
+import io.fabric8.kubernetes.client.Watcher;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.paceline.concurrent.OwnedThreads;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The three requests that the agent makes: list pods, watch pods, create an event. Each blocks, has
+ * a time limit and is not retried. The first one creates the client. Thread-safe.
+ */
+final class ApiServer implements AutoCloseable {
+  /** Bounds the memory of a list: a pod may have a megabyte. */
+  private static final long PAGE_PODS = 25;
+
+  /** Takes the path of a real event once, so that the first real one finds the code loaded. */
+  private static final String SAMPLE_EVENT =
+      """
+      {"type": "MODIFIED", "object": {"apiVersion": "v1", "kind": "Pod",
+        "metadata": {"namespace": "n", "name": "p", "uid": "u",
+          "annotations": {"paceline.io/service": "s", "paceline.io/port": "1"}},
+        "status": {"podIPs": [{"ip": "::1"}], "conditions": [{"type": "Ready", "status": "True"}]}}}
+      """;
+
+  private final PodsConfig config;
+  private final PodTimes times;
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(new OwnedThreads("paceline-pods-client"));
+  private @Nullable KubernetesClient client; // guarded by this
+
+  ApiServer(PodsConfig config, PodTimes times) {
+    this.config = config;
+    this.times = times;
+  }
+
+  /** Knows only the kinds that the agent reads, and does not search the class path for others. */
+  static KubernetesSerialization serialization() {
+    KubernetesSerialization json = new KubernetesSerialization(new JsonMapper(), false);
+    json.registerKubernetesResource("v1", "Pod", PodResource.class);
+    json.registerKubernetesResource("v1", "Status", Status.class);
+    return json;
+  }
+
+  /**
+   * Lists the node's pods. It names no resource version, because another API server's cache could
+   * then bring back a deleted pod.
+   *
+   * @return the resource version of the list
+   */
+  String list(Consumer<PodResource> each) throws IOException, InterruptedException {
+    ListOptions options = ofNode();
+    options.setLimit(PAGE_PODS);
+    while (true) {
+      KubernetesResourceList<PodResource> page =
+          call(api -> api.resources(PodResource.class).inAnyNamespace().list(options));
+      page.getItems().forEach(each);
+      String next = page.getMetadata().getContinue();
+      if (next == null || next.isEmpty()) {
+        return page.getMetadata().getResourceVersion();
+      }
+      options.setContinue(next);
+    }
+  }
+
+  /** Returns when the server has accepted the watch. The server ends it after its time. */
+  Watch watch(String version, Watcher<PodResource> watcher)
+      throws IOException, InterruptedException {
+    ListOptions options = ofNode();
+    options.setResourceVersion(version);
+    options.setAllowWatchBookmarks(true);
+    options.setTimeoutSeconds(times.watch().toSeconds());
+    return call(api -> api.resources(PodResource.class).inAnyNamespace().watch(options, watcher));
+  }
+
+  /** Creates the event for a problem, unless an earlier run has. */
+  void report(PodProblem problem) throws IOException, InterruptedException {
+    EventResource event = EventResource.of(problem, config.node(), Instant.now());
+    try {
+      call(api -> api.resources(EventResource.class).resource(event).create());
+    } catch (IOException e) {
+      if (!(e.getCause() instanceof KubernetesClientException refusal
+          && refusal.getCode() == HttpURLConnection.HTTP_CONFLICT)) {
+        throw e;
+      }
+    }
+  }
+
+  private ListOptions ofNode() {
+    ListOptions options = new ListOptions();
+    options.setFieldSelector("spec.nodeName=" + config.node());
+    return options;
+  }
+
+  /** On another thread, because the JDK's time limit ends with the head of a response. */
+  private <T> T call(Function<KubernetesClient, T> request)
+      throws IOException, InterruptedException {
+    KubernetesClient api = client();
+    Future<T> response = threads.submit(() -> request.apply(api));
+    try {
+      return response.get(times.request().toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException("no response within " + times.request().toSeconds() + " s", e);
+    } catch (ExecutionException e) {
+      throw new IOException(describe(e), e.getCause());
+    } finally {
+      response.cancel(true);
+    }
+  }
+
+  /** The client wraps a failed connection in messages that do not name it. */
+  private static String describe(Throwable failure) {
+    while (failure.getCause() != null) {
+      failure = failure.getCause();
+    }
+    return failure instanceof KubernetesClientException refusal && refusal.getStatus() != null
+        ? refusal.getCode() + " " + refusal.getStatus().getMessage()
+        : failure.toString();
+  }
+
+  private synchronized KubernetesClient client() throws InterruptedException {
+    if (threads.isShutdown()) {
+      throw new InterruptedException("closed");
+    }
+    if (client == null) {
+      KubernetesSerialization json = serialization();
+      threads.execute(() -> warmUp(json));
+      client =
+          new KubernetesClientBuilder()
+              .withConfig(clientConfig())
+              .withKubernetesSerialization(json)
+              .withHttpClientFactory(new JdkHttpClientFactory())
+              .withTaskExecutor(threads)
+              .build();
+    }
+    return client;
+  }
+
+  private static void warmUp(KubernetesSerialization json) {
+    PodResource sample = (PodResource) json.unmarshal(SAMPLE_EVENT, WatchEvent.class).getObject();
+    var unused = AnnotatedPod.of(sample).flatMap(pod -> pod.instance(Optional.empty()));
+  }
+
+  private Config clientConfig() {
+    Config settings = Config.empty();
+    settings.setMasterUrl(config.server().toString());
+    settings.setCaCertFile(config.account().resolve("ca.crt").toString());
+    settings.setOauthTokenProvider(this::token);
+    settings.setUserAgent("paceline");
+    settings.setHttp2Disable(true); // the JDK would go on using a connection that died silently
+    settings.setConnectionTimeout((int) times.request().toMillis());
+    settings.setRequestTimeout((int) times.request().toMillis());
+    settings.setRequestRetryBackoffLimit(0);
+    settings.setWatchReconnectLimit(0);
+    return settings;
+  }
+
+  /** Read for each request: the kubelet replaces the file before the token expires. */
+  private String token() {
+    try {
+      return Files.readString(config.account().resolve("token")).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (client != null) {
+      client.close();
+    }
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,30 @@
+package io.paceline.kubernetes;
+
+import java.time.Duration;
+
+/**
+ * The timers, which only tests change.
+ *
+ * @param watch how long a watch lasts, in whole seconds; the next one shows that the server lives
+ * @param request the time limit of a request
+ * @param firstList how long a start waits for the first list, if it has to
+ * @param grace how long the API server may fail before the services are marked as unknown
+ * @param backoffMax the longest pause between two attempts to list
+ * @param retry the pause before a refused registration or a failed event is repeated
+ */
+record PodTimes(
+    Duration watch,
+    Duration request,
+    Duration firstList,
+    Duration grace,
+    Duration backoffMax,
+    Duration retry) {
+  static final PodTimes DEFAULT =
+      new PodTimes(
+          Duration.ofSeconds(15),
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(5),
+          Duration.ofSeconds(5),
+          Duration.ofSeconds(30));
+}

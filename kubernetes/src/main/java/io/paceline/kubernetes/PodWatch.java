@@ -1,0 +1,216 @@
+package io.paceline.kubernetes;
+
+import io.fabric8.kubernetes.client.Watch;
+import io.fabric8.kubernetes.client.Watcher;
+import io.fabric8.kubernetes.client.WatcherException;
+import io.paceline.ratelimit.TokenBucket;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a copy of the node's annotated pods (client-go: {@code Reflector}). It lists them, follows
+ * them with a series of short watches, and lists again after any failure. The client's informer
+ * would not notice a silently dead connection for minutes, nor tell when it is out of contact.
+ *
+ * <p>{@link #run} needs a thread of its own, and ends with an interrupt. Thread-safe.
+ */
+final class PodWatch implements Runnable {
+  private static final Logger log = LoggerFactory.getLogger(PodWatch.class);
+
+  /** Nine times the kubelet's default limit of all pods. */
+  static final int PODS_MAX = 1000;
+
+  private static final long BACKOFF_MILLIS_MIN = 100;
+
+  /** The server's end of a watch brings a bookmark, which keeps the resource version usable. */
+  private static final Duration END_MARGIN = Duration.ofSeconds(1);
+
+  private final ApiServer server;
+  private final PodTimes times;
+  private final Runnable onChange;
+  private final CountDownLatch listed = new CountDownLatch(1);
+  private final TokenBucket failureLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private final LongAdder failures = new LongAdder();
+
+  // Guarded by this.
+  private final TokenBucket limitLogs = TokenBucket.onePer(Duration.ofMinutes(1));
+  private Map<String, AnnotatedPod> pods = new HashMap<>();
+  private String version = "";
+  private @Nullable Events current;
+  private boolean inContact;
+  private long lostAtNanos = System.nanoTime();
+  private long ignored;
+
+  // Confined to the thread of run().
+  private long backoffMillis = BACKOFF_MILLIS_MIN;
+  private boolean announceContact = true;
+
+  /** Calls {@code onChange}, which must not block, after each change of the pods. */
+  PodWatch(ApiServer server, PodTimes times, Runnable onChange) {
+    this.server = server;
+    this.times = times;
+    this.onChange = onChange;
+  }
+
+  /** The last known pods; absent before the first list. */
+  synchronized Optional<List<AnnotatedPod>> pods() {
+    return listed.getCount() > 0 ? Optional.empty() : Optional.of(List.copyOf(pods.values()));
+  }
+
+  void awaitFirstList() throws InterruptedException {
+    var unused = listed.await(times.firstList().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** The time since a failure was noticed, or since the start; zero while a watch is open. */
+  synchronized Duration outOfContact() {
+    return inContact ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - lostAtNanos);
+  }
+
+  long failures() {
+    return failures.sum();
+  }
+
+  synchronized long ignored() {
+    return ignored;
+  }
+
+  @Override
+  public void run() {
+    try {
+      while (true) {
+        try {
+          list();
+          follow();
+        } catch (IOException | RuntimeException e) {
+          onFailure(e);
+        }
+        loseContact();
+        Thread.sleep(ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis));
+        backoffMillis = Math.min(2 * backoffMillis, times.backoffMax().toMillis());
+      }
+    } catch (InterruptedException e) {
+      log.debug("stopped following the pods");
+    } finally {
+      loseContact();
+    }
+  }
+
+  private void list() throws IOException, InterruptedException {
+    Map<String, AnnotatedPod> found = new HashMap<>();
+    String at = server.list(pod -> put(found, pod, AnnotatedPod.of(pod)));
+    synchronized (this) {
+      pods = found;
+      version = at;
+      listed.countDown();
+    }
+    onChange.run();
+  }
+
+  /** Returns when a watch has ended early, as after 410 Gone or at a restart of the server. */
+  private void follow() throws IOException, InterruptedException {
+    while (true) {
+      long start = System.nanoTime();
+      Events events = new Events();
+      Watch watch = server.watch(switchTo(events), events);
+      try {
+        gainContact();
+        var unused =
+            events.ended.await(times.watch().plus(END_MARGIN).toMillis(), TimeUnit.MILLISECONDS);
+      } finally {
+        watch.close();
+      }
+      if (System.nanoTime() - start < times.watch().toNanos()) {
+        failures.increment();
+        return;
+      }
+      backoffMillis = BACKOFF_MILLIS_MIN;
+    }
+  }
+
+  /** Late events of the previous watch are ignored; the new one repeats them. */
+  private synchronized String switchTo(Events events) {
+    current = events;
+    return version;
+  }
+
+  private void gainContact() {
+    synchronized (this) {
+      inContact = true;
+    }
+    if (announceContact) {
+      announceContact = false;
+      log.info("following the pods of this node");
+    }
+  }
+
+  private synchronized void loseContact() {
+    current = null;
+    if (inContact) {
+      inContact = false;
+      lostAtNanos = System.nanoTime();
+    }
+  }
+
+  private void onFailure(Exception e) {
+    failures.increment();
+    log.debug("could not read the pods", e);
+    if (!Thread.currentThread().isInterrupted() && failureLogs.tryTake(System.nanoTime())) {
+      announceContact = true;
+      log.warn(
+          "could not read the pods from the API server; keeping their instances and retrying: {}",
+          e.getMessage());
+    }
+  }
+
+  private synchronized void put(
+      Map<String, AnnotatedPod> into, PodResource pod, Optional<AnnotatedPod> kept) {
+    String id = AnnotatedPod.id(pod.getMetadata().getNamespace(), pod.getMetadata().getName());
+    if (kept.isEmpty()) {
+      into.remove(id);
+    } else if (into.size() < PODS_MAX || into.containsKey(id)) {
+      into.put(id, kept.get());
+    } else {
+      ignored++;
+      if (limitLogs.tryTake(System.nanoTime())) {
+        log.error("ignoring {}: this node has more than {} annotated pods", id, PODS_MAX);
+      }
+    }
+  }
+
+  /** The events of one watch. */
+  private final class Events implements Watcher<PodResource> {
+    final CountDownLatch ended = new CountDownLatch(1);
+
+    @Override
+    public void eventReceived(Action action, PodResource pod) {
+      synchronized (PodWatch.this) {
+        if (!equals(current)) {
+          return;
+        }
+        if (action != Action.BOOKMARK) {
+          put(pods, pod, action == Action.DELETED ? Optional.empty() : AnnotatedPod.of(pod));
+        }
+        version = pod.getMetadata().getResourceVersion();
+      }
+      onChange.run();
+    }
+
+    @Override
+    public void onClose(WatcherException cause) {
+      // Not its message, which may quote a pod with the secrets in its environment.
+      log.debug("the watch has ended{}", cause.isHttpGone() ? " with 410 Gone" : "");
+      ended.countDown();
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.paceline.kubernetes;
+
+import io.paceline.validation.Names;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Which pods are registered, and where they are read.
+ *
+ * @param node the name of the Kubernetes node
+ * @param server the API server
+ * @param account a mounted service account: a directory with {@code token} and {@code ca.crt}
+ * @param allowed rules of the form {@code NAMESPACE:SERVICE}; each side may end in a star
+ * @param dataDirectory that of the registry
+ */
+public record PodsConfig(
+    String node, URI server, Path account, List<String> allowed, Optional<Path> dataDirectory) {
+  private static final Pattern NODE = Pattern.compile("[a-z0-9.-]{1,253}");
+  private static final Pattern RULE = Pattern.compile("[a-z0-9-]*[a-z0-9*]:[\\w-]*[\\w*]");
+
+  /** Throws {@link IllegalArgumentException} naming the invalid value and the rule. */
+  public PodsConfig {
+    if (!NODE.matcher(node).matches()) {
+      throw new IllegalArgumentException(
+          "the Kubernetes node (\"" + node + "\") must be a DNS name in lower case");
+    }
+    allowed = List.copyOf(allowed);
+    for (String rule : allowed) {
+      if (!RULE.matcher(rule).matches()) {
+        throw new IllegalArgumentException(
+            "the rule \"" + rule + "\" must be NAMESPACE:SERVICE; each side may end in *");
+      }
+    }
+    for (String file : List.of("token", "ca.crt")) {
+      if (!Files.isReadable(account.resolve(file))) {
+        throw new IllegalArgumentException(
+            "could not read " + account.resolve(file) + "; is the service account mounted?");
+      }
+    }
+  }
+
+  boolean allows(String namespace, String service) {
+    return allowed.stream()
+        .map(rule -> rule.split(":"))
+        .anyMatch(rule -> Names.matches(rule[0], namespace) && Names.matches(rule[1], service));
+  }
+}

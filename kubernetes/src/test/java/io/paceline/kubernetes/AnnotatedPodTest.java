@@ -1,0 +1,158 @@
+package io.paceline.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.TaggedAddress;
+import io.paceline.catalog.Transport;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AnnotatedPodTest {
+  private static final String DEADLINE = "2030-01-01T00:00:30Z";
+
+  private final TestPod pod = new TestPod("web-1", "web");
+
+  private Optional<ServiceInstance> instance() {
+    return pod.read().flatMap(read -> read.instance(Optional.empty()));
+  }
+
+  private Optional<ServiceInstance> after(Optional<ServiceInstance> present) {
+    return pod.read().flatMap(read -> read.instance(present));
+  }
+
+  private String invalid() {
+    return pod.read().orElseThrow().invalid().orElseThrow();
+  }
+
+  @Test
+  void annotations_describe_the_instance() {
+    pod.annotate("tags", "v2, canary,").annotate("attribute-path", "/shop");
+
+    ServiceInstance web = instance().orElseThrow();
+
+    assertThat(web.service()).isEqualTo("web");
+    assertThat(web.id()).isEqualTo("pod:default:web-1");
+    assertThat(web.address()).contains("10.0.0.1");
+    assertThat(web.port()).isEqualTo(8080);
+    assertThat(web.tags()).containsExactly("v2", "canary");
+    assertThat(web.attributes().text("path")).contains("/shop");
+    assertThat(web.health()).isEqualTo(HealthStatus.PASSING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"http,8080,TCP", "dns,53,UDP", "53,53,UDP", "9000,9000,TCP"})
+  void the_port_is_a_number_or_a_name(String text, int port, Transport transport) {
+    pod.port("dns", 53, "UDP").annotate("port", text);
+
+    assertThat(instance().orElseThrow())
+        .returns(port, ServiceInstance::port)
+        .returns(transport, ServiceInstance::transport);
+  }
+
+  @Test
+  void one_of_several_ports_must_be_chosen() {
+    pod.port("admin", 9000, "TCP");
+
+    assertThat(invalid()).contains("paceline.io/port is missing", "2 ports");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "service,a.b",
+    "service,''",
+    "port,0",
+    "port,65536",
+    "port,https",
+    "address,192.0.2.1"
+  })
+  void an_invalid_annotation_is_named(String key, String value) {
+    pod.annotate(key, value);
+
+    assertThat(invalid()).startsWith("paceline.io/" + key);
+    assertThat(instance()).isEmpty();
+  }
+
+  @Test
+  void annotations_and_attributes_have_a_size_limit() {
+    pod.annotate("attribute-a", "x".repeat(300));
+    assertThat(invalid()).startsWith("paceline.io/attribute-");
+
+    pod.without("attribute-a").annotate("tags", "x".repeat(4096));
+    assertThat(invalid()).contains("at most 4096");
+  }
+
+  @Test
+  void a_pod_without_annotations_is_ignored_but_one_without_a_name_is_invalid() {
+    assertThat(pod.without("service").read()).isEmpty();
+
+    pod.annotate("port", "80");
+    assertThat(invalid()).isEqualTo("paceline.io/service is missing");
+  }
+
+  @Test
+  void after_an_invalid_change_the_instance_keeps_its_description_and_follows_the_pod() {
+    Optional<ServiceInstance> before = instance();
+    pod.annotate("service", "other").annotate("port", "nonsense");
+    assertThat(after(before)).isEqualTo(before);
+
+    pod.ready(false);
+    assertThat(after(before).orElseThrow().health()).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void a_new_pod_with_the_same_name_inherits_nothing() {
+    Optional<ServiceInstance> before = instance();
+    pod.metadata("deletionTimestamp", DEADLINE);
+    Optional<ServiceInstance> draining = after(before);
+
+    AnnotatedPod next = new TestPod("web-1", "web").metadata("uid", "new").read().orElseThrow();
+
+    assertThat(next.instance(draining).orElseThrow().drainingUntil()).isEmpty();
+  }
+
+  @Test
+  void a_terminating_pod_drains_but_is_not_newly_registered() {
+    Optional<ServiceInstance> before = instance();
+    pod.metadata("deletionTimestamp", DEADLINE);
+
+    assertThat(after(before).orElseThrow().drainingUntil()).contains(Instant.parse(DEADLINE));
+    assertThat(instance()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Succeeded", "Failed"})
+  void a_finished_or_evicted_pod_has_no_instance(String phase) {
+    Optional<ServiceInstance> before = instance();
+    pod.phase(phase);
+
+    assertThat(after(before)).isEmpty();
+  }
+
+  @Test
+  void a_pod_without_an_address_has_no_instance() {
+    pod.addresses();
+
+    assertThat(instance()).isEmpty();
+  }
+
+  @Test
+  void a_dual_stack_pod_has_its_primary_address_and_both_as_tagged_ones() {
+    pod.addresses("fd00::1", "10.0.0.1");
+
+    ServiceInstance web = instance().orElseThrow();
+
+    assertThat(web.address()).contains("fd00::1");
+    assertThat(web.taggedAddresses())
+        .isEqualTo(
+            Map.of(
+                "lan_ipv4", TaggedAddress.of("10.0.0.1", 8080),
+                "lan_ipv6", TaggedAddress.of("fd00::1", 8080)));
+  }
+}

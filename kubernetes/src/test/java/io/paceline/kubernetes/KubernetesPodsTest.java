@@ -1,0 +1,289 @@
+package io.paceline.kubernetes;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.ServiceView;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.testing.Interop;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Against a real API server. Each test has a node of its own. */
+@Interop
+@SuppressWarnings("NullAway.Init") // each test starts the member itself
+class KubernetesPodsTest {
+  private static final Duration PATIENCE = ofSeconds(60);
+
+  @TempDir static Path shared;
+  private static ControlPlane api;
+  private static int nodes;
+
+  @TempDir Path directory;
+  private final String node = "node-" + ++nodes;
+  private Duration firstList = PATIENCE;
+  private ApiServerPath network;
+  private GossipNode member;
+  private KubernetesPods pods;
+
+  @BeforeAll
+  static void startControlPlane() throws Exception {
+    api = new ControlPlane(shared);
+    api.start();
+  }
+
+  @AfterAll
+  static void stopControlPlane() {
+    api.close();
+  }
+
+  @BeforeEach
+  void mountAccount() throws Exception {
+    Files.copy(api.ca.file(), directory.resolve("ca.crt"));
+    Files.writeString(directory.resolve("token"), api.token("agent"));
+    network = new ApiServerPath(api.port);
+  }
+
+  @AfterEach
+  void stopAll() throws IOException {
+    stop();
+    network.close();
+  }
+
+  private void start(String bootId) throws IOException {
+    Path data = directory.resolve("data");
+    URI server = URI.create("https://127.0.0.1:" + network.port() + "/");
+    pods =
+        KubernetesPods.connect(
+            new PodsConfig(node, server, directory, List.of("default:web"), Optional.of(data)),
+            new PodTimes(
+                ofSeconds(1), ofSeconds(10), firstList, ofMillis(1), ofMillis(200), PATIENCE),
+            bootId);
+    member =
+        GossipNode.bind(GossipConfig.local(node).bind("127.0.0.1", 0).dataDirectory(data).build());
+    pods.registerIn(member.catalog(), services -> member.setIncompleteServices("pods", services));
+    member.startGossip();
+  }
+
+  /** Starts, and waits for the first watch. */
+  private void start() throws IOException {
+    start("boot-1");
+    await(() -> pods.status().outOfContact().isZero());
+  }
+
+  private void stop() {
+    pods.close();
+    member.shutdown();
+  }
+
+  private TestPod pod(String name) {
+    return new TestPod(node + "-" + name, "web").node(node);
+  }
+
+  private TestPod create(String name) throws Exception {
+    TestPod pod = pod(name);
+    api.create(pod);
+    return pod;
+  }
+
+  private ServiceView web() {
+    return member.catalog().lookup("web");
+  }
+
+  private ServiceInstance only() {
+    assertThat(web().entries()).hasSize(1);
+    return web().entries().get(0).instance();
+  }
+
+  private boolean shows(TestPod... expected) {
+    return web().entries().stream()
+        .map(entry -> entry.instance().meta().get("pod-name"))
+        .sorted()
+        .toList()
+        .equals(List.of(expected).stream().map(pod -> pod.name).sorted().toList());
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await().atMost(PATIENCE).pollInterval(ofMillis(20)).until(condition);
+  }
+
+  @Test
+  void follows_the_life_of_a_pod_of_its_own_node_only() throws Exception {
+    start();
+    api.create(pod("elsewhere").node("another"));
+    TestPod pod = pod("a").ready(false).addresses("fd00::1", "10.0.0.1");
+
+    api.create(pod);
+    await(() -> shows(pod));
+    assertThat(only().health()).isEqualTo(HealthStatus.CRITICAL);
+    assertThat(only().address()).contains("fd00::1");
+
+    api.update(pod.ready(true));
+    await(() -> only().health() == HealthStatus.PASSING);
+
+    api.delete(pod, 30);
+    await(() -> only().drainingUntil().isPresent());
+
+    api.delete(pod, 0);
+    await(() -> web().isAbsent());
+    assertThat(pods.status().failures()).as("no list was needed").isZero();
+  }
+
+  @Test
+  void reads_all_pages_of_the_list_and_removes_an_evicted_pod() throws Exception {
+    TestPod evicted = create("evicted");
+    for (int i = 0; i < 25; i++) {
+      create("p" + i);
+    }
+    start();
+    assertThat(pods.status().registered()).isEqualTo(26);
+
+    api.update(evicted.phase("Failed").ready(false));
+
+    await(() -> pods.status().registered() == 25);
+  }
+
+  @Test
+  void reports_each_problem_once_even_over_a_restart() throws Exception {
+    TestPod invalid = pod("invalid").annotate("port", "https");
+    api.create(invalid);
+    start();
+    await(() -> !api.events(invalid).isEmpty());
+    stop();
+
+    start();
+    TestPod refused = pod("refused").annotate("service", "billing");
+    api.create(refused);
+    await(() -> !api.events(refused).isEmpty());
+
+    assertThat(api.events(invalid))
+        .containsExactly(
+            "InvalidAnnotation: paceline.io/port (\"https\") must be 1 to 65535, or the name of a"
+                + " container's port");
+    assertThat(api.events(refused)).singleElement().asString().startsWith("RegistrationRefused");
+    assertThat(member.catalog().registrations()).isEmpty();
+  }
+
+  @Test
+  void during_an_outage_the_instances_stay_but_are_not_current() throws Exception {
+    TestPod old = create("old");
+    start();
+
+    network.cut();
+    api.delete(old, 0);
+    TestPod next = create("new");
+    await(() -> !web().freshness().isCurrent());
+    assertThat(shows(old)).isTrue();
+
+    network.repair();
+    await(() -> web().freshness().isCurrent());
+    assertThat(shows(next)).isTrue();
+  }
+
+  @Test
+  void replaces_a_connection_that_has_died_silently() throws Exception {
+    TestPod pod = create("a");
+    start();
+
+    network.silence();
+    api.delete(pod, 0);
+    network.repair();
+
+    await(() -> web().isAbsent());
+  }
+
+  @Test
+  void lists_again_when_the_history_of_its_watch_is_gone() throws Exception {
+    TestPod pod = create("a");
+    start();
+
+    network.silence();
+    api.delete(pod, 0);
+    api.compact();
+    network.repair();
+
+    await(() -> web().isAbsent());
+    assertThat(pods.status().failures()).isPositive();
+  }
+
+  @Test
+  void uses_the_token_that_is_in_the_file_now() throws Exception {
+    create("a");
+    start();
+
+    Files.writeString(directory.resolve("token"), api.token("stranger"));
+    await(() -> !web().freshness().isCurrent());
+
+    Files.writeString(directory.resolve("token"), api.token("agent"));
+    await(() -> web().freshness().isCurrent());
+  }
+
+  @Test
+  void a_replaced_agent_shows_the_stored_instances_without_waiting_for_a_list() throws Exception {
+    TestPod kept = create("kept");
+    TestPod gone = create("gone");
+    start();
+    stop();
+    api.delete(gone, 0);
+
+    network.silence();
+    firstList = Duration.ofDays(1);
+    start("boot-1");
+    assertThat(shows(kept, gone)).isTrue();
+
+    network.cut();
+    network.repair();
+    await(() -> shows(kept));
+  }
+
+  @Test
+  void after_a_reboot_no_stored_instance_is_shown_and_none_is_denied() throws Exception {
+    TestPod pod = create("a");
+    start();
+    stop();
+
+    network.cut();
+    firstList = ofMillis(50);
+    start("boot-2");
+    assertThat(web().entries()).isEmpty();
+    await(() -> web().isUnknown());
+
+    network.repair();
+    await(() -> shows(pod));
+  }
+
+  @Test
+  void after_a_crash_no_pod_that_was_deleted_meanwhile_is_shown() throws Exception {
+    TestPod kept = create("kept");
+    TestPod deleted = create("deleted");
+    TestPod terminating = create("terminating");
+    start();
+    Path record = directory.resolve("data/kubernetes-run");
+    byte[] whileRunning = Files.readAllBytes(record);
+    stop();
+    Files.write(record, whileRunning);
+    api.delete(deleted, 0);
+    api.delete(terminating, 30);
+
+    start("boot-1");
+
+    assertThat(shows(kept)).isTrue();
+  }
+}

@@ -1,0 +1,140 @@
+package io.paceline.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.paceline.catalog.HealthStatus;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.registry.ServiceRegistry;
+import io.paceline.gossip.GossipConfig;
+import io.paceline.gossip.GossipNode;
+import io.paceline.kubernetes.PodReconciler.Outcome;
+import io.paceline.validation.Arguments;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PodReconcilerTest {
+  @TempDir Path account;
+  private final TestPod web = new TestPod("web-1", "web");
+  private GossipNode node;
+  private ServiceRegistry registry;
+  private PodReconciler reconciler;
+
+  @BeforeEach
+  void start() throws IOException {
+    Files.createFile(account.resolve("token"));
+    Files.createFile(account.resolve("ca.crt"));
+    node =
+        GossipNode.start(
+            GossipConfig.local("a")
+                .bind("127.0.0.1", 0)
+                .serviceValidator(
+                    instance ->
+                        Arguments.require(instance.port() != 13, "port", 13, "not be unlucky"))
+                .build());
+    registry = node.catalog();
+    reconciler =
+        new PodReconciler(
+            registry, allowing("default:web*", "shop:*")::allows, Duration.ofHours(1));
+  }
+
+  @AfterEach
+  void stop() {
+    node.shutdown();
+  }
+
+  private PodsConfig allowing(String... rules) {
+    return new PodsConfig("n", URI.create("https://a"), account, List.of(rules), Optional.empty());
+  }
+
+  private Outcome reconcile(TestPod... pods) {
+    return reconciler.reconcile(Stream.of(pods).flatMap(pod -> pod.read().stream()).toList());
+  }
+
+  private List<String> ids() {
+    return registry.registrations().stream().map(ServiceInstance::id).toList();
+  }
+
+  @Test
+  void removes_the_instances_of_missing_pods_and_no_others() {
+    registry.register(ServiceInstance.builder("web").id("by-hand").port(80).build()).join();
+    reconcile(web, new TestPod("web-2", "web"));
+
+    reconcile(web);
+
+    assertThat(ids()).containsExactlyInAnyOrder("by-hand", "pod:default:web-1");
+  }
+
+  @Test
+  void repairs_a_changed_instance_but_keeps_its_drain_and_maintenance() {
+    String id = "pod:default:web-1";
+    reconcile(web);
+    registry.drain(id, Duration.ofHours(1)).join();
+    registry
+        .change(
+            draft -> {
+              draft.update(id, old -> old.toBuilder().address("192.0.2.1").build());
+              draft.beginMaintenance(id, "");
+              return null;
+            })
+        .join();
+
+    reconcile(web);
+
+    ServiceInstance instance = registry.registrations().get(0);
+    assertThat(instance.address()).contains("10.0.0.1");
+    assertThat(instance.drainingUntil()).isPresent();
+    assertThat(instance.health()).isEqualTo(HealthStatus.CRITICAL);
+  }
+
+  @Test
+  void a_namespace_registers_only_the_names_that_it_is_allowed() {
+    Outcome outcome =
+        reconcile(
+            web,
+            new TestPod("thief", "billing"),
+            new TestPod("owner", "billing").metadata("namespace", "shop"));
+
+    assertThat(ids()).containsExactlyInAnyOrder("pod:default:web-1", "pod:shop:owner");
+    assertThat(outcome.problems())
+        .singleElement()
+        .returns("thief", PodProblem::pod)
+        .returns(PodProblem.REFUSED, PodProblem::reason);
+    assertThat(outcome.incomplete()).as("nor can it make the name unknown").isEmpty();
+  }
+
+  @Test
+  void a_rule_names_a_namespace_and_a_service() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> allowing("shop"))
+        .withMessageContaining("NAMESPACE:SERVICE");
+  }
+
+  @Test
+  void a_refused_change_leaves_no_outdated_instance_and_concerns_no_other_pod() {
+    TestPod other = new TestPod("other", "web-admin");
+    reconcile(web);
+
+    Outcome outcome = reconcile(web.annotate("port", "13").ready(false), other);
+
+    assertThat(ids()).containsExactly("pod:default:other");
+    assertThat(outcome.incomplete()).containsExactly("web");
+    assertThat(outcome.problems())
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.message()).contains("unlucky"));
+    assertThat(reconcile(web, other)).isEqualTo(outcome);
+
+    assertThat(reconcile(web.without("port"), other).problems()).isEmpty();
+    assertThat(ids()).hasSize(2);
+  }
+}
