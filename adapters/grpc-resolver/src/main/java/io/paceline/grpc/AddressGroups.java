@@ -58,6 +58,7 @@ final class AddressGroups {
     ServiceInstance instance = entry.instance();
     Attributes.Builder attributes =
         Attributes.newBuilder()
+            .set(ChooserLoadBalancer.ENTRY, entry)
             .set(PacelineAttributes.SHARE, share)
             .set(PacelineAttributes.WEIGHT, weight(instance))
             .set(PacelineAttributes.NODE, entry.node().name())

@@ -1,5 +1,6 @@
 package io.paceline.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches one service for one channel. The channel gets a new address list when the service
- * changes, a drain ends or a warm-up advances.
+ * changes, a drain or an ejection ends, or a warm-up advances.
  *
  * <p>A service without a healthy instance is reported as an error, not as an empty list. gRPC then
  * keeps its working connections and fails calls only if there are none. An instance that the
@@ -38,6 +39,7 @@ final class CatalogNameResolver extends NameResolver {
   private final ServiceCatalog catalog;
   private final ServiceChooser chooser;
   private final Scheduling scheduling;
+  private final ConfigOrError serviceConfig;
   private final Object lookLock = new Object();
   private volatile Selection resolved = Selection.EMPTY;
   private volatile boolean linked;
@@ -48,11 +50,16 @@ final class CatalogNameResolver extends NameResolver {
   private boolean shutdown;
 
   CatalogNameResolver(
-      String service, ServiceCatalog catalog, ServiceChooser chooser, Scheduling scheduling) {
+      String service,
+      ServiceCatalog catalog,
+      ServiceChooser chooser,
+      Scheduling scheduling,
+      ConfigOrError serviceConfig) {
     this.service = service;
     this.catalog = catalog;
     this.chooser = chooser;
     this.scheduling = scheduling;
+    this.serviceConfig = serviceConfig;
   }
 
   @Override
@@ -121,18 +128,24 @@ final class CatalogNameResolver extends NameResolver {
     }
     StatusOr<List<EquivalentAddressGroup>> answer =
         groups.isEmpty() ? StatusOr.fromStatus(unavailable(selection)) : StatusOr.fromValue(groups);
-    listener.onResult2(ResolutionResult.newBuilder().setAddressesOrError(answer).build());
+    Attributes attributes =
+        Attributes.newBuilder()
+            .set(ChooserLoadBalancer.SOURCE, new ChooserLoadBalancer.Source(chooser, selection))
+            .build();
+    listener.onResult2(
+        ResolutionResult.newBuilder()
+            .setAddressesOrError(answer)
+            .setAttributes(attributes)
+            .setServiceConfig(serviceConfig)
+            .build());
     scheduleRefresh(selection.validUntil());
   }
 
   private Status unavailable(Selection selection) {
-    if (selection.isUnknown()) {
-      return Status.UNAVAILABLE.withDescription(
-          "the instances of " + service + " are not known: " + selection.freshness().reason());
-    }
-    int known = catalog.lookup(service).entries().size();
     return Status.UNAVAILABLE.withDescription(
-        "the catalog has no healthy instance of " + service + " (" + known + " registered)");
+        selection.isEmpty()
+            ? chooser.noInstance().getMessage()
+            : "could not resolve the address of any instance of " + service);
   }
 
   private void scheduleRefresh(Optional<Instant> validUntil) {

@@ -1,5 +1,6 @@
 package io.paceline.grpc;
 
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolver;
 import io.grpc.NameResolver.Args;
 import io.grpc.NameResolverProvider;
@@ -10,6 +11,7 @@ import java.net.SocketAddress;
 import java.net.URI;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,19 +24,30 @@ import org.jspecify.annotations.Nullable;
  *     .register(new PacelineNameResolverProvider(node.catalog(), node.catalog()::chooser));
  * ManagedChannel channel =
  *     ManagedChannelBuilder.forTarget("paceline:///orders")
- *         .defaultLoadBalancingPolicy("round_robin")
  *         .usePlaintext()
  *         .build();
  * }</pre>
  *
- * <p>Without a load balancing policy gRPC sends everything to the first address. The provider never
- * closes the catalog. Close the channels before the catalog. Thread-safe.
+ * <p>The resolver supplies a service config that selects the load balancing policy {@code
+ * paceline}: the service's chooser picks the instance of each call, and ejects those that fail. To
+ * use another policy or a service config of your own, call {@code disableServiceConfigLookUp()} on
+ * the channel's builder.
+ *
+ * <p>The provider never closes the catalog. Close the channels before the catalog. Thread-safe.
  */
 public final class PacelineNameResolverProvider extends NameResolverProvider {
-  /** The scheme of targets. */
+  /** The scheme of targets, and the name of the load balancing policy. */
   public static final String SCHEME = "paceline";
 
   private static final int PRIORITY = 5; // gRPC's default; no other provider has this scheme
+
+  private static final Map<String, ?> SERVICE_CONFIG =
+      Map.of("loadBalancingConfig", List.of(Map.of(SCHEME, Map.of())));
+
+  static {
+    // Not by ServiceLoader: in a fat jar, its file would replace gRPC's own or be replaced by it.
+    LoadBalancerRegistry.getDefaultRegistry().register(new ChooserLoadBalancer.Provider());
+  }
 
   private final ServiceCatalog catalog;
   private final Function<String, ServiceChooser.Builder> choosers;
@@ -53,9 +66,7 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
    * Uses a custom selection of instances.
    *
    * @param catalog a node's services, or another catalog
-   * @param choosers selects the instances of a service that get calls, by zone, tags, health and
-   *     last known good. Its strategy is ignored, because the channel's load balancing policy picks
-   *     the instance
+   * @param choosers sets up the chooser of a service: zone, tags, health, last known good, strategy
    */
   public PacelineNameResolverProvider(
       ServiceCatalog catalog, Function<String, ServiceChooser.Builder> choosers) {
@@ -76,7 +87,11 @@ public final class PacelineNameResolverProvider extends NameResolverProvider {
     }
     String service = path.substring(1);
     return new CatalogNameResolver(
-        service, catalog, choosers.apply(service).build(), Scheduling.of(args));
+        service,
+        catalog,
+        choosers.apply(service).build(),
+        Scheduling.of(args),
+        args.getServiceConfigParser().parseServiceConfig(SERVICE_CONFIG));
   }
 
   @Override

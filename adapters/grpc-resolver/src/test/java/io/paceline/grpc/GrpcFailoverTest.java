@@ -52,7 +52,6 @@ class GrpcFailoverTest {
         new PacelineNameResolverProvider(client.catalog(), client.catalog()::chooser));
     channel =
         Grpc.newChannelBuilder("paceline:///orders", InsecureChannelCredentials.create(), registry)
-            .defaultLoadBalancingPolicy("round_robin")
             .build();
     closers.add(0, channel::shutdownNow);
   }
@@ -128,7 +127,7 @@ class GrpcFailoverTest {
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
             e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE))
-        .hasMessageContaining("no healthy instance of orders");
+        .hasMessageContaining("no service orders");
     peer("a");
     awaitAnswers("a");
   }

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** A service that responds with its server's name. It uses strings as messages. */
@@ -36,6 +38,12 @@ final class WhoService implements BindableService {
   static String ask(Channel channel) {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
     return ClientCalls.blockingUnaryCall(channel, WHO, options, "");
+  }
+
+  /** Starts a call with a deadline. */
+  static Future<String> ask(Channel channel, Duration deadline) {
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline);
+    return ClientCalls.futureUnaryCall(channel.newCall(WHO, options), "");
   }
 
   @Override

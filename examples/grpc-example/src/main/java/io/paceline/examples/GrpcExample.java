@@ -11,11 +11,11 @@ import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
 import io.paceline.grpc.PacelineNameResolverProvider;
 import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Two gRPC servers, each registered by a node, and a channel that calls them by name. */
 public final class GrpcExample {
-  private static final int CALLS = 4;
-
   private GrpcExample() {}
 
   public static void main(String[] args) throws Exception {
@@ -36,16 +36,16 @@ public final class GrpcExample {
         .register(new PacelineNameResolverProvider(node.catalog(), node.catalog()::chooser));
 
     ManagedChannel channel =
-        Grpc.newChannelBuilder("paceline:///orders", InsecureChannelCredentials.create())
-            .defaultLoadBalancingPolicy("round_robin")
-            .build();
+        Grpc.newChannelBuilder("paceline:///orders", InsecureChannelCredentials.create()).build();
     // endregion
     while (node.catalog().lookup("orders").entries().size() < 2) {
       Thread.onSpinWait(); // wait until both servers are known, so that the output shows both
     }
-    for (int i = 0; i < CALLS; i++) {
-      System.out.println(Greeter.greet(channel));
+    Set<String> greetings = new TreeSet<>();
+    while (greetings.size() < 2) {
+      greetings.add(Greeter.greet(channel));
     }
+    greetings.forEach(System.out::println);
     channel.shutdownNow();
   }
 

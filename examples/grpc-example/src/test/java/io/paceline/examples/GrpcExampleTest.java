@@ -22,7 +22,6 @@ class GrpcExampleTest {
       System.setOut(console);
     }
     assertThat(out.toString(StandardCharsets.UTF_8).lines())
-        .hasSize(4)
-        .contains("hello from orders-1", "hello from orders-2");
+        .containsExactly("hello from orders-1", "hello from orders-2");
   }
 }

@@ -1,0 +1,232 @@
+package io.paceline.grpc;
+
+import static io.grpc.ConnectivityState.CONNECTING;
+import static io.grpc.ConnectivityState.IDLE;
+import static io.grpc.ConnectivityState.READY;
+import static io.grpc.ConnectivityState.TRANSIENT_FAILURE;
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.Attributes;
+import io.grpc.ConnectivityStateInfo;
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.LoadBalancer;
+import io.grpc.LoadBalancerProvider;
+import io.grpc.Status;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.CallOutcome;
+import io.paceline.catalog.selection.Selection;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.grpc.ChooserPicker.InstanceKey;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The load balancing policy {@code paceline}: one subchannel for each instance, and a {@link
+ * ServiceChooser} that picks among the connected ones. Runs in the channel's synchronization
+ * context.
+ */
+final class ChooserLoadBalancer extends LoadBalancer {
+  /*
+   * Connecting, reconnecting and the retry of unsent calls (transparent retry) remain gRPC's.
+   *
+   * An ejected instance leaves the resolver's addresses, and gets a new subchannel when it returns.
+   * That is ready only after the HTTP/2 handshake, so an instance that is still frozen gets no call.
+   */
+
+  /** The chooser, and the selection that the addresses were made from. */
+  record Source(ServiceChooser chooser, Selection selection) {}
+
+  /** In the attributes of a resolution result. */
+  static final Attributes.Key<Source> SOURCE = Attributes.Key.create("io.paceline.source");
+
+  /** In the attributes of an address group. */
+  static final Attributes.Key<ServiceEntry> ENTRY = Attributes.Key.create("io.paceline.entry");
+
+  static final class Provider extends LoadBalancerProvider {
+    private static final int PRIORITY = 5; // gRPC's default; no other provider has this name
+
+    @Override
+    public boolean isAvailable() {
+      return true;
+    }
+
+    @Override
+    public int getPriority() {
+      return PRIORITY;
+    }
+
+    @Override
+    public String getPolicyName() {
+      return PacelineNameResolverProvider.SCHEME;
+    }
+
+    @Override
+    public LoadBalancer newLoadBalancer(Helper helper) {
+      return new ChooserLoadBalancer(helper);
+    }
+  }
+
+  private static final class Endpoint {
+    final Subchannel subchannel;
+    ServiceEntry entry;
+
+    /** A failure stays until the subchannel is ready, as in gRPC's own policies (gRFC A62). */
+    ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(CONNECTING);
+
+    Endpoint(Subchannel subchannel, ServiceEntry entry) {
+      this.subchannel = subchannel;
+      this.entry = entry;
+    }
+
+    boolean isFailing() {
+      return state.getState() == TRANSIENT_FAILURE;
+    }
+  }
+
+  private final Helper helper;
+  private final Map<InstanceKey, Endpoint> endpoints = new LinkedHashMap<>();
+  private @Nullable Source source;
+
+  /** Why the resolver has no addresses; OK while it has some. */
+  private Status resolution = Status.OK;
+
+  private ChooserLoadBalancer(Helper helper) {
+    this.helper = helper;
+  }
+
+  @Override
+  public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
+    Source given = resolved.getAttributes().get(SOURCE);
+    if (given == null) {
+      Status error =
+          Status.UNAVAILABLE.withDescription("the policy paceline needs a paceline:/// target");
+      handleNameResolutionError(error);
+      return error;
+    }
+    source = given;
+    resolution = Status.OK;
+    Map<InstanceKey, Endpoint> before = new HashMap<>(endpoints);
+    endpoints.clear();
+    for (EquivalentAddressGroup group : resolved.getAddresses()) {
+      ServiceEntry entry = requireNonNull(group.getAttributes().get(ENTRY));
+      InstanceKey key = InstanceKey.of(entry);
+      Endpoint known = before.get(key);
+      if (known != null && isReusable(known, group, entry)) {
+        before.remove(key);
+        known.entry = entry;
+        endpoints.put(key, known);
+      } else {
+        endpoints.put(key, connect(group, entry));
+      }
+    }
+    // An ejection may have ended although its instance still accepts no connection.
+    endpoints.values().stream().filter(Endpoint::isFailing).forEach(this::reportFailure);
+    publish();
+    before.values().forEach(endpoint -> endpoint.subchannel.shutdown());
+    return Status.OK;
+  }
+
+  /** The working connections stay, in case the catalog is wrong. */
+  @Override
+  public void handleNameResolutionError(Status error) {
+    resolution = error;
+    publish();
+  }
+
+  @Override
+  public void shutdown() {
+    endpoints.values().forEach(endpoint -> endpoint.subchannel.shutdown());
+    endpoints.clear();
+  }
+
+  /** A failing instance that has changed may have restarted, so it does not wait for a back-off. */
+  private static boolean isReusable(
+      Endpoint known, EquivalentAddressGroup group, ServiceEntry entry) {
+    return known.subchannel.getAddresses().getAddresses().equals(group.getAddresses())
+        && (!known.isFailing() || known.entry.instance().equals(entry.instance()));
+  }
+
+  private Endpoint connect(EquivalentAddressGroup group, ServiceEntry entry) {
+    Subchannel subchannel =
+        helper.createSubchannel(CreateSubchannelArgs.newBuilder().setAddresses(group).build());
+    Endpoint endpoint = new Endpoint(subchannel, entry);
+    subchannel.start(state -> onState(endpoint, state));
+    subchannel.requestConnection();
+    return endpoint;
+  }
+
+  private void onState(Endpoint endpoint, ConnectivityStateInfo state) {
+    if (!endpoint.equals(endpoints.get(InstanceKey.of(endpoint.entry)))) {
+      return; // it was shut down
+    }
+    if (!endpoint.isFailing() || state.getState() == READY) {
+      endpoint.state = state;
+    }
+    if (state.getState() == IDLE) {
+      endpoint.subchannel.requestConnection();
+    } else if (state.getState() == TRANSIENT_FAILURE) {
+      reportFailure(endpoint);
+      helper.refreshNameResolution(); // a host name may have a new address
+    }
+    publish();
+  }
+
+  private void reportFailure(Endpoint endpoint) {
+    ServiceChooser current = requireNonNull(source).chooser;
+    current
+        .choose("", endpoint.entry::equals)
+        .ifPresent(
+            chosen ->
+                ChooserPicker.end(chosen.begin(), CallOutcome.CONNECT_FAILURE, current, helper));
+  }
+
+  private void publish() {
+    if (!resolution.isOk()) {
+      dropUnconnected();
+    }
+    Map<InstanceKey, Subchannel> ready = new HashMap<>();
+    Status failure = resolution;
+    boolean isConnecting = false;
+    for (Endpoint endpoint : endpoints.values()) {
+      if (endpoint.state.getState() == READY) {
+        ready.put(InstanceKey.of(endpoint.entry), endpoint.subchannel);
+      } else if (endpoint.isFailing()) {
+        failure = endpoint.state.getStatus();
+      } else {
+        isConnecting = true;
+      }
+    }
+    if (!ready.isEmpty()) {
+      helper.updateBalancingState(
+          READY, new ChooserPicker(requireNonNull(source).chooser, ready, helper));
+    } else if (isConnecting || isAboutToChange()) {
+      helper.updateBalancingState(CONNECTING, new FixedResultPicker(PickResult.withNoResult()));
+    } else {
+      helper.updateBalancingState(
+          TRANSIENT_FAILURE, new FixedResultPicker(PickResult.withError(failure)));
+    }
+  }
+
+  private void dropUnconnected() {
+    for (var all = endpoints.values().iterator(); all.hasNext(); ) {
+      Endpoint endpoint = all.next();
+      if (endpoint.state.getState() != READY) {
+        endpoint.subchannel.shutdown();
+        all.remove();
+      }
+    }
+  }
+
+  /**
+   * Whether the resolver is about to deliver other instances, as it does those of another zone
+   * after an ejection. Calls then wait instead of failing.
+   */
+  private boolean isAboutToChange() {
+    Source last = source;
+    return resolution.isOk()
+        && last != null
+        && !last.selection.entries().containsAll(last.chooser.selection().entries());
+  }
+}

@@ -1,0 +1,129 @@
+package io.paceline.grpc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.ClientStreamTracer;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.LoadBalancer.Helper;
+import io.grpc.LoadBalancer.PickResult;
+import io.grpc.LoadBalancer.PickSubchannelArgs;
+import io.grpc.LoadBalancer.Subchannel;
+import io.grpc.LoadBalancer.SubchannelPicker;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.selection.CallAttempt;
+import io.paceline.catalog.selection.CallOutcome;
+import io.paceline.catalog.selection.Chosen;
+import io.paceline.catalog.selection.Selection;
+import io.paceline.catalog.selection.ServiceChooser;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a chooser pick among the ready subchannels, and reports the unary calls to it. Streams are
+ * not reported: a quiet one, or one that ends at its deadline, is no sign of a fault. Safe for use
+ * by many threads.
+ */
+final class ChooserPicker extends SubchannelPicker {
+  /** What a subchannel connects to. */
+  record InstanceKey(String datacenter, String node, String id) {
+    static InstanceKey of(ServiceEntry entry) {
+      return new InstanceKey(entry.node().datacenter(), entry.node().name(), entry.instance().id());
+    }
+  }
+
+  private final ServiceChooser chooser;
+  private final Map<InstanceKey, Subchannel> ready;
+  private final List<Subchannel> all;
+  private final Helper helper;
+
+  /**
+   * @param ready not empty
+   */
+  ChooserPicker(ServiceChooser chooser, Map<InstanceKey, Subchannel> ready, Helper helper) {
+    this.chooser = chooser;
+    this.ready = Map.copyOf(ready);
+    this.all = List.copyOf(ready.values());
+    this.helper = helper;
+  }
+
+  @Override
+  public PickResult pickSubchannel(PickSubchannelArgs call) {
+    Chosen chosen =
+        chooser.choose("", entry -> ready.containsKey(InstanceKey.of(entry))).orElse(null);
+    if (chosen == null) { // a working connection is better than none
+      return PickResult.withSubchannel(all.get(ThreadLocalRandom.current().nextInt(all.size())));
+    }
+    Subchannel subchannel = requireNonNull(ready.get(InstanceKey.of(chosen.entry())));
+    if (call.getMethodDescriptor().getType() != MethodType.UNARY) {
+      return PickResult.withSubchannel(subchannel);
+    }
+    // gRPC may discard a pick, so the attempt begins only with the stream.
+    return PickResult.withSubchannel(
+        subchannel,
+        new ClientStreamTracer.Factory() {
+          @Override
+          public ClientStreamTracer newClientStreamTracer(
+              ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new AttemptTracer(chosen.begin(), info.getCallOptions().getDeadline());
+          }
+        });
+  }
+
+  /** Ends an attempt. If that changes the eligible instances, the resolver is asked for them. */
+  @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
+  static void end(CallAttempt attempt, CallOutcome outcome, ServiceChooser chooser, Helper helper) {
+    Selection before = chooser.selection();
+    attempt.end(outcome);
+    if (chooser.selection() != before) {
+      helper.getSynchronizationContext().execute(helper::refreshNameResolution);
+    }
+  }
+
+  private static boolean hasExpired(@Nullable Deadline deadline) {
+    return deadline != null && deadline.isExpired();
+  }
+
+  private final class AttemptTracer extends ClientStreamTracer {
+    private final CallAttempt attempt;
+    private final @Nullable Deadline ownDeadline;
+    private final @Nullable Deadline inheritedDeadline = Context.current().getDeadline();
+    private volatile boolean hasResponded;
+
+    AttemptTracer(CallAttempt attempt, @Nullable Deadline ownDeadline) {
+      this.ownDeadline = ownDeadline;
+      this.attempt = attempt;
+    }
+
+    @Override
+    public void inboundTrailers(Metadata trailers) {
+      hasResponded = true;
+    }
+
+    @Override
+    public void streamClosed(Status status) {
+      end(attempt, outcome(status.getCode()), chooser, helper);
+    }
+
+    /**
+     * A lost connection ejects nothing, because working servers close connections too. The
+     * subchannel reconnects at once, and the failure of that is reported.
+     */
+    private CallOutcome outcome(Status.Code code) {
+      if (!hasResponded) { // at the deadline, the status of the stream may be CANCELLED
+        boolean isLate = hasExpired(ownDeadline) || hasExpired(inheritedDeadline);
+        return isLate ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED;
+      }
+      return switch (code) {
+        case UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE, DATA_LOSS ->
+            CallOutcome.SERVER_ERROR;
+        default -> CallOutcome.SUCCESS;
+      };
+    }
+  }
+}

@@ -1,0 +1,231 @@
+package io.paceline.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.ConnectivityState;
+import io.grpc.Context;
+import io.grpc.Grpc;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.NameResolverRegistry;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.selection.Locality;
+import io.paceline.catalog.selection.SelectionPolicy;
+import io.paceline.catalog.selection.ServiceChooser;
+import io.paceline.testing.Ports;
+import io.paceline.testing.fakes.RecordingCatalog;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A channel with default settings and real servers. The catalog notices no failure. */
+@Timeout(120)
+class ChooserLoadBalancerTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final RecordingCatalog catalog = new RecordingCatalog();
+  private final AtomicLong nanos = new AtomicLong();
+  private final ServiceChooser.Builder chooser =
+      ServiceChooser.builder(catalog, "orders").nanoTime(nanos::get);
+  private final List<Runnable> closers = new ArrayList<>();
+  private ManagedChannel channel = open(builder());
+
+  /** A server whose calls the test can take over. */
+  private final class Backend implements ServerInterceptor {
+    final Server server;
+    final AtomicInteger takenOver = new AtomicInteger();
+    volatile @Nullable Consumer<ServerCall<?, ?>> fault;
+
+    Backend(String name, int port) throws IOException {
+      server =
+          Grpc.newServerBuilderForPort(port, InsecureServerCredentials.create())
+              .addService(new WhoService(name))
+              .intercept(this)
+              .build()
+              .start();
+      closers.add(server::shutdownNow);
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      Consumer<ServerCall<?, ?>> current = fault;
+      if (current == null) {
+        return next.startCall(call, headers);
+      }
+      takenOver.incrementAndGet();
+      current.accept(call);
+      return new ServerCall.Listener<>() {};
+    }
+  }
+
+  @AfterEach
+  void close() {
+    closers.forEach(Runnable::run);
+  }
+
+  @Test
+  void a_frozen_instance_gets_one_call_before_any_deadline() throws Exception {
+    Backend frozen = instance("a");
+    instance("b");
+    instance("c");
+    instance("d");
+    awaitAnswers("a", "b", "c", "d");
+    frozen.fault = call -> {};
+    for (int i = 0; i < 100; i++) {
+      int lost = frozen.takenOver.get();
+      Future<String> call = WhoService.ask(channel, PATIENCE);
+      until(() -> call.isDone() || frozen.takenOver.get() > lost);
+    }
+    assertThat(frozen.takenOver).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_missed_deadline_ejects_until_the_back_off_ends_and_requests_a_probe(boolean isInherited) throws Exception {
+    Backend a = instance("a");
+    awaitAnswers("a");
+    a.fault = call -> {};
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    closers.add(timer::shutdownNow);
+    Duration soon = Duration.ofMillis(500);
+    Future<String> late =
+        Context.current()
+            .withDeadlineAfter(isInherited ? soon : PATIENCE, timer)
+            .call(() -> WhoService.ask(channel, isInherited ? PATIENCE : soon));
+    assertThatThrownBy(late::get)
+        .hasMessageContaining("DEADLINE_EXCEEDED");
+    until(() -> catalog.probed().contains("a"));
+    a.fault = null;
+    instance("b");
+    awaitAnswers("b");
+
+    nanos.addAndGet(Duration.ofSeconds(5).toNanos());
+    instance("c"); // instead of the resolver's timer, which runs in real time
+    awaitAnswers("a", "b", "c");
+  }
+
+  @Test
+  void an_instance_that_accepts_but_never_answers_gets_no_call() throws Exception {
+    try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+      register("a", frozen.getLocalPort());
+      instance("b");
+      assertThat(answers()).containsExactly("b");
+    }
+  }
+
+  @Test
+  void calls_leave_the_zone_of_a_killed_instance_and_a_probe_is_requested() throws Exception {
+    chooser.zone("a").policy(SelectionPolicy.builder().locality(Locality.SAME_ZONE).build());
+    channel = open(builder());
+    Backend near = instance("a");
+    instance("b");
+    assertThat(answers()).containsExactly("a");
+    near.server.shutdownNow().awaitTermination();
+    until(() -> catalog.probed().contains("a"));
+    assertThat(answers()).containsExactly("b");
+  }
+
+  @Test
+  void server_errors_in_a_row_eject() throws Exception {
+    Backend a = instance("a");
+    instance("b");
+    awaitAnswers("a", "b");
+    a.fault = call -> call.close(Status.INTERNAL, new Metadata());
+    for (int i = 0; i < 100; i++) {
+      Future<String> call = WhoService.ask(channel, PATIENCE);
+      until(call::isDone);
+    }
+    assertThat(a.takenOver).hasValue(5);
+  }
+
+  @Test
+  void a_restarted_instance_does_not_wait_for_the_back_off_of_its_connection() throws Exception {
+    int port = Ports.free();
+    register("a", port);
+    assertThatThrownBy(() -> WhoService.ask(channel)).hasMessageContaining("UNAVAILABLE");
+    new Backend("a", port);
+    catalog.put("a", ServiceInstance.builder("orders").port(port).tags("v2").build());
+    until(() -> channel.getState(true) == ConnectivityState.READY);
+    assertThat(answers()).containsExactly("a");
+  }
+
+  @Test
+  void a_channel_may_use_another_policy() throws Exception {
+    instance("a");
+    instance("b");
+    ManagedChannel first =
+        open(builder().disableServiceConfigLookUp().defaultLoadBalancingPolicy("pick_first"));
+    for (int i = 0; i < 30; i++) {
+      assertThat(WhoService.ask(first)).isEqualTo("a");
+    }
+  }
+
+  private ManagedChannelBuilder<?> builder() {
+    NameResolverRegistry registry = new NameResolverRegistry();
+    registry.register(new PacelineNameResolverProvider(catalog, service -> chooser));
+    return Grpc.newChannelBuilder(
+        "paceline:///orders", InsecureChannelCredentials.create(), registry);
+  }
+
+  private ManagedChannel open(ManagedChannelBuilder<?> builder) {
+    ManagedChannel opened = builder.build();
+    closers.add(opened::shutdownNow);
+    return opened;
+  }
+
+  private Backend instance(String name) throws IOException {
+    Backend backend = new Backend(name, 0);
+    register(name, backend.server.getPort());
+    return backend;
+  }
+
+  /** Each instance has a zone of its own. */
+  private void register(String name, int port) {
+    catalog.put(name, ServiceInstance.builder("orders").port(port).zone(name).build());
+  }
+
+  private Set<String> answers() {
+    Set<String> answers = new TreeSet<>();
+    for (int i = 0; i < 30; i++) {
+      answers.add(WhoService.ask(channel));
+    }
+    return answers;
+  }
+
+  private void awaitAnswers(String... servers) {
+    until(() -> answers().equals(Set.of(servers)));
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    await().pollInterval(Duration.ofMillis(1)).atMost(PATIENCE).until(condition);
+  }
+}
