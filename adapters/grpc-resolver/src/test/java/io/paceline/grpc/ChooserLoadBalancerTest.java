@@ -7,10 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.Grpc;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
@@ -37,7 +33,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -45,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A channel with default settings and real servers. The catalog notices no failure. */
 @Timeout(120)
@@ -110,7 +111,8 @@ class ChooserLoadBalancerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_missed_deadline_ejects_until_the_back_off_ends_and_requests_a_probe(boolean isInherited) throws Exception {
+  void a_missed_deadline_ejects_until_the_back_off_ends_and_requests_a_probe(boolean isInherited)
+      throws Exception {
     Backend a = instance("a");
     awaitAnswers("a");
     a.fault = call -> {};
@@ -119,10 +121,10 @@ class ChooserLoadBalancerTest {
     Duration soon = Duration.ofMillis(500);
     Future<String> late =
         Context.current()
-            .withDeadlineAfter(isInherited ? soon : PATIENCE, timer)
+            .withDeadlineAfter(
+                (isInherited ? soon : PATIENCE).toMillis(), TimeUnit.MILLISECONDS, timer)
             .call(() -> WhoService.ask(channel, isInherited ? PATIENCE : soon));
-    assertThatThrownBy(late::get)
-        .hasMessageContaining("DEADLINE_EXCEEDED");
+    assertThatThrownBy(late::get).hasMessageContaining("DEADLINE_EXCEEDED");
     until(() -> catalog.probed().contains("a"));
     a.fault = null;
     instance("b");

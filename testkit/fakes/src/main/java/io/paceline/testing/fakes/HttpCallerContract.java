@@ -192,8 +192,10 @@ public abstract class HttpCallerContract {
 
   @Test
   final void a_timeout_ejects_a_frozen_instance_and_the_call_is_not_repeated() throws Exception {
-    instance("a").freeze();
+    ScriptedHttpServer a = instance("a");
     ScriptedHttpServer b = instance("b");
+    call(ORDERS); // so that loading classes does not use up the timeout
+    a.freeze();
     assertThatThrownBy(() -> post(ORDERS, "order", Duration.ofMillis(500)).get())
         .hasCauseInstanceOf(IOException.class);
     assertThat(b.received()).isEmpty();
