@@ -25,7 +25,6 @@ import io.paceline.catalog.selection.ServiceChooser;
 import io.paceline.testing.Ports;
 import io.paceline.testing.fakes.RecordingCatalog;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,7 +136,7 @@ class ChooserLoadBalancerTest {
 
   @Test
   void an_instance_that_accepts_but_never_answers_gets_no_call() throws Exception {
-    try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket frozen = new ServerSocket(0)) {
       register("a", frozen.getLocalPort());
       instance("b");
       assertThat(answers()).containsExactly("b");

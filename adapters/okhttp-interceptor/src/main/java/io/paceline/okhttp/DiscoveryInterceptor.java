@@ -107,6 +107,9 @@ public final class DiscoveryInterceptor {
           if (chain.call().isCanceled()) {
             throw e;
           }
+          if (delivery.isSent && e instanceof ConnectException) { // which would invite a retry
+            throw new IOException("could not connect again after the request was sent", e);
+          }
           next = attempt.retry().orElseThrow(() -> e);
         }
       }

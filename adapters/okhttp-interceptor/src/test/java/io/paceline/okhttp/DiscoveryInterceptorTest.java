@@ -121,7 +121,7 @@ class DiscoveryInterceptorTest extends HttpCallerContract {
     String dead = "http://127.0.0.1:" + Ports.free();
     instance("a").respond(request -> response("303 See Other\r\nLocation: " + dead, ""));
     ScriptedHttpServer b = instance("b");
-    assertThatThrownBy(() -> send(ORDERS)).isInstanceOf(ConnectException.class);
+    assertThatThrownBy(() -> send(ORDERS)).hasCauseInstanceOf(ConnectException.class);
     assertThat(b.received()).isEmpty();
     assertThat(catalog.probed()).isEmpty();
   }

@@ -185,7 +185,10 @@ public abstract class HttpCallerContract {
     Future<String> inFlight = post(ORDERS, "order", PATIENCE);
     until(() -> a.received().size() == 2);
     a.close();
-    assertThatThrownBy(inFlight::get).hasCauseInstanceOf(IOException.class);
+    assertThatThrownBy(inFlight::get)
+        .cause()
+        .isInstanceOf(IOException.class)
+        .isNotInstanceOf(ConnectException.class);
     assertThat(b.received()).isEmpty();
     assertThat(call(ORDERS)).isEqualTo("b");
   }
