@@ -108,9 +108,16 @@ final class CatalogNameResolver extends NameResolver {
   /** Calls may be concurrent. Their results must reach the listener in the order of their reads. */
   private void resolve() {
     synchronized (lookLock) {
-      CompletableFuture<Void> imported = catalog.load(service);
-      boolean importing = !imported.isDone();
-      Selection selection = chooser.selection();
+      CompletableFuture<Void> imported;
+      Selection selection;
+      boolean importing;
+      try {
+        imported = catalog.load(service);
+        importing = !imported.isDone();
+        selection = chooser.selection();
+      } catch (IllegalStateException closed) {
+        return; // the channel keeps its addresses
+      }
       if (importing && selection.isEmpty()) {
         imported.thenRun(this::refresh); // an error now would fail the channel's first calls
         return;

@@ -87,7 +87,8 @@ final class ChooserLoadBalancer extends LoadBalancer {
 
   private final Helper helper;
   private final Map<InstanceKey, Endpoint> endpoints = new LinkedHashMap<>();
-  private @Nullable Source source;
+  private @Nullable ChannelChooser chooser;
+  private Selection resolved = Selection.EMPTY;
 
   /** Why the resolver has no addresses; OK while it has some. */
   private Status resolution = Status.OK;
@@ -97,19 +98,20 @@ final class ChooserLoadBalancer extends LoadBalancer {
   }
 
   @Override
-  public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
-    Source given = resolved.getAttributes().get(SOURCE);
+  public Status acceptResolvedAddresses(ResolvedAddresses result) {
+    Source given = result.getAttributes().get(SOURCE);
     if (given == null) {
       Status error =
           Status.UNAVAILABLE.withDescription("the policy paceline needs a paceline:/// target");
       handleNameResolutionError(error);
       return error;
     }
-    source = given;
+    chooser = new ChannelChooser(given.chooser, helper);
+    resolved = given.selection;
     resolution = Status.OK;
     Map<InstanceKey, Endpoint> before = new HashMap<>(endpoints);
     endpoints.clear();
-    for (EquivalentAddressGroup group : resolved.getAddresses()) {
+    for (EquivalentAddressGroup group : result.getAddresses()) {
       ServiceEntry entry = requireNonNull(group.getAttributes().get(ENTRY));
       InstanceKey key = InstanceKey.of(entry);
       Endpoint known = before.get(key);
@@ -174,12 +176,10 @@ final class ChooserLoadBalancer extends LoadBalancer {
   }
 
   private void reportFailure(Endpoint endpoint) {
-    ServiceChooser current = requireNonNull(source).chooser;
+    ChannelChooser current = requireNonNull(chooser);
     current
-        .choose("", endpoint.entry::equals)
-        .ifPresent(
-            chosen ->
-                ChooserPicker.end(chosen.begin(), CallOutcome.CONNECT_FAILURE, current, helper));
+        .choose(endpoint.entry::equals)
+        .ifPresent(chosen -> current.end(chosen.begin(), CallOutcome.CONNECT_FAILURE));
   }
 
   private void publish() {
@@ -199,8 +199,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
       }
     }
     if (!ready.isEmpty()) {
-      helper.updateBalancingState(
-          READY, new ChooserPicker(requireNonNull(source).chooser, ready, helper));
+      helper.updateBalancingState(READY, new ChooserPicker(requireNonNull(chooser), ready));
     } else if (isConnecting || isAboutToChange()) {
       helper.updateBalancingState(CONNECTING, new FixedResultPicker(PickResult.withNoResult()));
     } else {
@@ -224,9 +223,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
    * after an ejection. Calls then wait instead of failing.
    */
   private boolean isAboutToChange() {
-    Source last = source;
     return resolution.isOk()
-        && last != null
-        && !last.selection.entries().containsAll(last.chooser.selection().entries());
+        && !resolved.entries().containsAll(requireNonNull(chooser).selection().entries());
   }
 }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.LoadBalancer.Helper;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.PickSubchannelArgs;
 import io.grpc.LoadBalancer.Subchannel;
@@ -17,8 +16,6 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.selection.CallAttempt;
 import io.paceline.catalog.selection.CallOutcome;
 import io.paceline.catalog.selection.Chosen;
-import io.paceline.catalog.selection.Selection;
-import io.paceline.catalog.selection.ServiceChooser;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -37,25 +34,22 @@ final class ChooserPicker extends SubchannelPicker {
     }
   }
 
-  private final ServiceChooser chooser;
+  private final ChannelChooser chooser;
   private final Map<InstanceKey, Subchannel> ready;
   private final List<Subchannel> all;
-  private final Helper helper;
 
   /**
    * @param ready not empty
    */
-  ChooserPicker(ServiceChooser chooser, Map<InstanceKey, Subchannel> ready, Helper helper) {
+  ChooserPicker(ChannelChooser chooser, Map<InstanceKey, Subchannel> ready) {
     this.chooser = chooser;
     this.ready = Map.copyOf(ready);
     this.all = List.copyOf(ready.values());
-    this.helper = helper;
   }
 
   @Override
   public PickResult pickSubchannel(PickSubchannelArgs call) {
-    Chosen chosen =
-        chooser.choose("", entry -> ready.containsKey(InstanceKey.of(entry))).orElse(null);
+    Chosen chosen = chooser.choose(entry -> ready.containsKey(InstanceKey.of(entry))).orElse(null);
     if (chosen == null) { // a working connection is better than none
       return PickResult.withSubchannel(all.get(ThreadLocalRandom.current().nextInt(all.size())));
     }
@@ -73,16 +67,6 @@ final class ChooserPicker extends SubchannelPicker {
             return new AttemptTracer(chosen.begin(), info.getCallOptions().getDeadline());
           }
         });
-  }
-
-  /** Ends an attempt. If that changes the eligible instances, the resolver is asked for them. */
-  @SuppressWarnings("ReferenceEquality") // a selection is replaced only when something changed
-  static void end(CallAttempt attempt, CallOutcome outcome, ServiceChooser chooser, Helper helper) {
-    Selection before = chooser.selection();
-    attempt.end(outcome);
-    if (chooser.selection() != before) {
-      helper.getSynchronizationContext().execute(helper::refreshNameResolution);
-    }
   }
 
   private static boolean hasExpired(@Nullable Deadline deadline) {
@@ -107,7 +91,7 @@ final class ChooserPicker extends SubchannelPicker {
 
     @Override
     public void streamClosed(Status status) {
-      end(attempt, outcome(status.getCode()), chooser, helper);
+      chooser.end(attempt, outcome(status.getCode()));
     }
 
     /**

@@ -180,6 +180,14 @@ class ChooserLoadBalancerTest {
   }
 
   @Test
+  void calls_continue_on_their_connections_after_the_catalog_is_closed() throws Exception {
+    instance("a");
+    awaitAnswers("a");
+    catalog.close();
+    assertThat(answers()).containsExactly("a");
+  }
+
+  @Test
   void a_channel_may_use_another_policy() throws Exception {
     instance("a");
     instance("b");

@@ -1,5 +1,7 @@
 package io.paceline.catalog.selection;
 
+import io.paceline.validation.Names;
+
 /**
  * Decides which URLs name a service, for the adapters of HTTP clients. The form alone decides. If a
  * name fell back to DNS while the catalog lacks it, an outage would send calls to a foreign host.
@@ -14,9 +16,9 @@ public final class ServiceUrls {
    * @param port -1 if the URL has none
    */
   public static boolean namesService(String scheme, String host, int port) {
-    return (port == -1 || port == (scheme.equalsIgnoreCase("https") ? 443 : 80))
+    return (port == -1 || port == (Names.equal(scheme, "https") ? 443 : 80))
         && host.indexOf('.') < 0
         && host.indexOf(':') < 0
-        && !host.equalsIgnoreCase("localhost");
+        && !Names.equal(host, "localhost");
   }
 }

@@ -23,6 +23,7 @@ public final class RecordingCatalog implements ServiceCatalog {
   private final SnapshotBuilder builder = new SnapshotBuilder();
   private final CatalogWatches watches = new CatalogWatches();
   private final Set<String> probed = ConcurrentHashMap.newKeySet();
+  private volatile boolean isClosed;
   private volatile CompletableFuture<Void> loading = CompletableFuture.completedFuture(null);
 
   /** An empty catalog that is current. */
@@ -49,6 +50,11 @@ public final class RecordingCatalog implements ServiceCatalog {
     loading = value;
   }
 
+  /** From now on, lookups and choosers throw. */
+  public void close() {
+    isClosed = true;
+  }
+
   /** The nodes for which a probe was requested. */
   public Set<String> probed() {
     return Set.copyOf(probed);
@@ -61,6 +67,9 @@ public final class RecordingCatalog implements ServiceCatalog {
 
   @Override
   public CompletableFuture<Void> load(String service) {
+    if (isClosed) {
+      throw new IllegalStateException("the catalog is closed");
+    }
     return loading;
   }
 
