@@ -8,8 +8,6 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
-import java.util.Locale;
-import java.util.Optional;
 import org.springframework.cloud.client.ServiceInstance;
 
 /** Reports the attempts of an HTTP call, whichever client library sends it. */
@@ -69,8 +67,6 @@ final class HttpAttempts {
 
   /** A socket's two timeouts differ only in the message: "Connect timed out", "Read timed out". */
   private static boolean isOfConnect(SocketTimeoutException timeout) {
-    return Optional.ofNullable(timeout.getMessage())
-        .filter(message -> message.toLowerCase(Locale.ROOT).startsWith("connect "))
-        .isPresent();
+    return String.valueOf(timeout.getMessage()).startsWith("Connect ");
   }
 }

@@ -79,9 +79,9 @@ final class NodeFactory {
     Paceline.Builder builder =
         Paceline.builder()
             .shutdownHook(false)
-            .name(name())
             .join(seeds().toArray(String[]::new))
             .gossip(this::gossip);
+    ifSet(properties.name()).or(this::defaultName).ifPresent(builder::name);
     ifSet(properties.bind()).ifPresent(builder::bind);
     ifSet(properties.advertise()).ifPresent(builder::advertise);
     ifSet(properties.dataDirectory()).map(Path::of).ifPresent(builder::dataDirectory);
@@ -92,10 +92,14 @@ final class NodeFactory {
     return builder;
   }
 
-  /** Many instances of one application run with the same properties, so a number is added. */
-  private String name() {
-    return ifSet(properties.name())
-        .orElseGet(() -> application + "-" + UUID.randomUUID().toString().substring(0, 8));
+  /**
+   * Many instances of one application run with the same properties, so a number is added. A data
+   * directory belongs to one name, which the builder derives from its path.
+   */
+  private Optional<String> defaultName() {
+    return properties.dataDirectory().isEmpty()
+        ? Optional.of(application + "-" + UUID.randomUUID().toString().substring(0, 8))
+        : Optional.empty();
   }
 
   private List<String> seeds() {

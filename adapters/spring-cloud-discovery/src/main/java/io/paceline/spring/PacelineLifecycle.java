@@ -33,10 +33,11 @@ public final class PacelineLifecycle
   private final ApplicationContext context;
   private final Supplier<Paceline> factory;
 
+  // Written under the lock.
   private volatile @Nullable Paceline current;
+  private volatile boolean stopped;
 
   // Guarded by this.
-  private boolean stopped;
   private boolean closing;
   private List<RegisteredService> lastServices = List.of();
 
@@ -55,14 +56,20 @@ public final class PacelineLifecycle
    */
   public Paceline paceline() {
     Paceline running = current;
-    return running != null ? running : startOnFirstUse();
+    if (running != null) {
+      return running;
+    }
+    requireNotStopped(); // without the lock, which a stop holds for seconds
+    synchronized (this) {
+      requireNotStopped();
+      return open(); // a bean needs it before the first start
+    }
   }
 
-  private synchronized Paceline startOnFirstUse() {
+  private void requireNotStopped() {
     if (stopped) {
-      throw new IllegalStateException("Paceline is stopped, because the application context is");
+      throw new IllegalStateException("Paceline is stopped with its application context");
     }
-    return open();
   }
 
   /**
@@ -75,12 +82,13 @@ public final class PacelineLifecycle
     return new Derived<>(derive);
   }
 
-  /** Joins early, so that the catalog arrives while the other beans are created. */
+  /**
+   * Joins early, so that the catalog arrives while the other beans are created. A checkpoint at the
+   * end of that must find no socket, though.
+   */
   @Override
   public void afterPropertiesSet() {
-    String checkpoint =
-        SpringProperties.getProperty(DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME);
-    if (!DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(checkpoint)) {
+    if (SpringProperties.getProperty(DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME) == null) {
       start();
     }
   }
@@ -137,8 +145,8 @@ public final class PacelineLifecycle
   @Override
   public synchronized void destroy() {
     Paceline paceline = current;
-    current = null;
     stopped = true;
+    current = null;
     if (paceline != null) {
       ServiceRegistry registry = paceline.registry();
       lastServices =

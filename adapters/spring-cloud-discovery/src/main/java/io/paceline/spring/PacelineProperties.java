@@ -13,7 +13,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled whether to start a node
  * @param name node name, unique in the cluster; by default the application's name and a random
- *     number
+ *     number, or with a data directory the host's name and a number that is derived from its path
  * @param profile timing of failure detection and gossip; must match the cluster's
  * @param bind listen address, HOST[:PORT], UDP and TCP; port 0 selects a free port. By default all
  *     addresses with a key and 127.0.0.1 without one, at port 7946 or a free one if that is in use

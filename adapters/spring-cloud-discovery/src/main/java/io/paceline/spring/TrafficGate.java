@@ -4,6 +4,7 @@ import static io.paceline.catalog.registry.RegisteredService.NODE;
 
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.registry.Acknowledgements;
+import io.paceline.catalog.registry.CheckResult;
 import io.paceline.catalog.registry.HealthCheck;
 import io.paceline.catalog.registry.RegistryDraft;
 import io.paceline.catalog.registry.ServiceRegistry;
@@ -109,19 +110,21 @@ final class TrafficGate
   /** The first scheduled run is up to an interval away, so the first status is read now. */
   private HealthCheck healthCheck(ApplicationHealth endpoint) {
     String group = properties.health().group();
-    HealthStatus first;
+    CheckResult first;
     try {
-      first = endpoint.check(group).status();
+      first = endpoint.check(group);
     } catch (RuntimeException e) {
-      LOG.warn("could not read the application's health; retrying at the next check", e);
-      first = HealthStatus.CRITICAL;
+      first = CheckResult.critical(e.toString());
+    }
+    if (first.status() == HealthStatus.CRITICAL) {
+      LOG.warn("the application is ready, but not offered until it is healthy: {}", first.output());
     }
     return HealthCheck.callback(() -> endpoint.check(group))
         .id(HEALTH)
         .name("health")
         .interval(properties.health().interval())
         .timeout(HEALTH_TIMEOUT)
-        .initially(first)
+        .initially(first.status())
         .build();
   }
 

@@ -9,14 +9,19 @@ import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
 import io.paceline.gossip.GossipConfig;
 import io.paceline.gossip.GossipNode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 
 /** What is configured, and when. */
@@ -98,6 +103,28 @@ class PacelineAutoConfigurationTest {
             context ->
                 assertThat(context.getBean(DiscoveryClient.class).getServices())
                     .containsExactly("application"));
+  }
+
+  /** Spring 7 pauses a cached test context; Spring 6 can only stop it. */
+  @Test
+  void a_paused_context_resumes_with_the_name_of_its_data_directory(@TempDir Path directory) {
+    boolean canPause = ClassUtils.hasMethod(ConfigurableApplicationContext.class, "pause");
+    runner
+        .withPropertyValues(
+            "paceline.data-directory=" + directory, "paceline.registration.port=9090")
+        .run(
+            context -> {
+              PacelineLifecycle lifecycle = context.getBean(PacelineLifecycle.class);
+              DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+              String name = lifecycle.paceline().name();
+              Object source = context.getSourceApplicationContext();
+
+              ReflectionTestUtils.invokeMethod(source, canPause ? "pause" : "stop");
+              assertThat(lifecycle.isRunning()).isFalse();
+              ReflectionTestUtils.invokeMethod(source, canPause ? "restart" : "start");
+              assertThat(lifecycle.paceline().name()).isEqualTo(name);
+              assertThat(discovery.getInstances("application")).hasSize(1);
+            });
   }
 
   /** The label keeps both out of a cluster that a developer runs on this host. */
