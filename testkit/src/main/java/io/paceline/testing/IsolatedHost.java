@@ -164,7 +164,10 @@ public final class IsolatedHost implements AutoCloseable {
 
   @Override
   public void close() {
-    started.forEach(process -> process.destroyForcibly().onExit().join());
+    // onExit waits for a process id. After a process has ended, another one may have that id.
+    started.stream()
+        .filter(Process::isAlive)
+        .forEach(process -> process.destroyForcibly().onExit().join());
     anchor.destroyForcibly().onExit().join();
   }
 }
