@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *       only if the next request, a consistent read, confirms it. A list that ACLs have emptied is
  *       an error.
  *   <li>Different content with a lower index than the known one is confirmed in the same way: the
- *       server may be behind.
+ *       server may be behind. So is a first result that follows a failure: a server that has just
+ *       restarted knows a leader before it has applied its log.
  *   <li>A request that fails twice in a row after a similar time was cut by a timeout in the
  *       network path: the wait of all queries shrinks to 0.8 of that, but not below 10 s.
  *   <li>The result is as current as its server was at the last response or probe. It is stale when
@@ -150,8 +151,11 @@ final class BlockingQuery {
     boolean confirmed = doubtful;
     boolean changed = !found.equals(entries);
     long foundIndex = headers.index().orElse(entriesIndex);
-    doubtful =
-        !confirmed && changed && entries != null && (found.isEmpty() || foundIndex < entriesIndex);
+    boolean mayBeBehind =
+        entries == null
+            ? failure != null && headers.knownLeader().orElse(false)
+            : changed && (found.isEmpty() || foundIndex < entriesIndex);
+    doubtful = !confirmed && mayBeBehind;
     if (!confirmed) { // this server may lag behind the leader's index
       index = index.next(headers.index());
     }

@@ -114,6 +114,18 @@ final class BlockingQueryTest {
   }
 
   @Test
+  void first_result_after_a_failure_is_confirmed_by_the_leader() throws ConsulException {
+    failAfter(Duration.ZERO, broken());
+    ask(A);
+    answer(index(7), List.of(entry("ended")));
+    assertThat(freshness().isUnknown()).isTrue();
+
+    assertThat(ask(A).target()).contains("consistent");
+    answer(index(42), ONE);
+    assertThat(freshness().isCurrent()).isTrue();
+  }
+
+  @Test
   void first_query_does_not_block_and_later_ones_go_on_at_the_index() throws ConsulException {
     assertThat(ask(A).target()).isEqualTo("/v1/health/service/web?stale");
     answer(index(42), ONE);
